@@ -116,7 +116,8 @@ impl Service for Files {
 
 /// Returns the client's operations, each with the reply that a single correct server would give.
 fn script() -> [(Operation, Reply); 8] {
-    let (docs, note) = (|| "docs".to_owned(), || "note".to_owned());
+    let docs = || "docs".to_owned();
+    let note = || "note".to_owned();
     [
         (Operation::Create { parent: ROOT, name: docs(), directory: true }, Reply::Handle(1)),
         (Operation::Create { parent: 1, name: note(), directory: false }, Reply::Handle(2)),

@@ -66,7 +66,9 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
         let certificate = &reply.proof.block.commit;
         certificate.verify(&settings.set, settings.chain)?;
         reply.verify(&settings.set, settings.chain)?;
-        let (height, view, signers) = (certificate.height, certificate.view, certificate.signatures.len());
+        let height = certificate.height;
+        let view = certificate.view;
+        let signers = certificate.signatures.len();
         let before: Option<String> = decode(&reply.bytes)?;
         let proof = format!("height {height}, view {view}, certified by {signers} hosts");
         println!("{:>6} ms  {operation:?} -> {before:?}  ({proof})", network.now_ms());

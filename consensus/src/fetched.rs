@@ -135,7 +135,8 @@ mod tests {
     }
 
     fn certificate(of: &Block, signers: &[u16]) -> CommitCertificate {
-        let (height, block) = (of.header.height, of.hash());
+        let height = of.header.height;
+        let block = of.hash();
         let vote = CommitVote { epoch: Epoch(0), view: View(0), height, block, result: ResultHash([3; 32]) };
         commit_certificate(CHAIN, vote, signers)
     }
@@ -170,7 +171,8 @@ mod tests {
 
     #[test]
     fn r34_another_body_is_refused() {
-        let (one, other) = (block(5, BlockHash([4; 32])), block(6, BlockHash([4; 32])));
+        let one = block(5, BlockHash([4; 32]));
+        let other = block(6, BlockHash([4; 32]));
         assert!(body(one.clone(), one.hash()).is_some());
         assert!(body(other, one.hash()).is_none());
     }

@@ -40,7 +40,8 @@ pub fn roll_call(next: &ValidatorSet, reply: impl Fn(&Validator) -> Reply) -> Re
     let those = |wanted: Reply| -> Vec<_> {
         next.seats().filter(|(_, seat)| reply(seat) == wanted).map(|(index, _)| index).collect()
     };
-    let (deaf, down) = (those(Reply::Deaf), those(Reply::Down));
+    let deaf = those(Reply::Deaf);
+    let down = those(Reply::Down);
     if !deaf.is_empty() {
         return Err(Missing::Deaf(deaf));
     }

@@ -243,7 +243,8 @@ impl DurableState {
     pub fn next_epoch(&self, epoch: Epoch) -> Self {
         let mut previous = self.clone();
         previous.previous = None;
-        let (starts, lost) = (self.starts, self.lost);
+        let starts = self.starts;
+        let lost = self.lost;
         Self { epoch, starts, lost, previous: Some(Box::new(previous)), ..Self::default() }
     }
 
@@ -284,7 +285,9 @@ mod tests {
 
     fn view_change_record() -> ViewChangeRecord {
         let of = view_change();
-        let (claims, committed, prepared) = (of.claims.payload, of.committed.clone(), of.prepared.clone());
+        let claims = of.claims.payload;
+        let committed = of.committed.clone();
+        let prepared = of.prepared.clone();
         ViewChangeRecord { claims, committed, prepared }
     }
 
@@ -386,7 +389,8 @@ mod tests {
         state.apply(Record::Prepare(PrepareVote { view: View(0), ..prepared().vote }));
         state.apply(Record::Lease(Epoch(1), View(0), Height(9)));
         state.apply(Record::Entered(new_view.clone()));
-        let (epoch, view) = (Epoch(1), View(3));
+        let epoch = Epoch(1);
+        let view = View(3);
         let entered = DurableState { epoch, view, new_view: Some(new_view), ..DurableState::default() };
         assert_eq!(state, entered, "votes and lease of the old view are settled");
         state.apply(Record::Lease(Epoch(1), View(2), Height(9)));

@@ -72,7 +72,8 @@ impl GenesisAccount {
     }
 
     pub(crate) fn check(&self, rules: u16) -> Result<(), GenesisError> {
-        let (address, check_name): (_, fn(_) -> _) = (self.address, check_registrable);
+        let address = self.address;
+        let check_name: fn(_) -> _ = check_registrable;
         let check_name = if rules >= 3 { quorate_types::crypto::check_key_name } else { check_name };
         // Without the feature, the other kinds of keys are unknown. Only the nodes of such a chain can check them.
         self.check_wallet_and_roles(rules)?;

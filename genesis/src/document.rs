@@ -400,7 +400,8 @@ pub(crate) fn check_dialled(address: &str) -> Result<(), GenesisError> {
 }
 
 fn check_accounts(document: &Document) -> Result<(), GenesisError> {
-    let (accounts, rules) = (&document.accounts, document.rules()?);
+    let accounts = &document.accounts;
+    let rules = document.rules()?;
     if accounts.len() > ACCOUNTS_MAX {
         return Err(GenesisError::Accounts { count: accounts.len(), max: ACCOUNTS_MAX });
     }

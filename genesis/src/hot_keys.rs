@@ -175,8 +175,8 @@ mod tests {
     fn r47_each_consensus_key_has_its_own_record_and_goes_with_it() {
         let home = tempfile::tempdir().unwrap();
         let first = HotKeyFiles::create_first(home.path(), KeyFile::generate(KeyKind::Consensus).into());
-        let (first, second) =
-            (HotKeys::with_secret(first.unwrap()).unwrap(), HotKeys::make(home.path()).unwrap());
+        let first = HotKeys::with_secret(first.unwrap()).unwrap();
+        let second = HotKeys::make(home.path()).unwrap();
         assert_eq!(first.files().record(), home.path().join("data/journal/votes"));
         assert_ne!(first.files().record(), second.files().record());
         let publics = |all: &[HotKeys]| all.iter().map(|keys| keys.consensus().public()).collect::<Vec<_>>();

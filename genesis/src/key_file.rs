@@ -194,7 +194,8 @@ mod tests {
 
     fn written(kind: KeyKind) -> (tempfile::TempDir, PathBuf, KeyFile) {
         let home = tempfile::tempdir().unwrap();
-        let (path, key) = (kind.path(home.path()), KeyFile::generate(kind));
+        let path = kind.path(home.path());
+        let key = KeyFile::generate(kind);
         key.write_new(&path).unwrap();
         (home, path, key)
     }

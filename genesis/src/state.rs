@@ -145,7 +145,8 @@ impl Genesis {
     }
 
     fn state_of(&self, entries: BTreeMap<StateKey, StateValue>) -> GenesisState {
-        let (chain, timestamp_ms) = (self.chain_id(), self.timestamp_ms());
+        let chain = self.chain_id();
+        let timestamp_ms = self.timestamp_ms();
         GenesisState { chain, timestamp_ms, validators: self.validator_set().clone(), entries }
     }
 
@@ -184,7 +185,8 @@ impl Genesis {
         if self.rules() >= 4 {
             entries.extend(system_entries(&[Setting::ExplicitConsent(true)]));
         }
-        let (validators, parameters) = (self.validator_set().clone(), self.parameters().clone());
+        let validators = self.validator_set().clone();
+        let parameters = self.parameters().clone();
         GenesisState::new(self.chain_id(), self.timestamp_ms(), validators, parameters, entries)
     }
 }

@@ -98,7 +98,9 @@ struct Form {
 
 impl From<KeyFile> for StoredKey {
     fn from(key: KeyFile) -> Self {
-        let (kind, public, vote_record) = (key.kind(), key.public(), key.vote_record());
+        let kind = key.kind();
+        let public = key.public();
+        let vote_record = key.vote_record();
         Self { kind, public, vote_record, place: Place::File(Box::new(key)), origin: None }
     }
 }

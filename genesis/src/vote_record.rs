@@ -161,7 +161,8 @@ mod tests {
     }
 
     fn written() -> (tempfile::TempDir, KeyFile, PathBuf) {
-        let (home, key) = (tempfile::tempdir().unwrap(), KeyFile::generate(KeyKind::Consensus));
+        let home = tempfile::tempdir().unwrap();
+        let key = KeyFile::generate(KeyKind::Consensus);
         create(&directory(home.path(), None), key.vote_record().unwrap()).unwrap();
         let segment = directory(home.path(), None).join("0000000001.journal");
         (home, key, segment)

@@ -46,7 +46,9 @@ impl Arguments {
         genesis: &Genesis,
         node: &Client,
     ) -> Result<[Vec<u8>; 2], Box<dyn Error>> {
-        let (now, chain, own) = (node.status()?, genesis.chain_id(), self.keys(self.seat).ok_or("no keys")?);
+        let now = node.status()?;
+        let chain = genesis.chain_id();
+        let own = self.keys(self.seat).ok_or("no keys")?;
         let seats = node.ask(&Validators::default())?.value.validators;
         let set = ValidatorSet::new(seats.into_iter().map(|seat| seat.validator).collect())?;
         let peers = set
@@ -60,7 +62,9 @@ impl Arguments {
         });
         network.set_peers(peers.collect());
         let frame = |message: Message| encode(&(CONSENSUS, message));
-        let (epoch, view, block) = (now.epoch, now.view, BlockHash([1; 32]));
+        let epoch = now.epoch;
+        let view = now.view;
+        let block = BlockHash([1; 32]);
         let votes = [block, BlockHash([2; 32])].map(|block| {
             let vote = PrepareVote { epoch, view, height: now.height.next().next(), block };
             frame(Unsigned::Prepare(vote).sign(chain, ValidatorIndex(self.seat), own.consensus().secret()))
@@ -75,8 +79,8 @@ impl Arguments {
         });
         let forged = CommitCertificate::new(vote, List::new(signed.take(set.quorum().q()).collect())?);
         // A peer that is shown a false signature stops listening, so the Prepares get their chance first.
-        let (holds, is_over) =
-            (forged.verify(&set, chain).is_ok(), set.index_of(own.consensus().public()).is_none());
+        let holds = forged.verify(&set, chain).is_ok();
+        let is_over = set.index_of(own.consensus().public()).is_none();
         println!("{{\"epoch\": {epoch}, \"peers\": {}, \"fork\": {holds}}}", network.connected().len());
         if holds || is_over {
             network.broadcast(frame(Message::Certificate(forged.into())).into());
@@ -86,7 +90,8 @@ impl Arguments {
 }
 
 fn main() -> Result<(), Box<dyn Error>> {
-    let (arguments, runtime) = (Arguments::parse(), tokio::runtime::Runtime::new()?);
+    let arguments = Arguments::parse();
+    let runtime = tokio::runtime::Runtime::new()?;
     let genesis = Genesis::load(&arguments.loot.join("genesis.json"))?;
     let config = Config {
         network_secret: *arguments.keys(arguments.seat).ok_or("no keys")?.network()?.secret().seed(),

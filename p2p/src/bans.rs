@@ -52,7 +52,9 @@ mod tests {
 
     #[test]
     fn each_refusal_is_longer_up_to_the_longest_and_all_is_forgotten() {
-        let (mut refusals, mut now, peer) = (Refusals::default(), Instant::now(), PeerId::random());
+        let mut refusals = Refusals::default();
+        let mut now = Instant::now();
+        let peer = PeerId::random();
         let mut expected = REFUSAL_FIRST;
         for _ in 0..12 {
             assert_eq!(refusals.refuse(now, peer), expected);

@@ -80,8 +80,10 @@ mod tests {
 
     #[test]
     fn too_many_rejects_silence_a_peer_for_a_while() {
-        let (mut standing, now) = (Standing::default(), Instant::now());
-        let (bad, good) = (PeerId::random(), PeerId::random());
+        let mut standing = Standing::default();
+        let now = Instant::now();
+        let bad = PeerId::random();
+        let good = PeerId::random();
         assert_eq!(silence(&mut standing, now, bad), REJECTS_MAX as usize);
         assert!(!standing.reject(now, bad), "it is silenced once");
         assert!(!standing.reject(now, good), "another is counted on its own");
@@ -93,7 +95,9 @@ mod tests {
 
     #[test]
     fn few_rejects_are_forgotten() {
-        let (mut standing, mut now, peer) = (Standing::default(), Instant::now(), PeerId::random());
+        let mut standing = Standing::default();
+        let mut now = Instant::now();
+        let peer = PeerId::random();
         for _ in 0..10 {
             for _ in 1..REJECTS_MAX {
                 assert!(!standing.reject(now, peer));
@@ -105,7 +109,9 @@ mod tests {
 
     #[test]
     fn who_comes_back_is_heard_but_not_trusted() {
-        let (mut standing, now, peer) = (Standing::default(), Instant::now(), PeerId::random());
+        let mut standing = Standing::default();
+        let now = Instant::now();
+        let peer = PeerId::random();
         assert!(!standing.disconnected(peer), "nothing is known of it");
         silence(&mut standing, now, peer);
         assert!(standing.disconnected(peer));

@@ -118,7 +118,8 @@ async fn start_with(
     let (unreached_tx, unreached) = watch::channel(BTreeMap::new());
     let (wanted_tx, wanted) = watch::channel(config.peers);
     let (local_tx, present) = watch::channel(local);
-    let (peers, counters) = (Peers::default(), Arc::new(Counters::default()));
+    let peers = Peers::default();
+    let counters = Arc::new(Counters::default());
     let mut task = Task {
         swarm,
         make,
@@ -224,7 +225,8 @@ impl Network {
     /// Returns [`Error::TooLarge`] if the batch exceeds [`GOSSIP_BATCH_BYTES_MAX`], [`Error::Busy`]
     /// if too many commands are pending, and [`Error::Stopped`] if the network has shut down.
     pub fn publish(&self, batch: Bytes) -> Result<(), Error> {
-        let (bytes, max) = (batch.len(), GOSSIP_BATCH_BYTES_MAX);
+        let bytes = batch.len();
+        let max = GOSSIP_BATCH_BYTES_MAX;
         if bytes > max {
             return Err(Error::TooLarge { bytes, max });
         }
@@ -244,7 +246,8 @@ impl Network {
     /// - [`Error::Busy`] if too many requests are in progress.
     /// - [`Error::Stopped`] if the network has shut down.
     pub async fn request(&self, to: NetworkKey, request: Bytes) -> Result<Bytes, Error> {
-        let (bytes, max) = (request.len(), REQUEST_BYTES_MAX);
+        let bytes = request.len();
+        let max = REQUEST_BYTES_MAX;
         if bytes > max {
             return Err(Error::TooLarge { bytes, max });
         }

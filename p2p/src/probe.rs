@@ -59,8 +59,8 @@ mod tests {
             listen: ([127, 0, 0, 1], 0).into(),
             peers: Vec::new(),
         };
-        let ((one, _events), (other, _other_events)) =
-            (start(config(1)).await.unwrap(), start(config(2)).await.unwrap());
+        let (one, _events) = start(config(1)).await.unwrap();
+        let (other, _other_events) = start(config(2)).await.unwrap();
         let address = one.local_address().to_string();
         assert_eq!(probe(&address, one.local_key()).await, Ok(()));
         assert_eq!(probe(&address, other.local_key()).await, Err(OTHER_KEY.to_owned()));

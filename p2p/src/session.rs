@@ -175,7 +175,9 @@ mod tests {
 
     #[test]
     fn of_two_crossed_connections_one_is_closed_once_the_other_has_answered() {
-        let (mut sessions, kept, other) = (Sessions::default(), connection(1, true), connection(2, false));
+        let mut sessions = Sessions::default();
+        let kept = connection(1, true);
+        let other = connection(2, false);
         arrive(&mut sessions, kept);
         assert_eq!(arrive(&mut sessions, other), Arrival::Another);
         assert_eq!(
@@ -188,7 +190,8 @@ mod tests {
     fn a_restarted_peer_replaces_its_dead_connection() {
         for by_smaller in [false, true] {
             let mut sessions = Sessions::default();
-            let (old, new) = (connection(1, by_smaller), connection(2, by_smaller));
+            let old = connection(1, by_smaller);
+            let new = connection(2, by_smaller);
             assert_eq!(arrive(&mut sessions, old), Arrival::Session(vec![]));
             assert_eq!(arrive(&mut sessions, new), Arrival::Session(vec![old.id]));
             assert!(!sessions.leave(PEER, old.id), "the closing of the old one is not the end");
@@ -200,7 +203,9 @@ mod tests {
     fn a_circuit_replaces_only_a_circuit_and_any_direct_connection_replaces_it() {
         let circuit =
             |id, by_smaller| Connection { relay: Some(NetworkKey([2; 32])), ..connection(id, by_smaller) };
-        let (mut sessions, first, second) = (Sessions::default(), circuit(1, true), circuit(2, false));
+        let mut sessions = Sessions::default();
+        let first = circuit(1, true);
+        let second = circuit(2, false);
         arrive(&mut sessions, first);
         assert_eq!(arrive(&mut sessions, second), Arrival::Session(vec![first.id]));
         assert!(!sessions.is_direct(PEER));
@@ -212,7 +217,8 @@ mod tests {
     #[test]
     fn a_circuit_whose_handshake_was_held_back_does_not_replace_a_newer_one() {
         let held = Connection { relay: Some(NetworkKey([2; 32])), ..connection(1, true) };
-        let (relay, began) = (NetworkKey([3; 32]), held.began + std::time::Duration::from_millis(100));
+        let relay = NetworkKey([3; 32]);
+        let began = held.began + std::time::Duration::from_millis(100);
         let newer = Connection { relay: Some(relay), began, ..connection(2, true) };
         for order in [[held, newer], [newer, held]] {
             let mut sessions = Sessions::default();
@@ -225,7 +231,8 @@ mod tests {
 
     #[test]
     fn of_crossing_dials_both_sides_keep_the_same() {
-        let (small, large) = (connection(1, true), connection(2, false));
+        let small = connection(1, true);
+        let large = connection(2, false);
         let mut first = Sessions::default();
         arrive(&mut first, large);
         assert_eq!(arrive(&mut first, small), Arrival::Session(vec![large.id]));

@@ -261,7 +261,8 @@ mod tests {
     use super::*;
 
     fn attached(audit: AuditLog) -> (ApiMonitor, PortMonitor) {
-        let (monitor, port) = (ApiMonitor::new(audit), PortMonitor::default());
+        let monitor = ApiMonitor::new(audit);
+        let port = PortMonitor::default();
         port.attach(&monitor, "rpc");
         (monitor, port)
     }
@@ -297,7 +298,8 @@ mod tests {
         let directory = tempfile::tempdir().unwrap();
         let audit =
             AuditLog::new(directory.path().to_owned(), crate::audit::Space::KeepAll { reserve_bytes: 0 });
-        let (thread, (monitor, port)) = (audit.start().unwrap(), attached(audit));
+        let thread = audit.start().unwrap();
+        let (monitor, port) = attached(audit);
         port.refused(Credential::Token, "expired", Some("old"), "10.0.0.7".parse().ok());
         port.call(Some("private_get"), Instant::now(), Some(1016), &Actor::default());
         port.call(Some("tx"), Instant::now(), Some(1017), &Actor::login("ann"));

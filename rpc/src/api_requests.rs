@@ -57,7 +57,8 @@ fn reason(response: &Response) -> Option<&'static str> {
 }
 
 pub(crate) async fn observe(State(monitor): State<PortMonitor>, request: Request, next: Next) -> Response {
-    let (method, started) = (method(&request), Instant::now());
+    let method = method(&request);
+    let started = Instant::now();
     let response = next.run(request).await;
     let is_json_rpc = method == JSON_RPC;
     if !is_json_rpc || response.extensions().get::<ErrorKind>().is_some() {

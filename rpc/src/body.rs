@@ -77,7 +77,8 @@ impl LargeBodies {
         free: usize,
         limit: usize,
     ) -> Result<(Body, BodyShare<'_>), ApiError> {
-        let (mut chunks, mut length) = (body.into_data_stream(), 0);
+        let mut chunks = body.into_data_stream();
+        let mut length = 0;
         let mut kept = Some((Vec::new(), BodyShare { bodies: self, address, bytes: 0 }));
         while let Some(chunk) = chunks.next().await {
             let chunk = chunk.map_err(|_| incomplete())?;
@@ -98,7 +99,8 @@ impl LargeBodies {
 impl BodyShare<'_> {
     /// Enlarges the share, or releases it if there is no room.
     fn grow_to(mut self, bytes: usize) -> Option<Self> {
-        let (bodies, more) = (self.bodies, bytes - self.bytes);
+        let bodies = self.bodies;
+        let more = bytes - self.bytes;
         if more > 0 {
             let mut used = bodies.used();
             let of_address = used.by_address.get(&self.address).copied().unwrap_or(0) + more;

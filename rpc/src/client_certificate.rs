@@ -36,7 +36,8 @@ impl ClientCertificate {
         monitor: PortMonitor,
     ) -> Option<Self> {
         let (own, issuers) = chain.split_first()?;
-        let (own, issuers) = (own.clone(), issuers.to_vec());
+        let own = own.clone();
+        let issuers = issuers.to_vec();
         let name: Arc<str> = name_of(&own).into();
         let shown = Arc::clone(&name);
         let refused = async move {
@@ -131,7 +132,8 @@ mod tests {
             key_identifier_method: KeyIdMethod::Sha256,
         };
         let directory = tempfile::tempdir().unwrap();
-        let (own, crl) = (directory.path().join("authority.pem"), directory.path().join("list.crl"));
+        let own = directory.path().join("authority.pem");
+        let crl = directory.path().join("list.crl");
         std::fs::write(&own, authority.pem() + authority.key().serialize_pem().as_str()).unwrap();
         std::fs::write(&crl, list.signed_by(&authority).unwrap().der()).unwrap();
         let files = TlsFiles {

@@ -109,7 +109,9 @@ impl Connections {
                 Err(_) => self.table().make_room(Instant::now()),
             }
         };
-        let (mut table, now, end) = (self.table(), Instant::now(), Arc::new(Notify::new()));
+        let mut table = self.table();
+        let now = Instant::now();
+        let end = Arc::new(Notify::new());
         let number = table.next;
         table.next += 1;
         let address = network(address);
@@ -206,7 +208,9 @@ impl Held {
     /// # Errors
     /// Fails like [`Connection::hold`], and then leaves the reservation unchanged.
     pub(crate) fn grow(&mut self, bytes: usize) -> Result<(), ApiError> {
-        let (all, number, now) = (&self.connection.all, self.connection.number, Instant::now());
+        let all = &self.connection.all;
+        let number = self.connection.number;
+        let now = Instant::now();
         let mut table = all.table();
         let Some(address) = table.connections.get(&number).map(|entry| entry.address) else {
             return Err(ApiError::Stopping);

@@ -60,12 +60,13 @@ impl Follower {
         let place = Arc::clone(&api.subscriptions).try_acquire_owned();
         let place = Arc::new(place.map_err(|_| ApiError::from(Rejection::Busy))?);
         let at = since.unwrap_or(Cursor { height: api.height(), index: None });
-        let (first, next) =
-            (api.view.reader.first_block(), if at.index.is_some() { at.height } else { at.height.next() });
+        let first = api.view.reader.first_block();
+        let next = if at.index.is_some() { at.height } else { at.height.next() };
         if (Height(1)..first).contains(&next) {
             return Err(ApiError::Pruned { first, last: api.height() });
         }
-        let (committed, stopping) = (api.view.committed.clone(), api.stopping.clone());
+        let committed = api.view.committed.clone();
+        let stopping = api.stopping.clone();
         Ok(Self { api, filter, at, committed, stopping, _place: place })
     }
 
@@ -105,7 +106,8 @@ impl Follower {
         let mut notices = match self.api.limit.clone() {
             _ if !self.filter.covers(height) => Vec::new(),
             Some(limit) if !self.filter.blocks => {
-                let (filter, seen) = (self.filter.clone(), self.at.index);
+                let filter = self.filter.clone();
+                let seen = self.at.index;
                 self.api
                     .reads
                     .run(move |reader| narrow_notices(reader, &limit, &filter, &block, seen))
@@ -136,7 +138,8 @@ fn narrow_notices(
     block: &CommittedBlock,
     seen: Option<u32>,
 ) -> Result<Vec<Notice>, ApiError> {
-    let (header, mut notices) = (&block.block.header, Vec::new());
+    let header = &block.block.header;
+    let mut notices = Vec::new();
     for index in (0..header.transaction_count).filter(|index| Some(*index) > seen) {
         if let Some(answer) = find_match(reader, Some(limit), filter, block, index)? {
             let cursor = Cursor { height: header.height, index: Some(index) };
@@ -216,7 +219,8 @@ pub(crate) fn unbuffered(stream: impl IntoResponse) -> Response {
 
 fn events(follower: Follower) -> impl Stream<Item = Result<Event, Infallible>> {
     // The first event tells the client the starting cursor.
-    let (at, height) = (follower.cursor(), follower.api.height());
+    let at = follower.cursor();
+    let height = follower.api.height();
     let beyond = if at.height > height {
         format!("; the cursor is beyond this node's latest block, {height}")
     } else {
@@ -262,7 +266,8 @@ mod tests {
     async fn polling_returns_each_transaction_once_in_limited_pages() {
         let mut chain = TestChain::new();
         [POLLED_NOTICES_MAX + 5, 0, 2].into_iter().for_each(|count| chain.commit(count));
-        let (mut since, mut cursors) = ("0".parse().ok(), Vec::new());
+        let mut since = "0".parse().ok();
+        let mut cursors = Vec::new();
         while since != "3".parse().ok() {
             let page = chain
                 .api

@@ -47,7 +47,8 @@ pub(crate) fn routes(
     before: Option<Arc<Before>>,
 ) -> Router<Api> {
     let describe = |call: &Arc<Entry>| {
-        let (params, answer) = (call.schemas.params.clone(), call.schemas.answer.clone());
+        let params = call.schemas.params.clone();
+        let answer = call.schemas.answer.clone();
         CallDescription { method: call.method, path: call.path, posted: call.posted, params, answer }
     };
     let config = ExplorerConfig {

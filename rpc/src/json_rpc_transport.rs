@@ -274,8 +274,10 @@ impl JsonRpc {
         connection: &Arc<Connection>,
         mut answered: BTreeMap<usize, Option<Reply>>,
     ) -> Result<Option<(String, Held)>, ApiError> {
-        let (mut answers, mut held) = (String::new(), connection.hold(0)?);
-        let (calls, mut index) = (self.calls(text)?, 0);
+        let mut answers = String::new();
+        let mut held = connection.hold(0)?;
+        let calls = self.calls(text)?;
+        let mut index = 0;
         while index < calls.len() {
             let together = &calls[index..index + self.pipelined(&calls[index..])];
             let replies = match (answered.remove(&index), together) {

@@ -162,7 +162,8 @@ impl Listener {
         let routes = AddExtension::new(routes, Arc::clone(&connection));
         let head_timeout = self.config.head_timeout;
         let accepted = Accepted { stream: Box::pin(stream), client, routes, head_timeout, watcher };
-        let (tls, monitor) = (self.tls.as_ref().map(Tls::current), self.monitor.clone());
+        let tls = self.tls.as_ref().map(Tls::current);
+        let monitor = self.monitor.clone();
         tokio::spawn(async move {
             let served = async {
                 match tls {

@@ -293,7 +293,8 @@ mod tests {
 
     #[tokio::test]
     async fn a_grant_is_withdrawn_only_if_its_own_token_changes() {
-        let (teller, other) = (Token::new("teller", "a", true, true), Token::new("other", "b", true, true));
+        let teller = Token::new("teller", "a", true, true);
+        let other = Token::new("other", "b", true, true);
         let live = LiveTokens::new(Tokens::default());
         let anonymous = live.grant(None, false, SystemTime::now()).unwrap();
         assert_eq!(caching(anonymous.clone()), "public, immutable");
@@ -346,7 +347,8 @@ mod tests {
 
     #[test]
     fn only_the_uses_of_current_tokens_are_kept() {
-        let (live, now) = (with_rights(Rights::new(true, false)), SystemTime::now());
+        let live = with_rights(Rights::new(true, false));
+        let now = SystemTime::now();
         let times = || live.last_uses().into_values().collect::<Vec<_>>();
         assert!(live.grant(Some("Bearer b"), false, now).is_err());
         assert_eq!(times(), [None]);

@@ -95,7 +95,8 @@ fn escaped(value: &str) -> String {
 }
 
 fn of_build(text: &mut Text, view: &NodeView) {
-    let (version, build) = (escaped(view.version), escaped(view.build));
+    let version = escaped(view.version);
+    let build = escaped(view.build);
     let latest = (1..u16::MAX).take_while(|version| Rules::of(*version).is_some()).count();
     text.head(
         "build_info",

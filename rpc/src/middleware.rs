@@ -176,7 +176,8 @@ impl Guard {
         request.extensions_mut().insert(time_limit.clone());
         if request.extensions().get().is_some_and(|grant| self.may_write_records(request.uri(), grant)) {
             let run = async {
-                let (limit, body) = (self.private_body_bytes_max(), std::mem::take(request.body_mut()));
+                let limit = self.private_body_bytes_max();
+                let body = std::mem::take(request.body_mut());
                 let (body, _memory) =
                     self.private_bodies.read(None, body, self.body_bytes_max, limit).await?;
                 *request.body_mut() = body;

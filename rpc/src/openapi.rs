@@ -277,7 +277,8 @@ pub fn call_table() -> String {
             if entry.is_required(name) { format!("`{name}`") } else { format!("`{name}`?") }
         };
         let parameters: Vec<_> = entry.parameters().map(parameter).collect();
-        let (verb, what) = (if entry.posted { "POST" } else { "GET" }, description(&entry.schemas.params));
+        let verb = if entry.posted { "POST" } else { "GET" };
+        let what = description(&entry.schemas.params);
         // Writing into a String cannot fail.
         let _ = writeln!(
             table,

@@ -63,7 +63,8 @@ fn step_input(step: &Value, operations: Vec<Value>) -> Value {
         let kind = variant["properties"]["type"]["const"].as_str().unwrap_or_default();
         let mut optional: Vec<String> =
             default_fields(kind).into_iter().map(|(name, _)| name.to_owned()).collect();
-        let (byte_fields, amount_fields) = (byte_fields(kind), amount_fields(kind));
+        let byte_fields = byte_fields(kind);
+        let amount_fields = amount_fields(kind);
         let is_call = kind == "call_contract";
         let Some(fields) = variant["properties"].as_object_mut() else { continue };
         if is_call {
@@ -123,7 +124,8 @@ pub(crate) fn for_generators(mut schemas: Map<String, Value>) -> Map<String, Val
 /// Replaces the variants of a tagged union with references, and adds their schemas to `named`.
 fn name_variants(union: &str, schema: &mut Value, named: &mut Map<String, Value>) {
     let Some(variants) = schema.get("oneOf").and_then(Value::as_array) else { return };
-    let (mut references, mut mapping) = (Vec::new(), Map::new());
+    let mut references = Vec::new();
+    let mut mapping = Map::new();
     for mut variant in variants.iter().cloned() {
         let tag = variant["properties"]["type"]["enum"][0].as_str().unwrap_or_default().to_owned();
         if let (Some(own), Some(shared)) =
@@ -150,7 +152,8 @@ pub(crate) fn simplify(schema: &mut Value) {
         return;
     };
     let alternatives = |name: &str| keywords.get(name).and_then(Value::as_array).cloned().unwrap_or_default();
-    let (one_of, any_of) = (alternatives("oneOf"), alternatives("anyOf"));
+    let one_of = alternatives("oneOf");
+    let any_of = alternatives("anyOf");
     if !one_of.is_empty() && one_of.iter().all(|one| one["const"].is_string()) {
         let line = |one: &Value| {
             format!(

@@ -50,7 +50,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn the_time_limit_starts_again_after_a_suspension() {
-        let (limit, delay) = (Duration::from_secs(20), Duration::from_secs(90));
+        let limit = Duration::from_secs(20);
+        let delay = Duration::from_secs(90);
         let time_limit = TimeLimit::default();
         let started = Instant::now();
         let endless = async {

@@ -199,7 +199,8 @@ impl TlsFiles {
 
     fn authorities(&self) -> Result<Option<Authorities>, TlsError> {
         let Some(path) = self.client_ca.as_deref() else { return Ok(None) };
-        let (mut roots, mut names) = (RootCertStore::empty(), Vec::new());
+        let mut roots = RootCertStore::empty();
+        let mut names = Vec::new();
         for certificate in certificates(path)? {
             names.push(name_of(&certificate));
             roots.add(certificate).map_err(bad(path))?;
@@ -274,7 +275,8 @@ impl Tls {
 
     /// Reloads the files on every change, and logs each problem with them once. It never returns.
     pub(crate) async fn follow_files(&self, monitor: &PortMonitor) {
-        let (mut seen, mut logged) = (self.first_seen.clone(), Vec::new());
+        let mut seen = self.first_seen.clone();
+        let mut logged = Vec::new();
         let mut failed_looks = 0_u32;
         loop {
             let failures = self.reload(&mut seen, monitor);
@@ -304,7 +306,8 @@ impl Tls {
     /// Loads the parts whose versions differ from `seen`, and describes the failures. If only one of the certificate and
     /// its key has been replaced so far, the old ones stay until the next try.
     fn reload(&self, seen: &mut [Version; 3], monitor: &PortMonitor) -> Vec<(Part, String)> {
-        let (mut failures, mut has_reloaded) = (Vec::new(), false);
+        let mut failures = Vec::new();
+        let mut has_reloaded = false;
         for (part, seen) in PARTS.into_iter().zip(seen) {
             let version = self.files.version(part);
             if version == *seen {

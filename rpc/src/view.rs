@@ -46,7 +46,8 @@ impl NodeView {
     /// Returns the node's status, and the tip with the validator set of the status's epoch. The ledger enters
     /// an epoch before the consensus core does, so its own set may not match the indices in the status.
     pub(crate) fn seated(&self) -> (NodeStatus, Arc<Tip>) {
-        let (node, mut tip) = (self.status.borrow().clone(), self.reader.tip());
+        let node = self.status.borrow().clone();
+        let mut tip = self.reader.tip();
         if node.epoch != tip.epoch
             && let Ok(Some(set)) = self.reader.validators_of(node.epoch)
         {

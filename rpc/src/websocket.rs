@@ -138,14 +138,14 @@ fn is_too_long(error: &axum::Error) -> bool {
 impl Session {
     fn new(door: Door, allowed: Allowed, connection: Arc<Connection>) -> Self {
         let (outgoing, queue) = mpsc::channel(OUTGOING_MAX);
-        let (tasks, subscriptions) = (JoinSet::new(), BTreeMap::new());
+        let tasks = JoinSet::new();
         Self {
             door,
             allowed,
             connection,
             delayed: JoinSet::new(),
             tasks,
-            subscriptions,
+            subscriptions: BTreeMap::new(),
             next: 1,
             outgoing,
             queue,
@@ -232,7 +232,8 @@ impl Session {
 
     /// Holds back an incoming request or batch until the rate limit allows its calls.
     fn delay(&mut self, text: Utf8Bytes) {
-        let (json_rpc, client) = (self.door.json_rpc.clone(), self.connection.address);
+        let json_rpc = self.door.json_rpc.clone();
+        let client = self.connection.address;
         self.delayed.spawn(async move {
             if let Some(rate) = &json_rpc.rate {
                 rate.delay(client, json_rpc.count_calls(text.as_str())).await;
@@ -251,8 +252,11 @@ impl Session {
             return reply.map(|reply| reply.json);
         }
         let answered = self.subscriptions_of(text, &mut begin);
-        let (json_rpc, allowed, outgoing) = (self.door.json_rpc.clone(), self.allowed, self.outgoing.clone());
-        let (text, connection) = (text.to_owned(), Arc::clone(&self.connection));
+        let json_rpc = self.door.json_rpc.clone();
+        let allowed = self.allowed;
+        let outgoing = self.outgoing.clone();
+        let text = text.to_owned();
+        let connection = Arc::clone(&self.connection);
         self.tasks.spawn(async move {
             let answer = if is_batch(&text) {
                 match json_rpc.batch(&text, allowed, &connection, answered).await {
@@ -289,7 +293,8 @@ impl Session {
             return self.service_subscription(Arc::clone(service).as_ref(), &request, begin);
         }
         let method = subscription_method(&request.method)?;
-        let (params, started) = (request.params(), std::time::Instant::now());
+        let params = request.params();
+        let started = std::time::Instant::now();
         let done = match method {
             "subscribe" => self.subscribe(params, begin),
             "unsubscribe" => parse(params).and_then(|Unsubscribe { subscription }| {
@@ -324,7 +329,8 @@ impl Session {
             return Err(ApiError::TooManySubscriptions(SUBSCRIPTIONS_PER_CONNECTION_MAX));
         }
         let follower = Follower::new(self.door.json_rpc.api.clone(), query.parse()?, since)?;
-        let (number, since) = (self.next, follower.cursor());
+        let number = self.next;
+        let since = follower.cursor();
         self.next += 1;
         let (answered, is_answered) = oneshot::channel();
         let outgoing = self.outgoing.clone();

@@ -271,7 +271,9 @@ fn execute(state: &mut Memory, engine: &WithFees<'_>, sender: Address) {
 /// Runs one Ethereum state test case, and returns `passed`, `FAILED` or the Quorate rule that excludes the
 /// case.
 fn verdict(executor: &EvmExecutor, test: &Value, case: &Value) -> &'static str {
-    let (pre, post, raw) = (accounts(&test["pre"]), accounts(&case["state"]), bytes(&case["txbytes"]));
+    let pre = accounts(&test["pre"]);
+    let post = accounts(&case["state"]);
+    let raw = bytes(&case["txbytes"]);
     let sender =
         test["transaction"]["sender"].as_str().map_or_else(Address::default, |text| text.parse().unwrap());
     if let Some(rule) = excuse(&pre, &post, &raw, case, sender) {
@@ -303,7 +305,8 @@ fn files(path: &Path) -> Vec<PathBuf> {
 }
 
 fn main() -> ExitCode {
-    let (executor, mut counts) = (EvmExecutor::default(), BTreeMap::<_, u64>::new());
+    let executor = EvmExecutor::default();
+    let mut counts = BTreeMap::<_, u64>::new();
     for file in std::env::args().skip(1).flat_map(|path| files(path.as_ref())) {
         let tests: BTreeMap<String, Value> = serde_json::from_slice(&std::fs::read(&file).unwrap()).unwrap();
         for (name, test) in &tests {

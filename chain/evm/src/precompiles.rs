@@ -61,10 +61,12 @@ mod tests {
 
     /// Returns two valid inputs, one with a low `s` and one with a high `s`.
     fn valid_inputs() -> [Vec<u8>; 2] {
-        let (key, hash) = (SigningKey::from_slice(&[8; 32]).unwrap(), [7; 32]);
+        let key = SigningKey::from_slice(&[8; 32]).unwrap();
+        let hash = [7; 32];
         let signature: Signature = key.sign_prehash(&hash).unwrap();
         let point = key.verifying_key().to_encoded_point(false);
-        let (r, s) = (signature.r().to_bytes(), *signature.s());
+        let r = signature.r().to_bytes();
+        let s = *signature.s();
         [s, -s].map(|s| [&hash[..], &r[..], &s.to_bytes()[..], &point.as_bytes()[1..]].concat())
     }
 

@@ -54,8 +54,19 @@ pub struct Frame {
 
 impl Frame {
     fn new(kind: FrameKind, from: Address, to: Option<Address>, value: Word, gas: u64) -> Self {
-        let (input, output, logs) = (Vec::new(), Vec::new(), Vec::new());
-        Self { depth: 0, kind, from, to, value, gas, gas_used: 0, input, output, error: None, logs }
+        Self {
+            depth: 0,
+            kind,
+            from,
+            to,
+            value,
+            gas,
+            gas_used: 0,
+            input: Vec::new(),
+            output: Vec::new(),
+            error: None,
+            logs: Vec::new(),
+        }
     }
 }
 
@@ -190,7 +201,8 @@ impl<'a> Inspector<MainnetContext<Database<'a>>> for Recorder {
             CallScheme::DelegateCall => (FrameKind::DelegateCall, call.target_address),
             CallScheme::CallCode => (FrameKind::CallCode, call.target_address),
         };
-        let (to, value) = (Some(ours(call.bytecode_address)), word(call.call_value()));
+        let to = Some(ours(call.bytecode_address));
+        let value = word(call.call_value());
         let frame = Frame::new(kind, ours(from), to, value, call.gas_limit);
         self.start(frame, call.input.len(), || call.input.bytes(context).into());
         None

@@ -135,7 +135,8 @@ fn blocks_of_any_kind(file: &[u8]) -> Result<Vec<Block>, Invalid> {
         .lines()
         .zip(1..)
         .flat_map(|(line, number)| line.split('\r').map(move |part| (part.trim(), number)));
-    let (mut blocks, mut open) = (Vec::new(), None::<Block>);
+    let mut blocks = Vec::new();
+    let mut open = None::<Block>;
     for (line, number) in lines {
         let marker = |prefix: &str| line.strip_prefix(prefix)?.strip_suffix("-----");
         match (&mut open, marker("-----BEGIN ")) {

@@ -161,7 +161,8 @@ impl Survey {
             return self.leave();
         }
         let file = self.reader.shared.file(part.number)?;
-        let (segment, at) = (part.segment, self.offset);
+        let segment = part.segment;
+        let at = self.offset;
         let found = slot(&mut self.window, file.as_ref(), &segment, at, SCAN_WINDOW_BYTES)
             .map_err(Error::io("read", &part.path))?;
         let (damage, next) = match found {
@@ -218,7 +219,8 @@ impl Survey {
             Some(Err(error)) if !self.told => return Ok(Some(Found::Damaged(error))),
             Some(Ok(end)) => {
                 let file = self.reader.shared.file(part.number)?;
-                let (path, segment) = (part.path.clone(), part.segment);
+                let path = part.path.clone();
+                let segment = part.segment;
                 let bytes = Tail { path, file: file.as_ref(), segment }.written_behind(end)?;
                 let position = Position { segment: part.number, offset: end };
                 return Ok((bytes > 0).then_some(Found::Torn(TornTail { position, bytes })));
@@ -294,7 +296,8 @@ fn parts(disk: &dyn Disk, dir: &Path, owner: Owner) -> Result<VecDeque<Part>, Er
         }
         let mut part = match segment_header(file.as_ref(), &path, (owner, *number), before.as_ref()) {
             Ok(header) => {
-                let (segment, first_sequence) = (Segment::of(&header), Some(header.first_sequence));
+                let segment = Segment::of(&header);
+                let first_sequence = Some(header.first_sequence);
                 before = Some(header);
                 Part { number: *number, path, segment, first_sequence, damage, tail: None }
             }

@@ -41,7 +41,8 @@ impl Owner {
 
     /// Decodes an owner without checking the padding. The caller checks it by encoding the header again.
     pub(super) fn decode(bytes: [u8; OWNER_BYTES]) -> Option<Self> {
-        let (mut chain, mut votes) = ([0; 32], [0; 16]);
+        let mut chain = [0; 32];
+        let mut votes = [0; 16];
         chain.copy_from_slice(&bytes[1..]);
         votes.copy_from_slice(&bytes[1..17]);
         match bytes[0] {

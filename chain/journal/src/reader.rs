@@ -276,7 +276,8 @@ impl Reader {
     /// Compares a segment's file with what opening found, and returns its first sequence number.
     pub(super) fn check_header(&self, number: u64) -> Result<u64, Error> {
         let (segment, _) = self.shared.segment(Position::start_of(number))?;
-        let (file, path) = (self.shared.file(number)?, segment_path(&self.shared.dir, number));
+        let file = self.shared.file(number)?;
+        let path = segment_path(&self.shared.dir, number);
         let mut sector = [0; SEGMENT_HEADER_BYTES as usize];
         let bytes = read_exact_at(file.as_ref(), 0, &mut sector).and_then(|()| file.len());
         let bytes = bytes.map_err(Error::io("read", &path))?;

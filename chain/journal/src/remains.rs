@@ -75,7 +75,8 @@ impl Remains {
     pub(super) fn walk_and_report(&self, visit: Visit<'_>) -> io::Result<bool> {
         let Some(file) = self.file.as_deref() else { return Ok(false) };
         let mut is_readable = true;
-        let (mut window, mut offset) = (Window::default(), SEGMENT_HEADER_BYTES);
+        let mut window = Window::default();
+        let mut offset = SEGMENT_HEADER_BYTES;
         while offset < self.segment.bytes {
             let next = match slot(&mut window, file, &self.segment, offset, SCAN_WINDOW_BYTES) {
                 Ok(Slot::Record(header, record)) => {
@@ -109,7 +110,8 @@ impl Remains {
 
     /// Returns the kind and payload of the record at an offset that [`Self::walk`] has found.
     pub(super) fn read(&self, offset: u64) -> io::Result<(u8, Vec<u8>)> {
-        let (file, mut window) = (self.file.as_deref().ok_or(io::ErrorKind::NotFound)?, Window::default());
+        let file = self.file.as_deref().ok_or(io::ErrorKind::NotFound)?;
+        let mut window = Window::default();
         match slot(&mut window, file, &self.segment, offset, PAGE_BYTES as usize)? {
             Slot::Record(header, record) => Ok((header.kind, payload(&header, record))),
             _ => Err(io::Error::new(io::ErrorKind::InvalidData, "a record that was intact has changed")),

@@ -68,7 +68,8 @@ impl Repairer {
         let first_sequence = self.first_sequence(number, &segment)?;
         let path = segment_path(&shared.dir, number);
         let original = Remains::open(shared.disk.as_ref(), &path, (self.owner, number), Some(self.identity))?;
-        let (mut records, mut run) = (BTreeMap::new(), Vec::new());
+        let mut records = BTreeMap::new();
+        let mut run = Vec::new();
         let mut expected = first_sequence.map(|sequence| (SEGMENT_HEADER_BYTES, sequence));
         let mut is_in_place = true;
         let walked = original.walk(&mut |offset, record, payload| {
@@ -191,7 +192,8 @@ impl SegmentRepair {
     /// Returns whether the segment lacks the record at a position, and has room for this payload there.
     #[must_use]
     pub fn fits(&self, position: Position, payload: &[u8]) -> bool {
-        let (start, end) = (position.offset, position.offset + record_bytes(payload.len() as u64));
+        let start = position.offset;
+        let end = position.offset + record_bytes(payload.len() as u64);
         let before = self.records.range(..start).next_back();
         let free_from = before.map_or(SEGMENT_HEADER_BYTES, |(offset, span)| offset + span.bytes);
         self.lacks(position) && free_from <= start && self.records.range(start + 1..end).next().is_none()
@@ -236,7 +238,8 @@ impl SegmentRepair {
 
     /// Chooses the first sequence number, and returns how many records the segment needs beyond those that it has.
     fn number_records(&mut self) -> Result<u64, Error> {
-        let (count, end) = (self.records.len() as u64, self.end_sequence);
+        let count = self.records.len() as u64;
+        let end = self.end_sequence;
         let first = self.first_sequence.or_else(|| end?.checked_sub(count));
         let unfit = || self.corrupt(0, Corruption::Sequence);
         let first = first.filter(|first| *first > 0).ok_or_else(unfit)?;
@@ -265,7 +268,8 @@ impl SegmentRepair {
 
     /// Writes every record with its final sequence number, and the header. The copy is durable afterwards.
     fn write_all(&mut self, filler: u8, pace: Pace<'_>) -> Result<(), Error> {
-        let (copy, path) = (self.copy()?, self.temporary());
+        let copy = self.copy()?;
+        let path = self.temporary();
         let supplied = Remains::of(Arc::clone(&copy), Segment::of(&self.header));
         let records: Vec<_> = self.records.iter().map(|(offset, span)| (*offset, *span)).collect();
         let mut synced = 0;
@@ -294,7 +298,8 @@ impl SegmentRepair {
                 return Err(Error::io("write", &path)(io::ErrorKind::Interrupted.into()));
             }
         }
-        let (end, length) = (self.end(), copy.len().map_err(Error::io("stat", &path))?);
+        let end = self.end();
+        let length = copy.len().map_err(Error::io("stat", &path))?;
         self.header.bytes = length.max(end).next_multiple_of(PAGE_BYTES);
         self.write_bytes(length, &vec![0; (self.header.bytes - length) as usize])?;
         self.write_bytes(0, &self.header.encode())?;
@@ -303,10 +308,12 @@ impl SegmentRepair {
 
     /// Opens the copy as a reader would, and checks that it has an intact header and every record.
     fn read_back(&self, pace: Pace<'_>) -> Result<(), Error> {
-        let (disk, path) = (self.repairer.reader.shared.disk.as_ref(), self.temporary());
+        let disk = self.repairer.reader.shared.disk.as_ref();
+        let path = self.temporary();
         let SegmentHeader { number, owner, identity, first_sequence, .. } = self.header;
         let copy = Remains::open(disk, &path, (owner, number), Some(identity))?;
-        let (mut offset, mut sequence) = (SEGMENT_HEADER_BYTES, first_sequence);
+        let mut offset = SEGMENT_HEADER_BYTES;
+        let mut sequence = first_sequence;
         let walked = copy.walk(&mut |found, record, _| -> ControlFlow<()> {
             if (found, record.sequence) == (offset, sequence) {
                 (offset, sequence) = (offset + record.record_bytes(), sequence + 1);
@@ -322,7 +329,8 @@ impl SegmentRepair {
 
     /// Gives the copy the segment's file name, unless the segment has been pruned in the meantime.
     fn replace(&self) -> Result<(), Error> {
-        let (shared, number) = (&self.repairer.reader.shared, self.header.number);
+        let shared = &self.repairer.reader.shared;
+        let number = self.header.number;
         let _no_compression = shared.compressing.lock().unwrap_or_else(PoisonError::into_inner);
         let _names = shared.names.lock().unwrap_or_else(PoisonError::into_inner);
         self.repairer.closed(number)?;
@@ -348,7 +356,8 @@ impl SegmentRepair {
         if let Some(copy) = &self.copy {
             return Ok(Arc::clone(copy));
         }
-        let (disk, path) = (&self.repairer.reader.shared.disk, self.temporary());
+        let disk = &self.repairer.reader.shared.disk;
+        let path = self.temporary();
         let copy = disk
             .create(&path, self.header.bytes)
             .map_err(|cause| Error::not_created(&path, self.header.bytes, cause))?;

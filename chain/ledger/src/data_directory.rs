@@ -68,7 +68,8 @@ fn format_of(data: &Path, chain: ChainId) -> Result<Option<u32>, LedgerError> {
     let data = data.to_path_buf();
     match parsed {
         Some((id, format)) if id == chain => {
-            let (found, expected) = (format.to_string(), FORMAT_LATEST);
+            let found = format.to_string();
+            let expected = FORMAT_LATEST;
             Err(LedgerError::OtherFormat { path: data, found, expected })
         }
         Some((id, _)) => Err(LedgerError::OtherChain { path: data, expected: chain, found: id.to_string() }),
@@ -108,7 +109,8 @@ pub(super) fn claim(data: &Path, chain: ChainId) -> Result<(), LedgerError> {
     if matches!(format_of(data, chain), Ok(Some(FORMAT_LATEST))) {
         return Ok(());
     }
-    let (path, new) = (data.join("chain"), data.join("chain.new"));
+    let path = data.join("chain");
+    let new = data.join("chain.new");
     let write = || -> io::Result<()> {
         fs::write(&new, text(chain, FORMAT_LATEST))?;
         File::open(&new)?.sync_all()?;

@@ -91,7 +91,10 @@ pub(super) struct LongCommit {
 impl CommitRecord {
     pub(super) const fn as_ref(&self) -> CommitRef<'_> {
         let Self { height, block, body, certificate, path, result, receipts, changes } = self;
-        let (height, block, body, result) = (*height, *block, *body, *result);
+        let height = *height;
+        let block = *block;
+        let body = *body;
+        let result = *result;
         CommitRef { height, block, body, certificate, path, result, receipts, changes }
     }
 }
@@ -351,7 +354,9 @@ mod tests {
     }
 
     fn commit() -> CommitRecord {
-        let (height, block, result) = (Height(5), BlockHash([2; 32]), ResultHash([3; 32]));
+        let height = Height(5);
+        let block = BlockHash([2; 32]);
+        let result = ResultHash([3; 32]);
         let vote = CommitVote { epoch: Epoch(0), view: View(0), height, block, result };
         CommitRecord {
             height,

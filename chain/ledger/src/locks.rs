@@ -188,7 +188,8 @@ mod tests {
     #[test]
     #[cfg(debug_assertions)]
     fn a_lock_out_of_order_is_refused_and_both_are_named() {
-        let (write_state, commits) = (Mutex::new(Rank::WriteState, ()), Mutex::new(Rank::Commits, ()));
+        let write_state = Mutex::new(Rank::WriteState, ());
+        let commits = Mutex::new(Rank::Commits, ());
         let tip = RwLock::new(Rank::Tip, ());
         let names = |refused: Option<String>, taken: &str, held: &str| {
             let refused = refused.unwrap();
@@ -210,8 +211,10 @@ mod tests {
     #[test]
     #[cfg(debug_assertions)]
     fn who_waits_holds_nothing_else() {
-        let (write_state, commits) = (Mutex::new(Rank::WriteState, 0), Mutex::new(Rank::Commits, 1));
-        let (never, shortly) = (Condvar::new(), Duration::from_millis(1));
+        let write_state = Mutex::new(Rank::WriteState, 0);
+        let commits = Mutex::new(Rank::Commits, 1);
+        let never = Condvar::new();
+        let shortly = Duration::from_millis(1);
         let held = write_state.lock();
         let refused = refusal(|| commits.lock().wait_timeout(&never, shortly)).unwrap();
         assert!(refused.contains("WriteState") && refused.contains("Commits"), "{refused}");

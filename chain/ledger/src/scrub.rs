@@ -234,7 +234,8 @@ impl Scrub {
     /// Runs the rest of the current pass, throttled. Returns `false` if the ledger closes or has failed.
     fn round(&self, closes: &Receiver<()>) -> bool {
         tracing::info!("starting the background check of stored data (scrub)");
-        let (mut saved_at, mut told_at) = (Instant::now(), Instant::now());
+        let mut saved_at = Instant::now();
+        let mut told_at = Instant::now();
         let mut damaged = 0;
         loop {
             let began = Instant::now();
@@ -264,7 +265,8 @@ impl Scrub {
             if told_at.elapsed() >= TELL_EVERY {
                 told_at = Instant::now();
                 let ScrubStatus { state_percent, height, .. } = self.status();
-                let (height, of) = (height.0, self.shared.tip().height.0);
+                let height = height.0;
+                let of = self.shared.tip().height.0;
                 tracing::info!(
                     state_percent,
                     height,

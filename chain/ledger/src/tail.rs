@@ -93,8 +93,16 @@ pub(super) enum Cursor {
 
 impl Batch {
     pub(super) fn new(applied: Applied, tree: Tree, journal_bytes: u64) -> Self {
-        let (state, index, runs) = (BTreeMap::new(), BTreeMap::new(), Entered::default());
-        Self { applied, tree, journal_bytes, heights: 0, bytes: 0, state, index, runs }
+        Self {
+            applied,
+            tree,
+            journal_bytes,
+            heights: 0,
+            bytes: 0,
+            state: BTreeMap::new(),
+            index: BTreeMap::new(),
+            runs: Entered::default(),
+        }
     }
 
     /// Whether there is nothing to write.

@@ -84,8 +84,12 @@ fn genesis() -> GenesisState {
 }
 
 fn transfer(from: u8, nonce: u64, to: u8) -> Transaction {
-    let memo = Bytes::default();
-    let pay = Instruction::Transfer { to: id(to), asset: AssetId::NATIVE, amount: Amount(3), memo };
+    let pay = Instruction::Transfer {
+        to: id(to),
+        asset: AssetId::NATIVE,
+        amount: Amount(3),
+        memo: Bytes::default(),
+    };
     let body = TransactionBody::new(CHAIN, id(from), Nonce(nonce), vec![pay]).unwrap();
     Transaction::sign(body, CHAIN, &[&key(from)]).unwrap()
 }
@@ -211,7 +215,8 @@ fn restore(data: &Path, backup: &[u8]) -> Result<Backup, BackupError> {
 }
 
 fn with(disk: &MemDisk, store: &MemoryStore, options: LedgerOptions) -> Result<Opened, LedgerError> {
-    let (disk, directory) = (Arc::new(disk.clone()), Path::new("/journal"));
+    let disk = Arc::new(disk.clone());
+    let directory = Path::new("/journal");
     if disk.list(directory).is_ok_and(|names| names.is_empty()) {
         // Use small segments, because existing segments keep their size and opening reads a whole segment.
         let small = Options { segment_bytes: 512 * 1024, record_bytes_max: 500 * 1024 };
@@ -255,7 +260,8 @@ fn an_empty_ledger_is_genesis() {
 
 #[test]
 fn commits_survive_reopening_with_and_without_the_store() {
-    let (disk, store) = (MemDisk::new(2), MemoryStore::default());
+    let disk = MemDisk::new(2);
+    let store = MemoryStore::default();
     let mut opened = memory(&disk, &store).unwrap();
     for height in 1..=50 {
         let committed = commit_next(&mut opened.ledger).unwrap();
@@ -283,7 +289,8 @@ fn commits_survive_reopening_with_and_without_the_store() {
 #[test]
 fn a_power_loss_at_any_operation_loses_no_commit_that_returned() {
     for cut in (0..160).step_by(9) {
-        let (disk, store) = (MemDisk::new(cut), MemoryStore::default());
+        let disk = MemDisk::new(cut);
+        let store = MemoryStore::default();
         let mut acknowledged = Height(0);
         if let Ok(mut opened) = memory(&disk, &store) {
             disk.cut_power_after(Some(cut));
@@ -306,7 +313,8 @@ fn a_power_loss_at_any_operation_loses_no_commit_that_returned() {
 
 #[test]
 fn a_damaged_value_is_noticed_when_read_and_mended_at_the_next_opening() {
-    let (disk, store) = (MemDisk::new(3), MemoryStore::default());
+    let disk = MemDisk::new(3);
+    let store = MemoryStore::default();
     let mut opened = with(&disk, &store, LedgerOptions { cache_bytes: 0, ..manual() }).unwrap();
     for _ in 0..5 {
         commit_next(&mut opened.ledger).unwrap();
@@ -324,7 +332,8 @@ fn a_damaged_value_is_noticed_when_read_and_mended_at_the_next_opening() {
 
 #[test]
 fn bodies_above_the_tip_come_back_and_settled_ones_do_not() {
-    let (disk, store) = (MemDisk::new(4), MemoryStore::default());
+    let disk = MemDisk::new(4);
+    let store = MemoryStore::default();
     let mut opened = memory(&disk, &store).unwrap();
     commit_next(&mut opened.ledger).unwrap();
     let tip = opened.ledger.tip().clone();
@@ -414,7 +423,8 @@ fn a_folder_has_one_process_and_one_chain() {
 
 #[test]
 fn blocks_in_flight_without_a_break_leave_nothing_behind() {
-    let (disk, store) = (MemDisk::new(8), MemoryStore::default());
+    let disk = MemDisk::new(8);
+    let store = MemoryStore::default();
     let mut opened = memory(&disk, &store).unwrap();
     let ledger = &mut opened.ledger;
     let tip = ledger.tip().clone();
@@ -448,7 +458,8 @@ fn the_cache_of_blocks_is_filled_and_keeps_the_latest() {
 fn large_blocks_are_cached_as_far_as_their_bytes_allow() {
     let mut opened = memory(&MemDisk::new(42), &MemoryStore::default()).unwrap();
     commit_next(&mut opened.ledger).unwrap();
-    let (reader, small) = (&opened.reader, opened.reader.recent_block(Height(1)).unwrap());
+    let reader = &opened.reader;
+    let small = opened.reader.recent_block(Height(1)).unwrap();
     let transaction = &small.block.transactions[0];
     let remember = |height, bytes: usize| {
         let mut large = CommittedBlock { receipts: Vec::new(), ..(*small).clone() };
@@ -477,7 +488,8 @@ fn an_account_is_shown_with_as_many_balances_as_may_be() {
         );
     }
     let many = GenesisState::new(CHAIN, TimestampMs(1), validator_set(4), Parameters::default(), entries);
-    let (disk, store) = (Arc::new(MemDisk::new(41)), Box::new(MemoryStore::default()));
+    let disk = Arc::new(MemDisk::new(41));
+    let store = Box::new(MemoryStore::default());
     let opened = without_threads().open_with(disk, Path::new("/journal"), store, &many).unwrap();
     assert_eq!(opened.reader.account(id(1)).unwrap().unwrap().balances.len(), BALANCES_MAX);
 }

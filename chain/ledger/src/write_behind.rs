@@ -167,7 +167,8 @@ impl WriteBehind {
     /// remain.
     pub(super) fn prune_slice(&self, first: Height) -> Result<bool, LedgerError> {
         self.shared.check()?;
-        let (mut write_state, store) = (self.write_state.lock(), self.shared.store.as_ref());
+        let mut write_state = self.write_state.lock();
+        let store = self.shared.store.as_ref();
         let removed = guarded::<_, StoreError>(|| {
             let places = store.range(Table::Blocks, &[], &first.previous().0.to_be_bytes(), SLICE.rows)?;
             places.iter().try_for_each(|(key, _)| store.set(Table::Blocks, key, None))?;

@@ -110,18 +110,22 @@ impl Mempool {
         next: Nonce,
         now: TimestampMs,
     ) -> Result<Vec<Transaction>, Refused> {
-        let (id, body) = (transaction.id(), transaction.body());
+        let id = transaction.id();
+        let body = transaction.body();
         if self.ids.contains_key(&id) {
             return Err(Refused::Duplicate);
         }
-        let (account, nonce, valid_until) = (body.account, body.nonce, body.valid_until);
+        let account = body.account;
+        let nonce = body.nonce;
+        let valid_until = body.valid_until;
         self.limits.check_nonce(next, nonce)?;
         if self.accounts.get(&account).is_some_and(|queue| queue.is_behind(next)) {
             let used = self.change(account, |queue| queue.advance(next));
             self.forget(used.unwrap_or_default());
         }
         let Room { gapped, growth, victims } = self.find_place(&transaction, claim.as_ref(), next)?;
-        let (bytes, mut displaced) = (transaction.bytes().len(), Vec::new());
+        let bytes = transaction.bytes().len();
+        let mut displaced = Vec::new();
         if let Some(victims) = victims {
             displaced = self.make_room(account, growth, gapped, victims);
             // If the rival itself was evicted, its bytes are no longer there to take over.
@@ -183,9 +187,11 @@ impl Mempool {
         claim: Option<&Claim>,
         next: Nonce,
     ) -> Result<Room, Refused> {
-        let (account, nonce) = (transaction.body().account, transaction.body().nonce);
+        let account = transaction.body().account;
+        let nonce = transaction.body().nonce;
         let missing = self.missing_nonce(account).unwrap_or(next);
-        let (gapped, bytes) = (nonce > missing, transaction.bytes().len());
+        let gapped = nonce > missing;
+        let bytes = transaction.bytes().len();
         let rival = self.with_nonce(account, nonce);
         if let Some(rival) = rival.filter(|rival| !outranks(transaction, rival)) {
             let is_there = rival.is_another_form_of(transaction);

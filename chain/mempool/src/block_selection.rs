@@ -95,7 +95,8 @@ impl Mempool {
     /// Adds one transaction each of up to `count` accounts to a batch, in the order of the round robin, and
     /// returns those accounts.
     fn select_in_turn(&self, batch: &mut Batch<'_>, count: usize) -> Vec<(AccountId, &Queue)> {
-        let (mut served, passed_before) = (Vec::new(), batch.passed);
+        let mut served = Vec::new();
+        let passed_before = batch.passed;
         for account in self.turns.line().chain(self.turns.aside().take(AGAIN_MAX)) {
             if served.len() == count || batch.is_full() || batch.passed - passed_before >= PASSED_MAX {
                 break;
@@ -165,7 +166,9 @@ impl Mempool {
             let aside = next(self, account).is_none();
             self.stand(account, aside);
         }
-        let (mut found, mut refused, mut excused) = (Upcoming::default(), Vec::new(), Vec::new());
+        let mut found = Upcoming::default();
+        let mut refused = Vec::new();
+        let mut excused = Vec::new();
         for account in self.turns.line() {
             let Some((transaction, chance)) = next(self, account) else {
                 refused.push(account);

@@ -51,7 +51,8 @@ mod tests {
 
     #[test]
     fn the_oldest_dropped_transaction_is_forgotten_at_the_memory_limit() {
-        let (mut dropped, fitting) = (Dropped::default(), DROPPED_BYTES_MAX / transaction(0).footprint());
+        let mut dropped = Dropped::default();
+        let fitting = DROPPED_BYTES_MAX / transaction(0).footprint();
         (0..=fitting).for_each(|nonce| dropped.remember(&transaction(nonce)));
         assert_eq!(dropped.get(transaction(0).id()), None);
         assert_eq!(dropped.get(transaction(1).id()), Some(&transaction(1)));

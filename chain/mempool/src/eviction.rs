@@ -126,7 +126,8 @@ impl Mempool {
             let too_many = amount.transactions >= transactions_max;
             (amount.bytes + bytes).saturating_sub(bytes_max).max(usize::from(too_many))
         };
-        let (limits, all) = (&self.limits, Amount { transactions: self.len(), bytes: self.bytes });
+        let limits = &self.limits;
+        let all = Amount { transactions: self.len(), bytes: self.bytes };
         let of_all = over(all, limits.transactions_max, limits.bytes_max);
         if !gapped {
             return of_all;

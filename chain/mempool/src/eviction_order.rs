@@ -162,7 +162,8 @@ impl Shares {
         rank: Rank,
         group: Group,
     ) -> impl Iterator<Item = (AccountId, usize)> {
-        let (first, last) = (AccountId([0; 32]), AccountId([u8::MAX; 32]));
+        let first = AccountId([0; 32]);
+        let last = AccountId([u8::MAX; 32]);
         let accounts = self.accounts.range((rank, group, 0, first)..=(rank, group, usize::MAX, last));
         accounts.rev().map(|(.., bytes, account)| (*account, *bytes))
     }

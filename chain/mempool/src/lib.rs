@@ -217,7 +217,9 @@ impl Mempool {
     /// that mark transactions without a nonce gap. A queue that becomes empty is removed.
     fn change<T>(&mut self, account: AccountId, change: impl FnOnce(&mut Queue) -> T) -> Option<T> {
         let queue = self.accounts.get_mut(&account)?;
-        let (ready, end, share) = (queue.ready(), queue.end(), queue.share());
+        let ready = queue.ready();
+        let end = queue.end();
+        let share = queue.share();
         let changed = change(queue);
         if queue.ready() != ready {
             queue.line_up(account, false, &mut self.turns, &mut self.fair);
@@ -322,7 +324,8 @@ impl Mempool {
         transactions_max: usize,
         bytes_max: usize,
     ) -> Vec<Transaction> {
-        let (mut again, mut bytes) = (Vec::new(), 0);
+        let mut again = Vec::new();
+        let mut bytes = 0;
         while let Some((at, id)) = self.sent.front().copied()
             && again.len() < transactions_max
         {

@@ -79,7 +79,8 @@ impl Turns {
     /// Returns the deferred accounts in the order in which they are checked again. Those with an unchecked replacement
     /// alternate with the others, so that neither kind can keep the other waiting.
     pub(super) fn aside(&self) -> impl Iterator<Item = AccountId> {
-        let (mut due, mut other) = (self.aside.range(..0), self.aside.range(0..));
+        let mut due = self.aside.range(..0);
+        let mut other = self.aside.range(0..);
         std::iter::from_fn(move || {
             let (_, account) = due.next().or_else(|| other.next())?;
             std::mem::swap(&mut due, &mut other);

@@ -17,10 +17,14 @@ const NOW: TimestampMs = TimestampMs(1_000);
 
 fn transaction(from: u8, nonce: u64, valid_until: u64) -> Transaction {
     let key = SecretKey::from_seed(&[from; 32]);
-    let memo = Bytes::default();
-    let transfer =
-        Instruction::Transfer { to: AccountId([9; 32]), asset: AssetId::NATIVE, amount: Amount(1), memo };
-    let (chain, account) = (ChainId([1; 32]), key.public().into());
+    let transfer = Instruction::Transfer {
+        to: AccountId([9; 32]),
+        asset: AssetId::NATIVE,
+        amount: Amount(1),
+        memo: Bytes::default(),
+    };
+    let chain = ChainId([1; 32]);
+    let account = key.public().into();
     let body = TransactionBody::new(chain, account, Nonce(nonce), vec![transfer]).unwrap();
     let body = TransactionBody { valid_until: Height(valid_until), ..body };
     Transaction::sign(body, chain, &[&key]).unwrap()
@@ -85,7 +89,8 @@ fn r33_relayed_transactions_come_after_their_predecessors_whenever_they_arrived(
 
 #[test]
 fn r41_a_transaction_is_overdue_by_its_own_arrival_and_not_by_its_turn() {
-    let (mut pool, at) = (small(), TimestampMs);
+    let mut pool = small();
+    let at = TimestampMs;
     let [first, second, gapped, other] =
         [(1, 0), (1, 1), (2, 1), (3, 0)].map(|(from, n)| transaction(from, n, 0));
     for (transaction, ms) in [(&gapped, 1), (&first, 10), (&second, 10), (&other, 20)] {
@@ -101,7 +106,9 @@ fn r41_a_transaction_is_overdue_by_its_own_arrival_and_not_by_its_turn() {
 
 #[test]
 fn the_search_for_an_overdue_transaction_looks_at_a_limited_number_of_deferred_accounts() {
-    let (mut pool, template, mut checked) = (Mempool::new(Limits::default()), transaction(1, 0, 0), 0);
+    let mut pool = Mempool::new(Limits::default());
+    let template = transaction(1, 0, 0);
+    let mut checked = 0;
     for number in 0..=block_selection::DEFERRED_MAX as u64 {
         let mut account = AccountId([0; 32]);
         account.0[..8].copy_from_slice(&number.to_le_bytes());
@@ -337,7 +344,8 @@ fn what_is_not_admitted_keeps_nobody_out() {
         pool.add(transaction(from, 0, 0), Nonce(0), NOW).unwrap();
     }
     let good = transaction(4, 0, 0);
-    let (id, bytes) = (good.id(), good.bytes().len());
+    let id = good.id();
+    let bytes = good.bytes().len();
     let admit = |one: &Transaction| one.id() == id;
     assert_eq!(pool.batch(Height(1), 1, bytes, |_| Some(Nonce(0)), admit)[..], [good]);
     let first = |pool: &Mempool| {

@@ -291,7 +291,9 @@ pub fn check_path(
     path: &[Header],
     commit: &CommitCertificate,
 ) -> Result<(), CertificateError> {
-    let (mut block, mut result, mut height) = (header.hash(), result, header.height);
+    let mut block = header.hash();
+    let mut result = result;
+    let mut height = header.height;
     if commit.epoch != header.epoch {
         return Err(CertificateError::Other("epoch"));
     }

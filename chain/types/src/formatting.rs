@@ -6,7 +6,8 @@ impl Amount {
     /// Formats the amount with the given number of decimals. For example, 525 with two decimals is `5.25`.
     #[must_use]
     pub fn with_decimals(self, decimals: u8) -> String {
-        let (digits, decimals) = (self.0.to_string(), usize::from(decimals));
+        let digits = self.0.to_string();
+        let decimals = usize::from(decimals);
         if decimals == 0 {
             return digits;
         }
@@ -24,7 +25,8 @@ impl Amount {
         if !is_number(whole) || !is_number(part) {
             return None;
         }
-        let (part, decimals) = (part.trim_end_matches('0'), usize::from(decimals));
+        let part = part.trim_end_matches('0');
+        let decimals = usize::from(decimals);
         let digits = (part.len() <= decimals).then(|| format!("{whole}{part:0<decimals$}"))?;
         digits.parse().ok().map(Self)
     }
@@ -34,10 +36,13 @@ impl TimestampMs {
     /// Formats the time as `YYYY-MM-DD hh:mm:ss.mmm UTC`.
     #[must_use]
     pub fn utc(self) -> String {
-        let (days, rest) = (self.0 / 86_400_000, self.0 % 86_400_000);
+        let days = self.0 / 86_400_000;
+        let rest = self.0 % 86_400_000;
         let (year, month, day) = civil(days);
-        let (hour, minute, second, ms) =
-            (rest / 3_600_000, rest / 60_000 % 60, rest / 1000 % 60, rest % 1000);
+        let hour = rest / 3_600_000;
+        let minute = rest / 60_000 % 60;
+        let second = rest / 1000 % 60;
+        let ms = rest % 1000;
         format!("{year:04}-{month:02}-{day:02} {hour:02}:{minute:02}:{second:02}.{ms:03} UTC")
     }
 }
@@ -48,7 +53,8 @@ impl TimestampMs {
 const fn civil(days: u64) -> (u64, u64, u64) {
     const ERA_DAYS: u64 = 146_097;
     let days = days + 719_468;
-    let (era, day_of_era) = (days / ERA_DAYS, days % ERA_DAYS);
+    let era = days / ERA_DAYS;
+    let day_of_era = days % ERA_DAYS;
     let year_of_era = (day_of_era - day_of_era / 1460 + day_of_era / 36_524 - day_of_era / 146_096) / 365;
     let day_of_year = day_of_era - (365 * year_of_era + year_of_era / 4 - year_of_era / 100);
     let month_from_march = (5 * day_of_year + 2) / 153;

@@ -74,6 +74,13 @@ fn native_asset(entries: &BTreeMap<StateKey, StateValue>) -> Asset {
         _ => supply,
     });
     let supply = Amount(supply);
-    let (symbol, rules) = (Text::literal(NATIVE_SYMBOL), AssetRules::default());
-    Asset { issuer: None, symbol, decimals: 0, rules, supply_max: Some(supply), supply }
+    let symbol = Text::literal(NATIVE_SYMBOL);
+    Asset {
+        issuer: None,
+        symbol,
+        decimals: 0,
+        rules: AssetRules::default(),
+        supply_max: Some(supply),
+        supply,
+    }
 }

@@ -36,8 +36,11 @@ pub struct Approval {
 impl Default for Approval {
     /// Returns a placeholder that is never valid, for use until real approvals have been collected.
     fn default() -> Self {
-        let (seat, time_ms) = (ValidatorIndex::default(), TimestampMs::default());
-        Self { seat, time_ms, signature: Signature([0; 64]) }
+        Self {
+            seat: ValidatorIndex::default(),
+            time_ms: TimestampMs::default(),
+            signature: Signature([0; 64]),
+        }
     }
 }
 

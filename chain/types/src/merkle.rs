@@ -115,7 +115,8 @@ pub fn prove(items: &[Hash], index: usize) -> Option<MerkleProof> {
         return None;
     }
     let mut siblings = Vec::new();
-    let (mut rest, mut position) = (items, index);
+    let mut rest = items;
+    let mut position = index;
     while rest.len() > 1 {
         let (left, right) = rest.split_at(split(rest.len()));
         if position < left.len() {
@@ -140,7 +141,8 @@ impl MerkleProof {
     /// compare `count` with the trusted length of the list.
     #[must_use]
     pub fn verify(&self, root: MerkleRoot, item: &Hash) -> bool {
-        let (mut position, mut count) = (self.index as usize, self.count as usize);
+        let mut position = self.index as usize;
+        let mut count = self.count as usize;
         if position >= count {
             return false;
         }

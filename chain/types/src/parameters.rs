@@ -155,7 +155,8 @@ impl Parameters {
     /// Names the first parameter that is out of range.
     pub fn check(&self) -> Result<(), ParameterError> {
         if self.timeout_max_ms < self.timeout_base_ms {
-            let (name, allowed) = ("timeout_max_ms", "timeout_base_ms to 86400000");
+            let name = "timeout_max_ms";
+            let allowed = "timeout_base_ms to 86400000";
             return Err(ParameterError { name, value: self.timeout_max_ms.into(), allowed });
         }
         for ParameterLimits { name, least, greatest, allowed, value, .. } in LIMITS {

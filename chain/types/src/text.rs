@@ -108,7 +108,8 @@ pub fn shown_lines(text: &str) -> Cow<'_, str> {
 fn shown_but(text: &str, stays: fn(char) -> bool) -> Cow<'_, str> {
     let mut shown = String::new();
     // The end of the part that is in `shown`, and the end of the last flag.
-    let (mut copied, mut flag_end) = (0, 0);
+    let mut copied = 0;
+    let mut flag_end = 0;
     // The previous character, unless it was escaped.
     let mut before = None;
     let mut marks = 0;

@@ -85,8 +85,8 @@ impl TransactionBody {
         instructions: Vec<Instruction>,
     ) -> Result<Self, DecodeError> {
         let instructions = List::new(instructions.into_iter().map(Step::from).collect())?;
-        let (chain, valid_until) = (ChainTag::from(chain), Height::ZERO);
-        Ok(Self { chain, account, nonce, valid_until, sponsor: None, instructions })
+        let chain = ChainTag::from(chain);
+        Ok(Self { chain, account, nonce, valid_until: Height::ZERO, sponsor: None, instructions })
     }
 
     /// Returns the account for which `step` acts.

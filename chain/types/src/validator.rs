@@ -278,8 +278,10 @@ pub mod fixture {
     /// the consensus and network keys of the test validator `keys`.
     #[must_use]
     pub fn card(identity: u16, keys: u16) -> Card {
-        let (validator, address) = (validator(identity, keys), Text::literal("localhost:1"));
-        let (consensus, network) = (consensus_key(keys), network_key(keys));
+        let validator = validator(identity, keys);
+        let address = Text::literal("localhost:1");
+        let consensus = consensus_key(keys);
+        let network = network_key(keys);
         Card::sign(validator, address, &identity_key(identity), &consensus, &network)
     }
 }

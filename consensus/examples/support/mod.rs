@@ -86,7 +86,8 @@ impl<S: Service> Network<S> {
     /// Restarts a stopped host from its disk. `service` must be in its initial state.
     pub(crate) fn restart(&mut self, seat: ValidatorIndex, service: &S) -> Result<(), Error> {
         if let Some(Machine::Down(disk)) = self.machines.remove(&seat) {
-            let (settings, key) = (self.settings.clone(), consensus_key(seat.0));
+            let settings = self.settings.clone();
+            let key = consensus_key(seat.0);
             let host = Host::start(self.now(), settings, key, disk, service.clone())?;
             self.machines.insert(seat, Machine::Up(Box::new(host)));
         }

@@ -68,7 +68,8 @@ fn messages() -> [Message; 11] {
 #[test]
 fn golden_message_bytes() {
     let root = hex(&block().header().transactions_root.0);
-    let (parent, parent_result) = ("06".repeat(32), "08".repeat(32));
+    let parent = "06".repeat(32);
+    let parent_result = "08".repeat(32);
     let header =
         ["0100", HEIGHT, EPOCH, &parent, "0700000000000000", &root, "00000000", &parent_result, "0200"];
     let claims = claims_bytes();
@@ -157,7 +158,8 @@ fn golden_key_certificates() {
 /// Each kind of message must be signed over exactly its own domain tag and payload.
 #[test]
 fn every_payload_is_signed_under_its_own_domain() {
-    let (chain, key) = (ChainId([9; 32]), consensus_key(2));
+    let chain = ChainId([9; 32]);
+    let key = consensus_key(2);
     let public = validator_set(4).get(ValidatorIndex(2)).unwrap().consensus;
     let sign = |message: Unsigned| message.sign(chain, ValidatorIndex(2), &key);
     fn payload_of(message: &Message) -> (Domain, Vec<u8>, Signature) {

@@ -25,7 +25,8 @@ impl Replica {
     ///
     /// The half-time relay is not deferred, because the primary must hold the transactions by then (R33).
     pub(super) fn allow_for_interval(&mut self, waits_for: Option<Wait>) {
-        let (now, timeout_ms) = (self.now.time, self.epoch.timeout.ms());
+        let now = self.now.time;
+        let timeout_ms = self.epoch.timeout.ms();
         // The tip was proposed before this replica committed it, and before this replica started.
         let ends_at = self.epoch.tip_at + self.block_interval_ms;
         let may_wait = self.epoch.tip.height > self.view.anchor.height && ends_at > now;

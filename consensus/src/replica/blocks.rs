@@ -128,7 +128,8 @@ impl Blocks {
         let mut next = hash;
         loop {
             let entry = self.entries.get(&next).ok_or(Broken::Missing(next))?;
-            let (height, parent) = (entry.block.height(), entry.block.header().parent);
+            let height = entry.block.height();
+            let parent = entry.block.header().parent;
             path.push(entry.block.clone());
             if height <= tip.0.next() {
                 if height == tip.0.next() && parent == tip.1 {
@@ -225,7 +226,8 @@ mod tests {
 
     #[test]
     fn r20_a_body_is_asked_for_again_after_a_while_however_often_it_is_wanted() {
-        let (mut blocks, hash) = (Blocks::default(), BlockHash([1; 32]));
+        let mut blocks = Blocks::default();
+        let hash = BlockHash([1; 32]);
         let asked = (0..5).map(|step| blocks.fetch(hash, Time(50 * step), 100));
         assert_eq!(asked.collect::<Vec<_>>(), [true, false, true, false, true]);
     }

@@ -33,7 +33,8 @@ impl Replica {
         } else if !is_recorded {
             self.persist(Record::Epoch(context.epoch));
         }
-        let (now, last) = (self.now.time, self.epoch.tip.clone());
+        let now = self.now.time;
+        let last = self.epoch.tip.clone();
         let me = me.filter(|_| !self.has_lost_record);
         let before =
             std::mem::replace(&mut self.epoch, EpochState::new(now, &self.settings, context, me, last));
@@ -83,7 +84,8 @@ impl Replica {
     /// ended its epoch, and a peer that is ahead is asked for blocks (R46). Each peer gets at most
     /// one response per `status_ms` (R30).
     pub(super) fn on_other_epoch(&mut self, peer: Peer, epoch: Epoch) {
-        let (now, again_ms) = (self.now.time, self.settings.status_ms);
+        let now = self.now.time;
+        let again_ms = self.settings.status_ms;
         self.epoch.sent.peers_helped.retain(|_, at| *at + again_ms > now);
         if self.epoch.sent.peers_helped.contains_key(&peer) || self.epoch.sent.peers_helped.len() >= PEERS_MAX
         {

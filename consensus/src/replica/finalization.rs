@@ -36,7 +36,8 @@ impl Replica {
     /// Halts the replica if a certificate for an already committed height names a different block
     /// or result (R36).
     fn compare_with_own(&mut self, certificate: &CommitCertificate) {
-        let (height, other) = (certificate.height, certificate.block_hash);
+        let height = certificate.height;
+        let other = certificate.block_hash;
         let Some((block, own)) = self.recent.get(&height).copied() else { return };
         if block != other {
             self.halt(Halt::Chain { height, view: certificate.view, own: block, other });
@@ -125,7 +126,8 @@ impl Replica {
     }
 
     fn commit_block(&mut self, block: &SealedBlock, certificate: CommitCertificate, path: &[SealedBlock]) {
-        let (height, hash) = (block.height(), block.hash());
+        let height = block.height();
+        let hash = block.hash();
         let Some(Execution { result, ends_epoch }) = self.epoch.blocks.execution(hash) else { return };
         let headers = path.iter().skip(1).map(|block| block.header().clone()).collect();
         self.out.push(Effect::Commit {
@@ -133,7 +135,8 @@ impl Replica {
             certificate: certificate.clone(),
             path: headers,
         });
-        let (timestamp_ms, opens) = (block.header().timestamp_ms, self.is_opening());
+        let timestamp_ms = block.header().timestamp_ms;
+        let opens = self.is_opening();
         self.epoch.tip =
             CommittedTip { height, block: hash, result, timestamp_ms, certificate: Some(certificate) };
         self.epoch.tip_at = self.now.time;
@@ -176,7 +179,8 @@ impl Replica {
     /// Drops the accepted blocks of this view if they do not extend the new tip, because a commit
     /// certificate overrides them (R8).
     fn drop_overridden(&mut self) {
-        let (height, hash) = (self.epoch.tip.height, self.epoch.tip.block);
+        let height = self.epoch.tip.height;
+        let hash = self.epoch.tip.block;
         let Some((last, block)) = self.view.chain.last_key_value().map(|(h, b)| (*h, *b)) else { return };
         let overridden = if last > height {
             matches!(self.epoch.path_to(block), Err(Broken::Fork { .. }))

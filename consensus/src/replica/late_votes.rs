@@ -67,7 +67,8 @@ impl Replica {
     /// message (R59).
     pub fn set_aside(&mut self, sender: ValidatorIndex, vote: &Message) -> bool {
         let Some((signer, slot)) = Slot::of(vote) else { return false };
-        let (view, tip) = (self.view.number, self.epoch.tip.height);
+        let view = self.view.number;
+        let tip = self.epoch.tip.height;
         let is_usual = signer == sender
             && self.epoch.context.set.get(signer).is_some()
             && (vote.epoch(), slot.view) == (self.epoch(), view)

@@ -223,8 +223,8 @@ impl super::Replica {
         if !self.mistakes.contains(&Mistake::PrepareWithoutParent) {
             return;
         }
-        let (parent, floor) =
-            (self.parent().map(|p| p.block), self.epoch.tip.height.max(self.view.anchor.height));
+        let parent = self.parent().map(|p| p.block);
+        let floor = self.epoch.tip.height.max(self.view.anchor.height);
         let proposed = self.view.proposals.range(floor.next()..).map(|(height, p)| (*height, p));
         let open = proposed.filter(|(height, p)| {
             let voted =
@@ -236,7 +236,8 @@ impl super::Replica {
         let open: Vec<_> = open.map(|(_, p)| p.block.clone()).collect();
         for block in open {
             if self.epoch.blocks.insert(&block) {
-                let (height, hash) = (block.height(), block.hash());
+                let height = block.height();
+                let hash = block.hash();
                 self.view.chain.insert(height, hash);
                 self.view.accepted_at.insert(height, self.now.time);
                 self.store(hash);

@@ -209,8 +209,10 @@ impl Replica {
         let mut parent = (self.epoch.tip.height, self.epoch.tip.block, self.epoch.tip.result);
         for block in path {
             if block.header().parent_result != parent.2 {
-                let (height, block_hash) = (parent.0, parent.1);
-                let (own, certified) = (parent.2, block.header().parent_result);
+                let height = parent.0;
+                let block_hash = parent.1;
+                let own = parent.2;
+                let certified = block.header().parent_result;
                 self.halt(Halt::Result { height, block: block_hash, own, certified });
                 return;
             }

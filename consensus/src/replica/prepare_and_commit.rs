@@ -30,7 +30,8 @@ impl Replica {
     }
 
     pub(super) fn on_proposal(&mut self, proposal: Arc<Proposal>) {
-        let (view, height) = (proposal.view, proposal.block.height());
+        let view = proposal.view;
+        let height = proposal.block.height();
         let primary = self.epoch.primary(view);
         if view > self.view.number || height.0 > self.epoch.tip.height.0 + self.settings.window {
             self.look_up_to(primary);
@@ -42,7 +43,8 @@ impl Replica {
         let known = if view == self.view.number { self.view.proposals.get(&height) } else { early };
         match known {
             Some(known) if (known.view, known.block.height()) == (view, height) => {
-                let (first, second) = (known.signed_claim(primary), proposal.signed_claim(primary));
+                let first = known.signed_claim(primary);
+                let second = proposal.signed_claim(primary);
                 if first.payload != second.payload {
                     self.accuse(Evidence::Proposals(first, second));
                 }
@@ -116,7 +118,8 @@ impl Replica {
                     return None;
                 }
                 let header = entry.block.header();
-                let (height, timestamp_ms) = (header.height, header.timestamp_ms);
+                let height = header.height;
+                let timestamp_ms = header.timestamp_ms;
                 Some(Parent { height, block: *hash, timestamp_ms, result })
             }
             None if self.is_past_anchor() => Some(Parent {
@@ -177,7 +180,8 @@ impl Replica {
     /// Adds a block to this view's chain, and starts storing and executing it. Its Prepare vote is
     /// sent once the block and the vote are durable (R9, R10).
     pub(super) fn accept_block(&mut self, block: &SealedBlock) {
-        let (height, hash) = (block.height(), block.hash());
+        let height = block.height();
+        let hash = block.hash();
         self.view.chain.insert(height, hash);
         self.view.accepted_at.insert(height, self.now.time);
         self.view.primary_heard_at = self.now.time;
@@ -216,7 +220,9 @@ impl Replica {
 
     /// Forms a prepared certificate for each accepted block that has a quorum of Prepare votes (R2).
     pub(super) fn prepare(&mut self) {
-        let (epoch, view, q) = (self.epoch.context.epoch, self.view.number, self.q());
+        let epoch = self.epoch.context.epoch;
+        let view = self.view.number;
+        let q = self.q();
         for (height, block) in &self.view.chain {
             if self.view.prepared.contains_key(height) {
                 continue;

@@ -59,7 +59,8 @@ impl Replica {
         while recent.len() > RECENT_MAX {
             recent.pop_first();
         }
-        let (settings, Config { context, me, .. }) = (Settings { rules, ..Settings::of(&config) }, config);
+        let settings = Settings { rules, ..Settings::of(&config) };
+        let Config { context, me, .. } = config;
         let epoch = EpochState::new(now.time, &settings, context, me, tip);
         let view = ViewState::new(View::ZERO, epoch.first_anchor(), now);
         let mut replica = Self {
@@ -168,7 +169,8 @@ impl Replica {
 
     /// Rebuilds the view state from the vote log, except for this replica's votes.
     fn recorded_view(&self, durable: &DurableState) -> ViewState {
-        let (on_disk, lease) = (PersistId(0), durable.lease.unwrap_or(Height::ZERO));
+        let on_disk = PersistId(0);
+        let lease = durable.lease.unwrap_or(Height::ZERO);
         let anchor = durable.new_view.as_ref().and_then(|new_view| self.anchor_of(new_view));
         let anchor = anchor.unwrap_or(self.view.anchor);
         // R14: a view change that was in progress continues.

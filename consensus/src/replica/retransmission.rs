@@ -127,7 +127,8 @@ impl Replica {
         let now = self.now.time;
         self.epoch.timers.resend.get_or_insert(now + self.settings.status_ms);
         self.epoch.timers.silence = self.silence_ends_at();
-        let (timeout_ms, waits_for) = (self.epoch.timeout.ms(), self.waits_for());
+        let timeout_ms = self.epoch.timeout.ms();
+        let waits_for = self.waits_for();
         if waits_for.is_none() {
             self.view.timer.progress = None;
             if self.view.phase == Phase::Normal {
@@ -274,7 +275,8 @@ impl Replica {
     /// Requests committed blocks from a peer that is ahead. Up to f + 1 peers are asked at once, so
     /// that the faulty ones cannot block the download (R34).
     pub(super) fn sync_with(&mut self, peer: ValidatorIndex, to: Height) {
-        let (now, again_ms) = (self.now.time, self.settings.status_ms);
+        let now = self.now.time;
+        let again_ms = self.settings.status_ms;
         self.epoch.sent.syncs.retain(|_, (_, at)| *at + again_ms > now);
         let free = self.epoch.sent.syncs.len() < self.epoch.quorum().one_honest()
             && !self.epoch.sent.syncs.contains_key(&peer);

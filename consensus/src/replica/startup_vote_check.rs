@@ -121,7 +121,9 @@ impl Seen {
         note: impl Fn(&mut NewestSigned, &Signed<T>),
     ) {
         for one in signatures.iter() {
-            let (payload, signer, signature) = (vote.clone(), one.validator, one.signature);
+            let payload = vote.clone();
+            let signer = one.validator;
+            let signature = one.signature;
             note(self.of(signer), &Signed { payload, signer, signature });
         }
     }

@@ -61,7 +61,8 @@ impl Replica {
             Overdue::Unreported => self.pending.oldest().filter(|_| self.pending.is_full()),
             Overdue::Reported(transaction) => transaction,
         };
-        let (clock, term) = (self.now.clock, &mut self.view.term);
+        let clock = self.now.clock;
+        let term = &mut self.view.term;
         // A clock that is set back must not extend the term.
         term.began = term.began.min(clock);
         term.overdue_since = overdue.map(|_| term.overdue_since.map_or(clock, |since| since.min(clock)));
@@ -78,7 +79,8 @@ impl Replica {
     /// The time before the replica entered the view does not count. Even if every primary's clock seems slow to the others,
     /// each therefore stays in office for a while.
     pub(super) fn check_tip_time(&mut self) {
-        let (tip, view) = (&self.epoch.tip, &self.view);
+        let tip = &self.epoch.tip;
+        let view = &self.view;
         let lag_ms = self.now.clock.0.saturating_sub(tip.timestamp_ms.max(view.term.began).0);
         if lag_ms > LAG_MS && tip.height > view.anchor.height {
             self.end_term(NO_TRANSACTION);

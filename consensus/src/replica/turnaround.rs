@@ -83,7 +83,9 @@ impl Replica {
         if self.view.probes.waiting.is_empty() {
             return;
         }
-        let (now, allowed_ms, mut last) = (self.now.time, self.allowed_turnaround_ms(), None);
+        let now = self.now.time;
+        let allowed_ms = self.allowed_turnaround_ms();
+        let mut last = None;
         let Probes { waiting, slow, .. } = &mut self.view.probes;
         for transaction in block.block().transactions.iter() {
             let place = waiting.iter().position(|(probe, _)| *probe == transaction.id());

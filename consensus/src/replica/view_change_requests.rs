@@ -60,7 +60,8 @@ impl Asks {
     pub(super) fn view_change(&mut self, view_change: &Arc<ViewChange>) -> Option<SignedViewChange> {
         let latest = self.latest.entry(view_change.claims.signer).or_default();
         if let Some(known) = &latest.view_change {
-            let (old, new) = (&known.claims.payload, &view_change.claims.payload);
+            let old = &known.claims.payload;
+            let new = &view_change.claims.payload;
             if old.target == new.target && old != new {
                 return Some(known.claims.clone());
             }

@@ -42,7 +42,8 @@ pub(super) enum Counted {
 
 impl Votes {
     fn slot(&mut self, height: Height, signer: ValidatorIndex) -> &mut Slot {
-        let (slots, index) = (self.slots.entry(height).or_default(), usize::from(signer.0));
+        let slots = self.slots.entry(height).or_default();
+        let index = usize::from(signer.0);
         if slots.len() <= index {
             slots.resize_with(index + 1, Slot::default);
         }

@@ -105,7 +105,8 @@ impl Survivors {
     /// Verifies a key's last message for disaster recovery. Returns the highest certificates that it claims
     /// if the key is in the validator set of the ledger's epoch.
     fn verify(&self, word: &LastWord, holds: SignatureCheck) -> Result<Option<ViewChangeClaims>, SealError> {
-        let (signed, context) = (&word.view_change.claims, &self.context);
+        let signed = &word.view_change.claims;
+        let context = &self.context;
         let claims = signed.payload;
         let bytes = signed_bytes(Domain::ViewChange, context.chain, &claims);
         if claims.target != SEAL_VIEW || !holds(word.key, &bytes, &signed.signature) {
@@ -190,7 +191,8 @@ impl Survivors {
         let certain = match self.up_to(committed.height, committed.block) {
             // A missing descendant proves the tip (R22), and no statement reports a longer ledger.
             Err(SealError::Missing { .. }) if committed.height == self.claims[0].committed.height => {
-                let (certified, given_up) = ((self.tip.0, self.tip_result), Some(committed.height));
+                let certified = (self.tip.0, self.tip_result);
+                let given_up = Some(committed.height);
                 return Ok(Ending { blocks: Vec::new(), certified, given_up });
             }
             certain => certain?,

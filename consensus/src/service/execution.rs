@@ -152,7 +152,8 @@ impl<S: Service> Execution<S> {
     }
 
     fn execute_on(&self, mut state: State<S>, block: &SealedBlock) -> BlockOutcome<S> {
-        let (mut replies, mut receipts) = (Vec::new(), Vec::new());
+        let mut replies = Vec::new();
+        let mut receipts = Vec::new();
         for transaction in block.block().transactions.iter() {
             let reply = self.execute_one(&mut state, transaction).unwrap_or_default();
             receipts.push(receipt_hash(transaction.id(), &reply));

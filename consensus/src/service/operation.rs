@@ -72,7 +72,8 @@ mod tests {
 
     #[test]
     fn an_operation_survives_its_journey_and_nothing_else_is_one() {
-        let (set, key) = (validator_set(4), consensus_key(2));
+        let set = validator_set(4);
+        let key = consensus_key(2);
         let signed = sign(b"put a 1", Nonce(7), CHAIN, &key).unwrap();
         assert!(signed.verify_signatures(CHAIN));
         let expected = Operation { host: ValidatorIndex(2), nonce: Nonce(7), bytes: b"put a 1" };

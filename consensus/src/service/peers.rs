@@ -109,7 +109,8 @@ impl<S: Service, D: Storage> Host<S, D> {
     }
 
     fn show_blocks(&mut self, to: ValidatorIndex, above: Height) -> Result<(), Error> {
-        let (mut blocks, mut bytes) = (Vec::new(), 0);
+        let mut blocks = Vec::new();
+        let mut bytes = 0;
         let mut height = above.next();
         while height <= self.replica.tip().height && blocks.len() < SYNC_BLOCKS_MAX {
             let Some(stored) = self.stored_block(height)? else { break };

@@ -140,7 +140,8 @@ impl Pool {
     /// Returns whether the executable operations, which have no gaps in their nonces, reach a block's limit
     /// on their number or total size.
     pub(super) fn fills(&self, next: &[Nonce], limits: Limits) -> bool {
-        let (mut operations, mut bytes) = (0, 0);
+        let mut operations = 0;
+        let mut bytes = 0;
         for (lane, next) in self.lanes.iter().zip(next) {
             let mut nonce = *next;
             while let Some(waiting) = lane.waiting.get(&nonce) {
@@ -164,7 +165,8 @@ impl Pool {
     /// host in turn, starting at the index `first`, until a limit is reached or none is executable.
     pub(super) fn take(&self, next: &[Nonce], first: usize, limits: Limits) -> Vec<Transaction> {
         let mut next = next.to_vec();
-        let (mut taken, mut bytes) = (Vec::new(), 0);
+        let mut taken = Vec::new();
+        let mut bytes = 0;
         let n = self.lanes.len();
         loop {
             let before = taken.len();

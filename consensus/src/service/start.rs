@@ -141,7 +141,8 @@ fn replay<S: Service, D: Storage>(
         if result != stored.result() {
             return Err(Error::Diverged(height));
         }
-        let (block, timestamp_ms) = (stored.block.hash(), header.timestamp_ms);
+        let block = stored.block.hash();
+        let timestamp_ms = header.timestamp_ms;
         tip = CommittedTip { height, block, result, timestamp_ms, certificate: Some(stored.certificate) };
         ancestors.push_back((height, block, result));
         if ancestors.len() > RECENT_MAX {

@@ -123,7 +123,8 @@ fn evidence() -> Vec<(&'static str, Evidence)> {
     let changes = Box::new((signed_claims(1, claims()), signed_claims(1, bare_claims())));
     let mut unlike = new_view();
     unlike.committed = Some(committed());
-    let (one, two) = (prepare(VIEW, BlockHash([1; 32])), prepare(VIEW, BlockHash([2; 32])));
+    let one = prepare(VIEW, BlockHash([1; 32]));
+    let two = prepare(VIEW, BlockHash([2; 32]));
     let mut forged = two.clone();
     forged.signature.0[7] ^= 1;
     vec![
@@ -140,7 +141,8 @@ fn evidence() -> Vec<(&'static str, Evidence)> {
 
 #[test]
 fn votes_and_evidence() {
-    let (records, set) = (records(), validator_set(4));
+    let records = records();
+    let set = validator_set(4);
     let keys: Vec<_> = set.validators().iter().map(|seat| json!({ "consensus": seat.consensus })).collect();
     let context = EpochContext {
         chain: CHAIN,

@@ -123,13 +123,15 @@ fn p14_a_successor_inherits_collections_and_records_but_no_vault_descriptors() {
         CollectionEntry, CollectionHead, Member, RecordEntry, Terms, VaultDescriptor, VaultsEntry,
     };
 
-    let (identity, record) = (identity_key(0), Commitment([3; 32]));
+    let identity = identity_key(0);
+    let record = Commitment([3; 32]);
     let organisation = OrganisationId(identity.public().0);
     let members = List::new(vec![Member { organisation, writes: true, since_ms: TimestampMs(0) }]).unwrap();
     let name = Text::new("invoices").unwrap();
     let terms =
         Terms { name, version: 1, members, copies: 1, erasers: 1, lifetime_ms: 5, until_ms: TimestampMs(9) };
-    let (id, chain) = (terms.id(), old(3).0.chain);
+    let id = terms.id();
+    let chain = old(3).0.chain;
     let signatures = List::new(vec![terms.sign(chain, id, &identity)]).unwrap();
     let entry = RecordEntry {
         number: 1,
@@ -189,7 +191,8 @@ fn a_state_file_has_these_bytes_and_no_others_are_read() {
     let (of, entries) = old(2);
     let mut expected = [&b"QUORSTAT\x01\x00"[..], &of.chain.0, &of.entries.to_le_bytes()].concat();
     expected.extend(entries.iter().flat_map(|entry| encode(&entry)));
-    let (inheritance, mut bytes) = (Inheritance::new(&of, entries).unwrap(), Vec::new());
+    let inheritance = Inheritance::new(&of, entries).unwrap();
+    let mut bytes = Vec::new();
     inheritance.write(&mut bytes).unwrap();
     assert_eq!(bytes, expected);
     assert_eq!(Inheritance::read(&of, &bytes[..]).unwrap(), inheritance);

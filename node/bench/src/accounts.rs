@@ -161,7 +161,8 @@ mod tests {
 
     #[test]
     fn a_funder_always_has_the_same_senders_and_no_two_are_one() {
-        let (one, other) = (SecretKey::from_seed(&[1; 32]), SecretKey::from_seed(&[2; 32]));
+        let one = SecretKey::from_seed(&[1; 32]);
+        let other = SecretKey::from_seed(&[2; 32]);
         let of = |funder, count| {
             let accounts = Accounts::derive(funder, count, 0, &AtomicBool::new(false)).unwrap();
             accounts.0.iter().map(|account| account.address).collect::<Vec<_>>()

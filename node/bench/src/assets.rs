@@ -49,7 +49,8 @@ pub(crate) fn issue(
 
 /// Returns the id of a new asset, and the step that creates it.
 fn creation(network: &Network, node: &Node) -> Result<(AssetId, Instruction), BenchError> {
-    let (issuer, account) = (network.funder_address(), funding_account(network, node)?);
+    let issuer = network.funder_address();
+    let account = funding_account(network, node)?;
     if !account.roles.has(Roles::ISSUER) {
         return Err(BenchError::Invalid(format!(
             "the funding account {issuer} cannot create the benchmark's asset, because it lacks the role issuer. \

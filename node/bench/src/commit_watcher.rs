@@ -39,7 +39,8 @@ impl Follower<'_> {
     /// Follows the chain until the run is over, and returns the number of blocks that held transactions of
     /// the run.
     pub(crate) fn run(&self) -> u64 {
-        let (mut height, mut blocks) = (self.from, 0);
+        let mut height = self.from;
+        let mut blocks = 0;
         let mut nodes = self.nodes.iter().cycle();
         let Some(mut node) = nodes.next() else { return 0 };
         while !self.over.load(Ordering::Relaxed) {

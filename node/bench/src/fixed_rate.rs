@@ -197,8 +197,11 @@ impl Run<'_> {
     fn watch(&self, all_sent: impl Fn() -> bool) -> (Vec<u64>, Vec<(String, Usage)>) {
         let mut processes = Processes::new(&self.bench.network.nodes);
         processes.sample();
-        let (mut seconds, mut before) = (Vec::new(), 0);
-        let (mut moved, mut committed, mut stopped) = (Instant::now(), 0, None);
+        let mut seconds = Vec::new();
+        let mut before = 0;
+        let mut moved = Instant::now();
+        let mut committed = 0;
+        let mut stopped = None;
         loop {
             std::thread::sleep(LOOK_EVERY);
             let elapsed = self.elapsed();
@@ -209,7 +212,8 @@ impl Run<'_> {
                 processes.sample();
                 self.tell(elapsed);
             }
-            let (sent, now_committed) = (all_sent(), self.tally.committed());
+            let sent = all_sent();
+            let now_committed = self.tally.committed();
             if !sent || now_committed != committed {
                 (moved, committed) = (Instant::now(), now_committed);
             }
@@ -230,7 +234,8 @@ impl Run<'_> {
         let mut timeline = self.timeline.lock().unwrap_or_else(PoisonError::into_inner);
         timeline.close_until(elapsed);
         let last = timeline.seconds.last().copied().unwrap_or_default();
-        let (submitted, committed) = (self.tally.submitted(), self.tally.committed());
+        let submitted = self.tally.submitted();
+        let committed = self.tally.committed();
         self.bench.output.progress(&format!(
             "{:4} s  submitted {submitted}  committed {committed}  {:6} tx/s  p50 {:.1} ms  p99 {:.1} ms  \
              pending {}",

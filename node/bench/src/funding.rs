@@ -59,7 +59,8 @@ fn top_up(
     stop: &AtomicBool,
 ) -> Result<(), BenchError> {
     let sender = wallet.address().account();
-    let (nonce, payment) = (node.client.account(sender)?.nonce, transfer(network.funder_address(), amount));
+    let nonce = node.client.account(sender)?.nonce;
+    let payment = transfer(network.funder_address(), amount);
     let signed = TransactionBody::new(network.chain, sender, nonce, vec![payment]).and_then(|body| {
         let message = signed_bytes(Domain::Transaction, network.chain, &body);
         Transaction::with_witnesses(body, vec![KeyWitness::sign_secp256k1(wallet, &message)])

@@ -57,9 +57,10 @@ impl Hostile {
     /// Fails only if a transaction cannot be built, which does not happen with the account's own key.
     pub(crate) fn new(account: &Account, chain: ChainId) -> Result<Self, BenchError> {
         let made = |number: u64, wrong: bool| {
-            let memo = Bytes::default();
-            let (to, asset, amount) = (account.address, AssetId::NATIVE, Amount(1));
-            let transfer = Instruction::Transfer { to, asset, amount, memo };
+            let to = account.address;
+            let amount = Amount(1);
+            let transfer =
+                Instruction::Transfer { to, asset: AssetId::NATIVE, amount, memo: Bytes::default() };
             // The account's next nonce never comes.
             let nonce = Nonce(account.nonce.0 + 1 + number);
             let body = TransactionBody::new(chain, account.address, nonce, vec![transfer])?;

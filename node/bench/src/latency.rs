@@ -84,7 +84,8 @@ pub(crate) struct Timeline {
 impl Timeline {
     /// Creates an empty timeline for a run of the given duration.
     pub(crate) fn new(window: Duration) -> Self {
-        let (all, current) = (Latencies::new(), Latencies::new());
+        let all = Latencies::new();
+        let current = Latencies::new();
         let (pause, blocks_seen) = Default::default();
         Self { all, seconds: Vec::new(), in_time: 0, pause, window, current, blocks_seen }
     }
@@ -116,7 +117,8 @@ impl Timeline {
     /// Finalises the statistics of all seconds that have ended by `now`.
     pub(crate) fn close_until(&mut self, now: Duration) {
         while (self.seconds.len() as u64) < now.as_secs() {
-            let (p50_ms, p99_ms) = (self.current.percentile_ms(50.0), self.current.percentile_ms(99.0));
+            let p50_ms = self.current.percentile_ms(50.0);
+            let p99_ms = self.current.percentile_ms(99.0);
             self.seconds.push(Second { committed: self.current.count(), p50_ms, p99_ms });
             self.current.clear();
         }

@@ -59,7 +59,8 @@ pub fn run(options: &Options, output: Output) -> Result<(), BenchError> {
         let most =
             if matches!(kind, Kind::Data | Kind::Service) { DATA_VALUE_BYTES_MAX } else { MEMO_BYTES_MAX };
         if options.payload > most {
-            let (asked, kind) = (options.payload, kind.name());
+            let asked = options.payload;
+            let kind = kind.name();
             return Err(BenchError::Invalid(format!(
                 "--payload {asked} is too large. A {kind} transaction can carry at most {most} bytes"
             )));

@@ -75,9 +75,12 @@ impl Trials {
 /// Searches for the peak rate. Returns the best run at the highest sustained rate, or the run with the most
 /// commits if no rate was sustained, together with the result of each trial run.
 pub(crate) fn find(bench: &mut Bench<'_>) -> Result<(Figures, Vec<Step>), BenchError> {
-    let (mut search, mut trials, mut steps) = (Search::default(), Trials::default(), Vec::new());
+    let mut search = Search::default();
+    let mut trials = Trials::default();
+    let mut steps = Vec::new();
     // The best run overall with its rate's verdict, and the best run at the current rate.
-    let (mut best, mut current) = (None::<(bool, Figures)>, None::<Figures>);
+    let mut best = None::<(bool, Figures)>;
+    let mut current = None::<Figures>;
     let mut next = Some(bench.options.rate);
     while let Some(rate) = next.filter(|_| steps.len() < STEPS_MAX * TRIALS) {
         let tried = if steps.is_empty() { Ok(()) } else { bench.refresh() };
@@ -126,7 +129,9 @@ mod tests {
 
     /// Returns the rates that the search tries on a network that sustains `peak`, and the rate that it finds.
     fn tried(from: u32, peak: u32) -> (Vec<u32>, Option<u32>) {
-        let (mut search, mut rates, mut next) = (Search::default(), Vec::new(), Some(from));
+        let mut search = Search::default();
+        let mut rates = Vec::new();
+        let mut next = Some(from);
         while let Some(rate) = next.filter(|_| rates.len() < STEPS_MAX) {
             rates.push(rate);
             search.note(rate, rate <= peak);

@@ -68,7 +68,8 @@ impl Figures {
 
     /// Renders the results as human-readable text.
     pub(crate) fn text(&self, steps: &[Step]) -> String {
-        let (account, all) = (&self.account, &self.timeline.all);
+        let account = &self.account;
+        let all = &self.timeline.all;
         let ms = |percent| format!("{:.1} ms", all.percentile_ms(percent));
         let mut rows = vec![
             ("offered", format!("{} tx/s for {:.0} s", self.rate, self.duration.as_secs_f64())),
@@ -176,10 +177,12 @@ impl Figures {
 
     /// Renders the results as JSON.
     pub(crate) fn json(&self, steps: &[Step]) -> Value {
-        let (account, all) = (&self.account, &self.timeline.all);
+        let account = &self.account;
+        let all = &self.timeline.all;
         let round = |value: f64| (value * 1000.0).round() / 1000.0;
         let process = |(name, usage): &(String, Usage)| {
-            let (cpu, rss) = (round(usage.cpu_mean()), round(usage.rss_max()));
+            let cpu = round(usage.cpu_mean());
+            let rss = round(usage.rss_max());
             let each = round(usage.cpu.as_secs_f64() * 1e6 / account.committed.max(1) as f64);
             json!({
                 "name": name, "cpu_percent_mean": cpu, "cpu_us_per_committed": each, "rss_mib_max": rss,

@@ -33,7 +33,8 @@ impl Schedule {
 
     /// When transaction `number` is due, from the start.
     pub(crate) fn due(self, number: usize) -> Duration {
-        let (rate, number) = (u64::from(self.rate), number as u64);
+        let rate = u64::from(self.rate);
+        let number = number as u64;
         let part = Duration::from_nanos(number % rate * 1_000_000_000 / rate);
         Duration::from_secs(number / rate) + part
     }

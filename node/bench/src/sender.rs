@@ -158,7 +158,8 @@ impl Lane<'_> {
 
     /// Returns the positions of the due transactions that fit into one request, with retries first.
     fn due(&self, progress: &mut Progress, now: Instant) -> Vec<usize> {
-        let (mut places, mut bytes) = (Vec::new(), 0);
+        let mut places = Vec::new();
+        let mut bytes = 0;
         let all = self.schedule.of_lane(self.number);
         loop {
             let again = progress.again.first().copied().filter(|(when, _)| *when <= now);
@@ -297,7 +298,8 @@ mod tests {
     #[test]
     fn without_retries_a_rejected_transaction_takes_the_next_place_and_counts_again() {
         with_lane(|lane| {
-            let (lane, mut progress) = (Lane { no_retry: true, ..*lane }, Progress::default());
+            let lane = Lane { no_retry: true, ..*lane };
+            let mut progress = Progress::default();
             let first = lane.due(&mut progress, lane.due_at(2));
             first.iter().for_each(|place| lane.tally.send(*place));
             let error = serde_json::json!({ "code": 1007, "message": "", "data": { "reason": "busy", "retry_after": 1 } });

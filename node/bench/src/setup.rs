@@ -58,7 +58,8 @@ pub(crate) fn commit(
     let Some(node) = network.nodes.first() else { return Ok(()) };
     let mut transactions = transactions.into_iter().peekable();
     while transactions.peek().is_some() {
-        let (from, mut ids) = (node.client.status()?.height.next(), BTreeSet::new());
+        let from = node.client.status()?.height.next();
+        let mut ids = BTreeSet::new();
         for transaction in transactions.by_ref().take(TOGETHER) {
             let transaction = transaction.map_err(|error| {
                 BenchError::Invalid(format!("cannot build a transaction that prepares the run: {}", error.0))

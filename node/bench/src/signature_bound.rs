@@ -26,7 +26,8 @@ pub(crate) fn limit_per_s(validators: usize) -> f64 {
 
 /// Returns the number of transactions that one thread signs and verifies during the measurement.
 fn count(validators: usize, start: Instant) -> usize {
-    let (chain, key) = (ChainId([1; 32]), |number: usize| SecretKey::from_seed(&[number as u8; 32]));
+    let chain = ChainId([1; 32]);
+    let key = |number: usize| SecretKey::from_seed(&[number as u8; 32]);
     // As many keys as a batch has signatures: accounts differ. They are remembered, as a node remembers those of the load.
     let keys: Vec<_> = (0..TOGETHER).map(key).collect();
     let public: Vec<_> = keys.iter().map(SecretKey::public).collect();

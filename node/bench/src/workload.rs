@@ -119,7 +119,8 @@ pub(crate) fn sign(
     schedule: Schedule,
     stop: &AtomicBool,
 ) -> Result<Work, BenchError> {
-    let (count, lanes) = (schedule.count(), schedule.lanes());
+    let count = schedule.count();
+    let lanes = schedule.lanes();
     if count > SIGNED_AHEAD_MAX {
         return Err(BenchError::Invalid(format!(
             "--rate multiplied by --duration is {count} transactions, but the benchmark can sign at most \
@@ -159,7 +160,8 @@ fn sign_lane(
     stop: &AtomicBool,
 ) -> Result<(LaneWork, Vec<ShortId>), DecodeError> {
     let count = schedule.of_lane(lane);
-    let (mut work, mut ids) = (LaneWork::default(), Vec::new());
+    let mut work = LaneWork::default();
+    let mut ids = Vec::new();
     for place in 0..count {
         if place % LOOK_EVERY == 0 && stop.load(Ordering::Relaxed) {
             break;
@@ -200,8 +202,10 @@ fn make(
     lanes: usize,
     number: usize,
 ) -> Result<Transaction, DecodeError> {
-    let (at, round) = (number % accounts.len(), number / accounts.len());
-    let (own, next) = (&accounts[at], &accounts[(at + lanes) % accounts.len()]);
+    let at = number % accounts.len();
+    let round = number / accounts.len();
+    let own = &accounts[at];
+    let next = &accounts[(at + lanes) % accounts.len()];
     let nonce = Nonce(own.nonce.0 + round as u64);
     let kind = recipe.mix.get((number + round) % recipe.mix.len().max(1)).copied().unwrap_or(Kind::Transfer);
     let text = vec![b'x'; recipe.payload];

@@ -277,8 +277,9 @@ mod tests {
     #[test]
     fn a_restricted_token_closes_the_api_and_is_never_listed_as_a_full_one() {
         let organisation = quorate_types::OrganisationId([1; 32]);
-        let (mut narrow, mut expiring, mut metrics) =
-            (Rights::new(true, true), Rights::new(true, true), Rights::default());
+        let mut narrow = Rights::new(true, true);
+        let mut expiring = Rights::new(true, true);
+        let mut metrics = Rights::default();
         narrow.limit = Some(quorate_rpc::AccountLimit::Organisation(organisation));
         expiring.expires = Some(SystemTime::UNIX_EPOCH + YEAR_10000 - Duration::from_secs(1));
         metrics.metrics = true;

@@ -126,7 +126,8 @@ mod tests {
 
     #[test]
     fn the_default_budget_keeps_the_defaults_of_the_libraries() {
-        let (derived, default) = (ConfigFile::default().ledger().unwrap(), LedgerOptions::default());
+        let derived = ConfigFile::default().ledger().unwrap();
+        let default = LedgerOptions::default();
         assert_eq!((derived.cache_bytes, derived.lag_bytes), (default.cache_bytes, default.lag_bytes));
         let upkeep = ConfigFile::default().keeping().unwrap().upkeep;
         assert_eq!(upkeep.sort_bytes, UpkeepOptions::default().sort_bytes);

@@ -143,7 +143,8 @@ impl NodeConfig {
         let Some(listen) = self.admin_listen else { return Ok(None) };
         let secret = api_tokens::admin(&self.home)?;
         let tokens = Tokens::new(&[Token::new("operator", &secret, true, true)]);
-        let (tls, sso) = (self.rpc.tls.clone(), self.rpc.sso.clone());
+        let tls = self.rpc.tls.clone();
+        let sso = self.rpc.sso.clone();
         Ok(Some(ServerConfig { tokens, tls, sso, ..ServerConfig::new(listen) }))
     }
 
@@ -286,7 +287,8 @@ mod tests {
         assert_eq!(example.rpc_requests_per_second, Some(REQUESTS_PER_SECOND));
         assert_eq!(example.disk_reserve_bytes, Some(DISK_RESERVE_BYTES));
         assert_eq!(example.log.as_deref(), Some(LOG));
-        let (shown, default) = (example.ledger().unwrap(), LedgerOptions::default());
+        let shown = example.ledger().unwrap();
+        let default = LedgerOptions::default();
         assert_eq!(format!("{shown:?}"), format!("{default:?}"));
         assert_eq!(shown.scrub_interval, default.scrub_interval);
     }

@@ -134,7 +134,8 @@ mod tests {
 
     #[test]
     fn r54_a_clean_copy_takes_the_place_of_a_named_file() {
-        let (home, clean) = (Path::new("/home"), tempfile::tempdir().unwrap());
+        let home = Path::new("/home");
+        let clean = tempfile::tempdir().unwrap();
         let copy = clean.path().join(crate::named_files::clean_copy_name("ca.pem".as_ref()));
         std::fs::write(&copy, "").unwrap();
         let text = "tls_certificate = '/etc/node.crt'\ntls_key = 'node.key'\ntls_client_ca = 'ca.pem'";

@@ -42,7 +42,8 @@ mod tests {
         assert!(settings("").validate().unwrap_err().to_string().starts_with("[sso]: no login"));
         assert!(toml::from_str::<ConfigFile>(&format!("{TABLE}[[sso.rule]]\nread = true")).is_err());
 
-        let (home, clean) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+        let home = tempfile::tempdir().unwrap();
+        let clean = tempfile::tempdir().unwrap();
         let load = |settings: &ConfigFile| {
             let sso = settings.load_sso(home.path(), Some(clean.path()));
             sso.map(|sso| format!("{sso:?}")).map_err(|error| error.to_string())

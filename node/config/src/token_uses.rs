@@ -86,7 +86,8 @@ mod tests {
     fn uses_are_written_at_most_once_a_minute_and_outlast_a_restart() {
         let home = tempfile::tempdir().unwrap();
         fs::create_dir(home.path().join("data")).unwrap();
-        let (busy, idle) = (Token::new("busy", "a", true, true), Token::new("idle", "b", true, true));
+        let busy = Token::new("busy", "a", true, true);
+        let idle = Token::new("idle", "b", true, true);
         let live = |of_busy, of_idle| {
             BTreeMap::from([(busy.blake3.clone(), of_busy), (idle.blake3.clone(), of_idle)])
         };

@@ -77,7 +77,8 @@ pub(crate) fn settings_to_vote(options: &Options) -> Result<Option<Vec<Setting>>
 /// Rejects options that contradict the genesis document of an existing devnet.
 pub(crate) fn check_unchanged(options: &Options, genesis: &Genesis) -> Result<(), DevnetError> {
     let mode = genesis.contracts().unwrap_or_default().mode;
-    let (version, idle_ms) = (genesis.rules(), genesis.parameters().max_idle_ms);
+    let version = genesis.rules();
+    let idle_ms = genesis.parameters().max_idle_ms;
     let (option, value) =
         if options.protocol_version.is_some_and(|wanted| wanted != version && wanted != RULES_LATEST) {
             ("--protocol-version", version.to_string())

@@ -132,7 +132,8 @@ pub(crate) fn connect(dir: &Path) -> Result<UnixStream, DevnetError> {
 }
 
 fn ask(dir: &Path, request: &Request) -> Result<Answer, DevnetError> {
-    let (path, mut stream) = (socket_path(dir), connect(dir)?);
+    let path = socket_path(dir);
+    let mut stream = connect(dir)?;
     let talk = || -> std::io::Result<Answer> {
         stream.set_read_timeout(Some(ANSWER_TIMEOUT))?;
         stream.write_all((serde_json::to_string(&request)? + "\n").as_bytes())?;

@@ -165,7 +165,8 @@ async fn serve(door: TcpListener, target: SocketAddr, [caller, called]: [Arc<Sit
         };
         let Ok(far) = TcpStream::connect(target).await else { continue };
         let _ = (near.set_nodelay(true), far.set_nodelay(true));
-        let (near, far) = (near.into_split(), far.into_split());
+        let near = near.into_split();
+        let far = far.into_split();
         tokio::spawn(carry(near.0, far.1, Arc::clone(&caller), Arc::clone(&called)));
         tokio::spawn(carry(far.0, near.1, Arc::clone(&called), Arc::clone(&caller)));
     }

@@ -34,7 +34,8 @@ pub(crate) fn generate(folder: &Folder, plan: Plan, settings: ChainSettings) -> 
     let dir = folder.absolute();
     let mut cards = Vec::new();
     for index in plan.indices() {
-        let (name, home) = (Plan::name(index), dir.join(Plan::name(index)));
+        let name = Plan::name(index);
+        let home = dir.join(Plan::name(index));
         cards.push(member::create(&home, &name, &plan.p2p(index).to_string(), None)?);
         keep_identity(dir, index)?;
     }

@@ -194,11 +194,13 @@ impl<'a> Supervisor<'a> {
 
     /// Starts an additional validator and adds it to the devnet.
     fn grow(&mut self, options: &[String]) -> Result<Answer, DevnetError> {
-        let (index, plan) = (self.plan.validators, self.plan.one_more()?);
+        let index = self.plan.validators;
+        let plan = self.plan.one_more()?;
         let ethereum = free_ethereum_address(plan, index, self.output);
         let validator = Validator::start(&self.program, self.folder.absolute(), index, ethereum, options)?;
         self.folder.mark_generated(plan)?;
-        let (pid, rpc) = (validator.pid(), plan.url(index));
+        let pid = validator.pid();
+        let rpc = plan.url(index);
         self.plan = plan;
         self.validators.push(validator);
         self.manifest().write(self.folder)?;

@@ -136,7 +136,8 @@ pub(crate) fn furnish(dir: &Path, plan: Plan, index: u16) -> Result<String, Devn
         return Ok(String::new());
     };
     let home = dir.join(Plan::name(index));
-    let (copy, key_file) = (vault_key_copy(dir, index), home.join("vault.key"));
+    let copy = vault_key_copy(dir, index);
+    let key_file = home.join("vault.key");
     if !copy.exists() {
         KeyFile::generate(KeyKind::Network).write_new(&copy)?;
     }

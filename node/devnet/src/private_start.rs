@@ -81,8 +81,10 @@ impl PrivateStart {
     }
 
     fn steps(&self) -> Result<Vec<Instruction>, DevnetError> {
-        let (collection, terms) = (self.setup.collection, first_terms(&self.setup.organisations)?);
-        let (mut steps, mut signatures) = (Vec::new(), Vec::new());
+        let collection = self.setup.collection;
+        let terms = first_terms(&self.setup.organisations)?;
+        let mut steps = Vec::new();
+        let mut signatures = Vec::new();
         for one in &self.setup.organisations {
             let identity = KeyFile::load(&one.identity_file, KeyKind::Identity)?.into_secret();
             let address = Text::new(one.vault_address.as_str()).map_err(unencodable)?;

@@ -97,7 +97,8 @@ fn for_private_data(setup: &PrivateSetup, folder: &Folder) -> Vec<String> {
 /// the command line.
 fn transfer(manifest: &Manifest, folder: &Folder) -> Option<String> {
     let [from, to] = manifest.accounts.first_chunk()?;
-    let (key, rpc) = (account_path(folder.given(), &from.name), &manifest.validators.first()?.rpc);
+    let key = account_path(folder.given(), &from.name);
+    let rpc = &manifest.validators.first()?.rpc;
     Some(format!(
         "{} tx transfer --key {} --to {} --amount 5 --rpc {rpc}",
         program(),

@@ -85,7 +85,8 @@ impl<'a> Operator<'a> {
 
     /// Asks the devnet to start a node that has no ledger yet, and returns its process id.
     fn first_start(&self, index: u16) -> Result<u32, DevnetError> {
-        let (status, home) = (self.status()?, self.home(index));
+        let status = self.status()?;
+        let home = self.home(index);
         let options: Vec<_> =
             status["start_with"].as_array().into_iter().flatten().filter_map(Value::as_str).collect();
         self.show(&[&["node", "--home", &home], &options[..]].concat())?;
@@ -116,13 +117,15 @@ impl<'a> Operator<'a> {
 pub fn join(dir: &Path, output: Output) -> Result<(), DevnetError> {
     let operator = Operator::new(dir, output)?;
     operator.check_links()?;
-    let (status, plan) = (operator.status()?, operator.plan);
+    let status = operator.status()?;
+    let plan = operator.plan;
     let seats = status["seats"].as_array().map_or(&[][..], Vec::as_slice);
     let has_seat = |index: &u16| seats.iter().any(|seat| seat["name"] == Plan::name(*index));
     let approvals = |index| dir.join(Plan::name(index)).join("approvals");
     let interrupted = plan.indices().last().filter(|last| approvals(*last).exists() && !has_seat(last));
     let index = interrupted.map_or_else(|| plan.one_more().map(|_| plan.validators), Ok)?;
-    let (name, home) = (Plan::name(index), operator.home(index));
+    let name = Plan::name(index);
+    let home = operator.home(index);
     let card = member::card_path(Path::new(&home));
     if !card.exists() {
         operator.run(&[
@@ -138,7 +141,8 @@ pub fn join(dir: &Path, output: Output) -> Result<(), DevnetError> {
     }
     furnish(dir, plan, index)?;
     keep_identity(dir, index)?;
-    let (folder, rpc) = (approvals(index), &operator.member()?.rpc);
+    let folder = approvals(index);
+    let rpc = &operator.member()?.rpc;
     std::fs::create_dir_all(&folder).map_err(DevnetError::file("create the directory", &folder))?;
     let mut arguments = Vec::new();
     for member in plan.indices().filter(has_seat) {
@@ -146,8 +150,10 @@ pub fn join(dir: &Path, output: Output) -> Result<(), DevnetError> {
             arguments.extend(["--without".to_owned(), Plan::name(member)]);
             continue;
         }
-        let (own, out) = (operator.home(member), text(&folder.join(Plan::name(member) + ".yes")));
-        let (card, identity) = (text(&card), text(&identity_path(dir, member)));
+        let own = operator.home(member);
+        let out = text(&folder.join(Plan::name(member) + ".yes"));
+        let card = text(&card);
+        let identity = text(&identity_path(dir, member));
         operator.run(&[
             "validator",
             "approve",
@@ -165,7 +171,8 @@ pub fn join(dir: &Path, output: Output) -> Result<(), DevnetError> {
     }
     let running = operator.manifest.validators.get(usize::from(index)).filter(|_| operator.is_up(index));
     let pid = running.map_or_else(|| operator.first_start(index), |seat| Ok(seat.pid))?;
-    let (key, rpc) = (operator.account(), plan.url(index));
+    let key = operator.account();
+    let rpc = plan.url(index);
     let arguments: Vec<_> = arguments.iter().map(String::as_str).collect();
     operator.run(
         &[&["validator", "join"], &arguments[..], &["--home", &home, "--key", &key, "--rpc", &rpc]].concat(),
@@ -199,8 +206,9 @@ pub fn restart(dir: &Path, index: u16, output: Output) -> Result<(), DevnetError
         Plan::name(index)
     ))?;
     furnish(dir, operator.plan, index)?;
-    let (identity, key, rpc) =
-        (text(&identity_path(dir, index)), operator.account(), &operator.member()?.rpc);
+    let identity = text(&identity_path(dir, index));
+    let key = operator.account();
+    let rpc = &operator.member()?.rpc;
     operator.run(&[
         "validator",
         "renew",

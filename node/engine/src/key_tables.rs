@@ -86,7 +86,8 @@ mod tests {
     fn signed(secret: Scalar, nonce: Scalar, torsion: [usize; 2], message: &[u8]) -> (PublicKey, Signature) {
         let encoded =
             |scalar, torsion: usize| (EdwardsPoint::mul_base(&scalar) + EIGHT_TORSION[torsion]).compress().0;
-        let (key, r) = (encoded(secret, torsion[0]), encoded(nonce, torsion[1]));
+        let key = encoded(secret, torsion[0]);
+        let r = encoded(nonce, torsion[1]);
         let s = nonce + scalar([&r[..], &key, message].concat()) * secret;
         (PublicKey(key), Signature([r, s.to_bytes()].concat().try_into().unwrap()))
     }
@@ -118,7 +119,8 @@ mod tests {
             assert!(!strict(key, b"vote", &changed), "{bit}");
         }
         // The order of the group is one more than the largest scalar.
-        let (mut unreduced, mut sum) = (signature, 1);
+        let mut unreduced = signature;
+        let mut sum = 1;
         for (byte, added) in unreduced.0[32..].iter_mut().zip((-Scalar::ONE).to_bytes()) {
             sum += u16::from(*byte) + u16::from(added);
             (*byte, sum) = (sum as u8, sum >> 8);

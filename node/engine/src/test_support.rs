@@ -54,14 +54,16 @@ pub(crate) fn wallet() -> quorate_types::crypto::ecdsa::Secp256k1Key {
 
 /// Returns an Ethereum transaction from [`wallet`] to itself, for the EVM chain id 1.
 pub(crate) fn ethereum(nonce: u64, gas: u64) -> Transaction {
-    let (key, address) = (wallet(), wallet().address());
+    let key = wallet();
+    let address = wallet().address();
     let raw = quorate_types::contracts::sign_ethereum_transaction(&key, 1, nonce, gas, Some(address), 0, &[]);
     Transaction::wrap_ethereum(CHAIN, address, &raw).unwrap()
 }
 
 /// Returns a transaction that carries the signature of a different transaction.
 pub(crate) fn forged(nonce: u64) -> Transaction {
-    let (body, other) = (transaction(nonce, 1).body().clone(), transaction(nonce, 2));
+    let body = transaction(nonce, 1).body().clone();
+    let other = transaction(nonce, 2);
     let signatures = other.signed_messages(&[]).map(|one| (one.key, one.signature)).collect();
     Transaction::with_signatures(body, signatures).unwrap()
 }

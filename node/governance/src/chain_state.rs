@@ -75,7 +75,8 @@ impl ChainState {
     /// Queries a node for the current state.
     pub fn ask(node: &Client) -> Result<Self, GovernanceError> {
         let first = node.ask(&Validators::default())?;
-        let (height, mut all) = (Some(first.height).into(), first.value);
+        let height = Some(first.height).into();
+        let mut all = first.value;
         for page in 2.. {
             if all.validators.len() >= VALIDATORS_MAX.min(all.total as usize) {
                 break;
@@ -87,8 +88,8 @@ impl ChainState {
             all.validators.extend(more);
         }
         let set = ValidatorSet::new(all.validators.into_iter().map(|seat| seat.validator).collect());
-        let (set, status) =
-            (set.map_err(|error| GovernanceError::Invalid(error.to_string()))?, node.status()?);
+        let set = set.map_err(|error| GovernanceError::Invalid(error.to_string()))?;
+        let status = node.status()?;
         Ok(Self {
             node: node.clone(),
             id: status.chain_id,
@@ -148,7 +149,8 @@ impl ChainState {
 
     /// Finds the validator with the given name or identity key.
     pub fn named(&self, name: &str) -> Result<&Validator, GovernanceError> {
-        let (seats, key) = (self.set.validators(), name.parse().ok());
+        let seats = self.set.validators();
+        let key = name.parse().ok();
         let by_key = key.and_then(|key| self.set.seat_of(key));
         let by_name: Vec<_> = seats.iter().filter(|seat| &*seat.name == name).collect();
         match (by_key, &by_name[..]) {

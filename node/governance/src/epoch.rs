@@ -13,7 +13,8 @@ pub fn first_result(genesis: &GenesisState) -> Result<ResultHash, GovernanceErro
 
 /// Returns the epoch of the next block.
 pub fn at_tip(reader: &Reader, first_result: ResultHash) -> Result<EpochContext, GovernanceError> {
-    let (chain, tip) = (reader.chain(), reader.tip());
+    let chain = reader.chain();
+    let tip = reader.tip();
     let mut context = EpochContext {
         chain,
         epoch: tip.epoch,

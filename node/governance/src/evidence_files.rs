@@ -70,7 +70,8 @@ impl EvidenceFile {
     /// Fails if the file cannot be moved.
     pub fn acknowledge(&self, directory: &Path) -> Result<PathBuf, PlatformError> {
         let acknowledged = directory.join(ACKNOWLEDGED);
-        let (from, to) = (self.path(directory), self.path(&acknowledged));
+        let from = self.path(directory);
+        let to = self.path(&acknowledged);
         let rename = || {
             fs::create_dir_all(&acknowledged)?;
             sync_name(&acknowledged)?;

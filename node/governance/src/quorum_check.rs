@@ -98,7 +98,8 @@ impl Reachability {
                 )
             }
             Missing::Quorum(down) => {
-                let (quorum, down) = (set.quorum(), down.iter().filter_map(|index| set.get(*index)));
+                let quorum = set.quorum();
+                let down = down.iter().filter_map(|index| set.get(*index));
                 let down: Vec<_> = down.map(|seat| self.why_not(seat)).collect();
                 format!(
                     "{when}, {} of {} validators are needed, but {}. Fix that first. Run `quorate why` for \
@@ -153,9 +154,11 @@ impl Reachability {
             Some(program) => Some(format!("{} runs release {}", shown(&seat.name), shown(program))),
             None => is_upgrade.then(|| format!("{} is not connected to the queried node", shown(&seat.name))),
         };
-        let (mut obstacles, mut left_out) = (Vec::new(), Vec::new());
+        let mut obstacles = Vec::new();
+        let mut left_out = Vec::new();
         // The validators with an obstacle that `without` does not name, and the options that would name them.
-        let (mut outdated, mut options) = (Vec::new(), Vec::new());
+        let mut outdated = Vec::new();
+        let mut options = Vec::new();
         for seat in set.validators() {
             let is_named = without.contains(&seat.identity);
             if let Some(why) = obstacle(seat) {

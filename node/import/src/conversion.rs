@@ -117,7 +117,8 @@ impl Snapshot {
         if !survey.misfits.is_empty() {
             return invalid("parts of the state do not fit");
         }
-        let (work, progress) = (&self.work, &Progress::new(show));
+        let work = &self.work;
+        let progress = &Progress::new(show);
         progress.show("converting the state");
         work.database
             .execute("CREATE TEMP TABLE entries (key_hash BLOB, value_hash BLOB, entry BLOB)", [])?;

@@ -89,7 +89,8 @@ impl Log {
         let first = settings.log().to_owned();
         let (filtered, filter) = reload::Layer::new(parse(&first)?);
         let (lines, written) = background_writer(std::io::stderr());
-        let (budget, lost) = (Budget::default(), lines.error_counter());
+        let budget = Budget::default();
+        let lost = lines.error_counter();
         let text = tracing_subscriber::fmt::layer().with_writer(lines);
         let json = settings.log_json.unwrap_or(false);
         let text = if json { text.json().boxed() } else { text.with_ansi(false).boxed() };
@@ -120,7 +121,8 @@ impl Log {
 
     /// Reloads the filter from config.toml at each signal, and periodically reports suppressed and dropped lines.
     pub async fn follow(self, mut signals: Signal, home: PathBuf) {
-        let (mut tell, mut lost) = (tokio::time::interval(TELL_EVERY), 0);
+        let mut tell = tokio::time::interval(TELL_EVERY);
+        let mut lost = 0;
         loop {
             tokio::select! {
                 signal = signals.recv() => match signal {

@@ -147,7 +147,8 @@ mod tests {
 
     #[test]
     fn each_kind_of_line_about_each_peer_has_a_share_and_the_rest_is_counted() {
-        let (budget, count) = (Budget::default(), Arc::new(AtomicU32::new(0)));
+        let budget = Budget::default();
+        let count = Arc::new(AtomicU32::new(0));
         let log = tracing_subscriber::registry().with(Count(Arc::clone(&count)).with_filter(budget.clone()));
         tracing::subscriber::with_default(log, || {
             for _ in 0..AT_ONCE_MAX + 7 {

@@ -42,7 +42,8 @@ pub fn of_certificate(certificate: &[u8]) -> Option<TimestampMs> {
 }
 
 fn elements(sequence: AnyRef<'_>) -> Option<Vec<AnyRef<'_>>> {
-    let (mut reader, mut elements) = (SliceReader::new(sequence.value()).ok()?, Vec::new());
+    let mut reader = SliceReader::new(sequence.value()).ok()?;
+    let mut elements = Vec::new();
     while !reader.is_finished() {
         elements.push(AnyRef::decode(&mut reader).ok()?);
     }

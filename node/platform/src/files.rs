@@ -214,7 +214,8 @@ mod tests {
     #[test]
     fn a_file_that_is_replaced_keeps_its_link_and_its_mode() {
         let folder = tempfile::tempdir().unwrap();
-        let (file, link) = (folder.path().join("file"), folder.path().join("link"));
+        let file = folder.path().join("file");
+        let link = folder.path().join("link");
         fs::write(&file, "old").unwrap();
         fs::set_permissions(&file, Permissions::from_mode(0o660)).unwrap();
         std::os::unix::fs::symlink(&file, &link).unwrap();

@@ -74,7 +74,8 @@ fn ignores_hangup() -> bool {
 pub fn stop_signals() -> Result<StopSignals, PlatformError> {
     let listen = |kind| signal(kind).map_err(PlatformError::system("cannot install the signal handlers"));
     let hangup = if ignores_hangup() { None } else { Some(listen(SignalKind::hangup())?) };
-    let (interrupt, terminate) = (listen(SignalKind::interrupt())?, listen(SignalKind::terminate())?);
+    let interrupt = listen(SignalKind::interrupt())?;
+    let terminate = listen(SignalKind::terminate())?;
     Ok(StopSignals { interrupt, terminate, hangup })
 }
 

@@ -125,7 +125,8 @@ pub fn write(path: &Path, file: &AccountKeyFile) -> Result<(), Error> {
 
 /// Returns the address and the name of a key, as text and as JSON.
 pub fn describe(path: Option<&Path>, public: PublicKey) -> (String, Value) {
-    let (address, kind) = (AccountId::from(public), KeyKind::of(public));
+    let address = AccountId::from(public);
+    let kind = KeyKind::of(public);
     let mut rows = vec![("address", address.bech32m())];
     let mut json = json!({ "address": address, "bech32m": address.bech32m() });
     if let Some(wallet) = address.wallet_address() {

@@ -37,7 +37,8 @@ const LEDGER: [&str; 3] = ["chain", "journal/chain", "state"];
 
 /// Writes a backup of the ledger in a node directory to a new file, or to standard output if `to` is `-`. The node may be running.
 pub fn create(home: &Path, to: &Path, user: &dyn User) -> Result<Backup, Error> {
-    let (genesis, mut meter) = (genesis_state(&home.join("genesis.json"))?, user.meter()?);
+    let genesis = genesis_state(&home.join("genesis.json"))?;
+    let mut meter = user.meter()?;
     // The backup keeps the journal segments above the snapshot open.
     raise_file_limit();
     let mut write = |sink: &mut dyn Write| {
@@ -79,7 +80,8 @@ pub fn verify(
 
 /// Restores the ledger of a node directory from a backup, as [`verify`] reads it.
 pub fn restore(from: &Path, trust: Option<Pin>, home: &Path, user: &dyn User) -> Result<Backup, Error> {
-    let (genesis, data) = (genesis_state(&home.join("genesis.json"))?, home.join("data"));
+    let genesis = genesis_state(&home.join("genesis.json"))?;
+    let data = home.join("data");
     // A restore that was killed between two of its last steps has left both a ledger and a temporary directory.
     remove_abandoned(&data);
     if LEDGER[1..].iter().any(|part| data.join(part).exists()) {

@@ -13,7 +13,8 @@ use std::path::Path;
 
 /// Returns the current parameters with the changes that a JSON file names.
 pub fn changed_parameters(now: &Parameters, path: &Path) -> Result<Parameters, Error> {
-    let (kind, invalid) = (FileKind::PARAMETERS, |error| Error::in_file(path, error));
+    let kind = FileKind::PARAMETERS;
+    let invalid = |error| Error::in_file(path, error);
     let text = read_as(path, kind)?;
     // Only the typed form gives errors with a field and a line, and only the map shows which fields the file sets.
     quorate_input::json::parse::<Parameters>(&text, kind).map_err(invalid)?;

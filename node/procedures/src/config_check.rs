@@ -128,7 +128,8 @@ fn check_listeners(listeners: &[(&str, Option<SocketAddr>)]) -> Result<(), Error
 
 fn of_ports(config: &NodeConfig, settings: &ConfigFile, findings: &mut Findings) {
     for server in std::iter::once(&config.rpc).chain(&config.ethereum) {
-        let (listen, is_exposed) = (server.listen, !server.listen.ip().is_loopback());
+        let listen = server.listen;
+        let is_exposed = !server.listen.ip().is_loopback();
         findings.add(
             is_exposed && server.tls.is_none(),
             "no_tls",

@@ -79,7 +79,9 @@ impl<'a> Nodes<'a> {
         may_change: bool,
     ) -> Result<Folder, Error> {
         let signers: Vec<_> = keys.iter().map(SecretKey::public).collect();
-        let (nodes, trusted, patience) = (self.nodes()?, self.trusted()?, self.patience);
+        let nodes = self.nodes()?;
+        let trusted = self.trusted()?;
+        let patience = self.patience;
         let chain = Chain::open(Settings { folder, nodes, trusted, keys, strict, patience })?;
         if may_change && !signers.is_empty() {
             self.check_consent(Some(folder), &signers)?;

@@ -157,7 +157,8 @@ pub(crate) fn missing_admin(remedy: &str) -> String {
 
 /// Returns the warnings about a genesis document.
 pub fn warnings(genesis: &Genesis) -> Vec<String> {
-    let (parameters, mut warnings) = (genesis.parameters(), Vec::new());
+    let parameters = genesis.parameters();
+    let mut warnings = Vec::new();
     let has_admin = genesis.accounts().iter().any(|account| account.roles.has(Roles::ADMIN));
     if genesis.predecessor().is_none() && !has_admin {
         warnings.push(missing_admin("create the document with --account ADDRESS=AMOUNT,admin"));
@@ -251,7 +252,8 @@ pub fn succeed(
     out: &Path,
     user: &dyn User,
 ) -> Result<(Genesis, Found), Error> {
-    let (state_path, history_path) = (out.with_extension("state"), out.with_extension("history"));
+    let state_path = out.with_extension("state");
+    let history_path = out.with_extension("history");
     if state_path == out || history_path == out {
         return reject(
             "--out cannot end in .state or .history. Give the name of the genesis document, such as \
@@ -278,7 +280,8 @@ pub fn succeed(
     let ChainEnd { predecessor, inheritance, above, parameters, timestamp_ms, .. } = outcome;
     let time = time.unwrap_or_else(|| now().max(timestamp_ms.next()));
     check_time(time, timestamp_ms)?;
-    let (name, last) = (name.unwrap_or(old.genesis.name()), last_block(&predecessor));
+    let name = name.unwrap_or(old.genesis.name());
+    let last = last_block(&predecessor);
     let changed = changes.map(|path| changed_parameters(&parameters, path)).transpose()?;
     let genesis =
         Genesis::succeed(remains.cards, predecessor, changed.unwrap_or(parameters.clone()), name, time)?;
@@ -374,7 +377,8 @@ pub fn check(
     old: Option<&Path>,
     user: &dyn User,
 ) -> Result<(Genesis, Option<Found>), Error> {
-    let (genesis, remains) = (load_document(path)?, Inputs::sort(files)?);
+    let genesis = load_document(path)?;
+    let remains = Inputs::sort(files)?;
     if !remains.cards.is_empty() {
         made_of(&genesis, &remains.cards)?;
     }
@@ -420,7 +424,8 @@ pub fn check(
         same(said, &outcome.predecessor)?;
         check_time(genesis.timestamp_ms(), outcome.timestamp_ms)?;
     }
-    let (inheritance, history) = (genesis.load_inheritance(path)?, path.with_extension("history"));
+    let inheritance = genesis.load_inheritance(path)?;
+    let history = path.with_extension("history");
     let has_history = match File::open(&history) {
         Err(error) if error.kind() == ErrorKind::NotFound => false,
         file => {

@@ -109,7 +109,8 @@ impl Plan {
             return reject("an imported chain must start with contracts. Use --contracts open or deployers");
         }
         // The order of the admins is part of the state, and so of the chain id.
-        let (cards, mut roles) = (cards.to_vec(), self.roles.clone());
+        let cards = cards.to_vec();
+        let mut roles = self.roles.clone();
         roles.sort_by_key(|account| account.address);
         let plain = match Genesis::merge(cards, roles, parameters, &self.name, time) {
             Err(GenesisError::NoAdmin) => {
@@ -264,7 +265,8 @@ mod tests {
     /// Creates a validator and an empty source chain in a new directory.
     fn prepare() -> (TempDir, Source, Plan) {
         let home = TempDir::new().unwrap();
-        let (keys, state) = (home.path().join("bank"), home.path().join("source.json"));
+        let keys = home.path().join("bank");
+        let state = home.path().join("source.json");
         quorate_genesis::member::create(&keys, "bank", "127.0.0.1:26601", None).unwrap();
         std::fs::write(&state, r#"{"config": {"chainId": 4242}, "alloc": {}}"#).unwrap();
         let source = Source { state: Some(state), ..Source::default() };

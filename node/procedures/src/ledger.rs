@@ -65,7 +65,8 @@ pub struct StoppedLedger {
 impl StoppedLedger {
     /// Reads the genesis document in a node directory.
     pub fn new(home: &Path) -> Result<Self, Error> {
-        let (data, genesis) = (home.join("data"), genesis_state(&home.join("genesis.json"))?);
+        let data = home.join("data");
+        let genesis = genesis_state(&home.join("genesis.json"))?;
         restrict_data(home);
         Ok(Self { _owner: OwnerGuard::new(data.clone()), home: home.to_owned(), data, genesis })
     }

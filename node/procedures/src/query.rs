@@ -228,7 +228,8 @@ fn select(session: &Session, height: Option<u64>, time: Option<Time>) -> Result<
     call.time = time;
     let found = session.node.ask(&call)?;
     check_provable(found.height, session)?;
-    let (height, last) = (found.height, time.last().utc());
+    let height = found.height;
+    let last = time.last().utc();
     let verified = session.verified(|client| {
         for (side, is_later) in found.boundary() {
             let header = client.block(HeaderAt { height: At::Height(side), prove: true })?;

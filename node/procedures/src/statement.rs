@@ -164,7 +164,8 @@ impl StatementPages {
         mut emit: impl FnMut(&[u8]) -> Result<bool, Error>,
     ) -> Result<usize, Error> {
         let unbalanced = || bad_response("the movements do not lead to the closing balance");
-        let (mut balance, closing) = (self.page.opening.balance, self.page.closing.balance);
+        let mut balance = self.page.opening.balance;
+        let closing = self.page.closing.balance;
         let widest = self.page.movements.iter().map(|line| line.balance).fold(balance.max(closing), Ord::max);
         let writer = Writer { format, width: (widest.with_decimals(self.page.decimals).len() + 1).max(12) };
         let movements = std::mem::take(&mut self.page.movements);
@@ -281,7 +282,8 @@ fn heading(statement: &Statement) -> String {
         (None, Some(closing)) if statement.from_ms <= Some(closing) => closing.utc(),
         (None, _) => "an open end".to_owned(),
     };
-    let (opening, closing) = (statement.opening.height, statement.closing.height);
+    let opening = statement.opening.height;
+    let closing = statement.closing.height;
     let blocks =
         if opening < closing { format!("{} to {closing}", opening.next()) } else { "none".to_owned() };
     table(&[

@@ -28,7 +28,8 @@ impl Trust {
 
     /// Works like [`Self::new`] for the values of `--trust`, each of which is a checkpoint (`EPOCH:HASH`) or a trust file.
     pub fn with_anchors(genesis: &Path, anchors: &[PathBuf]) -> Result<Self, Error> {
-        let (mut pin, mut file) = (None, None);
+        let mut pin = None;
+        let mut file = None;
         for given in anchors {
             let text = given.to_string_lossy();
             let twice = match text.parse::<Pin>() {
@@ -65,7 +66,8 @@ impl Trust {
 
     /// Works like [`Self::load`], with the genesis document already read.
     pub(crate) fn load_with(&self, document: &Genesis) -> Result<(LightClient, Option<TrustFile>), Error> {
-        let (genesis, path) = (&self.genesis, self.file.as_ref());
+        let genesis = &self.genesis;
+        let path = self.file.as_ref();
         let first = document.to_light_client();
         let file = path.map(|path| TrustFile::new(path, first.clone()));
         let mut trusted = file.as_ref().map_or(Ok(first), TrustFile::load)?;

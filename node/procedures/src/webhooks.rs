@@ -306,7 +306,8 @@ impl Entry {
 
     /// Describes the webhook as JSON, without secrets.
     pub fn json(&self) -> Value {
-        let (target, progress) = (self.target.as_ref(), self.progress.as_ref());
+        let target = self.target.as_ref();
+        let progress = self.progress.as_ref();
         json!({
             "name": self.name,
             "receiver": target.map(Target::origin),

@@ -16,9 +16,11 @@ fn a_program_sets_up_and_restores_a_node_and_keeps_its_signals() {
     let before = caught_signals();
     let directory = tempfile::tempdir().unwrap();
     let [home, copy, saved] = ["home", "copy", "backup"].map(|name| directory.path().join(name));
-    let (cards, document) = ([home.join("card.json")], home.join("genesis.json"));
+    let cards = [home.join("card.json")];
+    let document = home.join("genesis.json");
 
-    let (place, pin) = (quorate_signer::KeyPlace::File, quorate_signer::SecretSource::Unattended);
+    let place = quorate_signer::KeyPlace::File;
+    let pin = quorate_signer::SecretSource::Unattended;
     let card = node::create_validator(&home, "bank", "127.0.0.1:26601", None, &place, &place, &pin).unwrap();
     let protocol = genesis::Protocol::default();
     genesis::merge(&cards, Vec::new(), None, protocol, "test", TimestampMs(1), &document).unwrap();

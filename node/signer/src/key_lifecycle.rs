@@ -88,7 +88,8 @@ pub(crate) fn finish_erasing_in_background(home: &Path, pin: &SecretSource) -> R
     if HotKeys::not_yet_erased(home)?.is_empty() {
         return Ok(());
     }
-    let (home, pin) = (home.to_owned(), pin.clone());
+    let home = home.to_owned();
+    let pin = pin.clone();
     let erase = move || {
         if let Err(error) = finish_erasing(&home, &pin) {
             tracing::error!(
@@ -132,7 +133,8 @@ mod tests {
     #[test]
     fn the_next_key_never_falls_back_to_a_key_file() {
         let directory = tempfile::tempdir().unwrap();
-        let (home, pin) = (directory.path(), SecretSource::Unattended);
+        let home = directory.path();
+        let pin = SecretSource::Unattended;
         make_hot_keys(home, &next_key_place(home).unwrap(), &pin).unwrap();
         assert_eq!(next_key_place(home).unwrap(), KeyPlace::File);
 
@@ -165,7 +167,8 @@ mod tests {
     #[test]
     fn r46_a_key_whose_token_is_away_is_retired_and_stays_listed() {
         let directory = tempfile::tempdir().unwrap();
-        let (home, pin) = (directory.path(), SecretSource::Unattended);
+        let home = directory.path();
+        let pin = SecretSource::Unattended;
         let in_token = in_missing_token(home, "bank");
         let behind_command = external(home, KeyReference::Command(vec!["absent".to_owned()]));
         assert!(erase_hot_keys(&in_token, &pin).is_err());

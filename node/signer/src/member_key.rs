@@ -315,7 +315,9 @@ mod tests {
         let card = own.sign_card(validator.clone(), address.clone(), &voter, network).unwrap();
         assert_eq!(card, Card::sign(validator, address, identity, consensus, network));
 
-        let (chain, seat, time) = (ChainId([7; 32]), ValidatorIndex(2), TimestampMs(9));
+        let chain = ChainId([7; 32]);
+        let seat = ValidatorIndex(2);
+        let time = TimestampMs(9);
         let change = SeatChange { leaves: Some(own.public()), card: Some(&card) };
         assert_eq!(voter.attend(&change, chain, time).unwrap(), change.attend(chain, time, consensus));
         let parameters = Parameters::default();

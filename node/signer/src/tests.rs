@@ -53,7 +53,8 @@ impl Served {
     /// Returns a TLS signer address that presents the certificate of the authority `own` and trusts the
     /// authority `trusted`.
     fn tls(&self, port: u16, own: &str, trusted: &str) -> SignerAddress {
-        let (identity, ca) = (format!("{own}.pem"), format!("{trusted}-ca.pem"));
+        let identity = format!("{own}.pem");
+        let ca = format!("{trusted}-ca.pem");
         let address = format!("tls://127.0.0.1:{port}");
         SignerAddress::new(&address, self.home.path(), Some(Path::new(&identity)), Some(Path::new(&ca)))
             .unwrap()

@@ -99,7 +99,8 @@ impl VoteJournal {
     /// Returns [`SignerError::VotedElsewhere`] if the key has voted on another chain. Also fails if the file
     /// that names the chain cannot be read or cannot be written.
     fn belong_to(&self, folder: &Path, chain: ChainId, new: bool) -> Result<(), SignerError> {
-        let (path, ours) = (folder.join(CHAIN), chain.to_string());
+        let path = folder.join(CHAIN);
+        let ours = chain.to_string();
         let found = match std::fs::read(&path) {
             Ok(found) if found.trim_ascii() == ours.as_bytes() => return Ok(()),
             Ok(found) => Some(String::from_utf8_lossy(&found).into_owned()),

@@ -45,7 +45,9 @@ impl VotingKey {
         if let Some(file) = stored.key_file() {
             return Ok(Self::InMemory(Box::new(file.clone().into())));
         }
-        let (public, stored, pin) = (stored.public(), stored.clone(), pin.clone());
+        let public = stored.public();
+        let stored = stored.clone();
+        let pin = pin.clone();
         let mut opened: Option<MemberKey> = None;
         Self::start(public, move |message| {
             let key = match opened.take() {

@@ -72,7 +72,8 @@ pub(crate) struct Source {
 }
 
 pub(crate) fn run(command: &BackupCommand, output: Output) -> Result<(), CliError> {
-    let (user, mut notes) = (&Terminal::new(output), Vec::new());
+    let user = &Terminal::new(output);
+    let mut notes = Vec::new();
     let (path, backup) = match command {
         BackupCommand::Create { home, to } => {
             let genesis = quoted(&home.join("genesis.json"));

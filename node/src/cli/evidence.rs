@@ -51,9 +51,11 @@ pub(crate) fn run(command: &EvidenceCommand, output: Output) -> Result<(), CliEr
 
 /// Prints files, each with its path and whether it is acknowledged.
 fn print(found: &[(PathBuf, bool, EvidenceFile)], if_none: &str, output: Output) -> Result<(), CliError> {
-    let (mut lines, mut objects) = (Vec::new(), Vec::new());
+    let mut lines = Vec::new();
+    let mut objects = Vec::new();
     for (path, is_acknowledged, EvidenceFile { epoch, validator, kind, .. }) in found {
-        let (state, path) = (if *is_acknowledged { "acknowledged" } else { "new" }, path.display());
+        let state = if *is_acknowledged { "acknowledged" } else { "new" };
+        let path = path.display();
         lines.push(format!(
             "{state:12}  validator {validator} of epoch {epoch} signed conflicting {kind} messages: {path}"
         ));

@@ -130,8 +130,8 @@ fn init(args: &InitArgs, output: Output) -> Result<(), CliError> {
     }
     let key = Unlocking::default().secret(key_file)?;
     let (folder, writers) = network.nodes()?.create(&key, writers, *threshold, age_to)?;
-    let (rpc, genesis) =
-        (quoted(&network.rpc.join(",")), quoted(network.trust.genesis().unwrap_or(Path::new(""))));
+    let rpc = quoted(&network.rpc.join(","));
+    let genesis = quoted(network.trust.genesis().unwrap_or(Path::new("")));
     let rows = [
         ("folder", folder.to_string()),
         ("writers", format!("{}, of whom {threshold} must sign each change", writers.keys.len())),

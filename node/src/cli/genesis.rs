@@ -190,7 +190,8 @@ pub(crate) fn run(command: GenesisCommand, output: Output) -> Result<(), CliErro
                 mode: args.contracts,
                 evm_chain_id: args.evm_chain_id,
             };
-            let (parameters, out) = (args.parameters.as_deref(), &args.out);
+            let parameters = args.parameters.as_deref();
+            let out = &args.out;
             let time = args.timestamp_ms.map_or_else(now, TimestampMs);
             interruption::listen()?;
             let genesis = genesis::merge(&args.cards, accounts, parameters, protocol, &args.name, time, out)?;
@@ -198,7 +199,8 @@ pub(crate) fn run(command: GenesisCommand, output: Output) -> Result<(), CliErro
         }
         GenesisCommand::Succeed(args) => {
             let policy = SealPolicy::new(args.liars, args.too_few_seals);
-            let (changes, name) = (args.parameters.as_deref(), args.name.as_deref());
+            let changes = args.parameters.as_deref();
+            let name = args.name.as_deref();
             let time = args.timestamp_ms.map(TimestampMs);
             let (genesis, found) =
                 succeed(&args.files, &args.old, policy, changes, name, time, &args.out, user)?;
@@ -240,7 +242,8 @@ fn parameters(output: Output) -> Result<(), CliError> {
     let mut rows = vec![("open", format!("{}\n{}", defaults["open"], what("open")))];
     let mut list = vec![json!({ "name": "open", "default": defaults["open"], "what": what("open") })];
     for ParameterLimits { name, unit, least, greatest, .. } in LIMITS {
-        let (default, what) = (&defaults[name], what(name));
+        let default = &defaults[name];
+        let what = what(name);
         rows.push((name, format!("{default} {unit}, from {least} to {greatest}\n{what}")));
         list.push(json!({
             "name": name, "default": default, "least": least, "greatest": greatest, "unit": unit, "what": what,
@@ -322,7 +325,8 @@ fn summary(genesis: &Genesis, rules: u16, accounts: usize, supply: u128, path: &
         ("accounts", format!("{accounts}, holding {total} in total"))
     });
     for account in genesis.accounts() {
-        let (owner, balance) = (name(account.address), unit.count(account.balance));
+        let owner = name(account.address);
+        let balance = unit.count(account.balance);
         rows.push(("", format!("{owner} holds {balance}: {}", account.roles)));
     }
     let open = if genesis.parameters().open {
@@ -366,7 +370,8 @@ fn summary(genesis: &Genesis, rules: u16, accounts: usize, supply: u128, path: &
 fn successor_rows(found: &Found, is_new: bool, old: &Predecessor, path: &Path) -> Rows {
     let names: Vec<&str> = old.sealed_by.iter().map(|name| &**name).collect();
     let names = if names.is_empty() { "nobody".to_owned() } else { names.join(", ") };
-    let (state, history) = (path.with_extension("state"), path.with_extension("history"));
+    let state = path.with_extension("state");
+    let history = path.with_extension("history");
     let verdict = if old.is_complete() {
         ("complete", COMPLETE.to_owned())
     } else {

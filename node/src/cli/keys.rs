@@ -166,8 +166,10 @@ fn new(args: &NewArgs, output: Output) -> Result<(), CliError> {
 }
 
 fn show(home: &Path, output: Output) -> Result<(), CliError> {
-    let (mut rows, mut object) = (Vec::new(), Map::new());
-    let (card, mut on_card) = (member::card_path(home), Vec::new());
+    let mut rows = Vec::new();
+    let mut object = Map::new();
+    let card = member::card_path(home);
+    let mut on_card = Vec::new();
     if exists(&card)? {
         let loaded = member::load_card(&card)?;
         on_card.extend([loaded.validator.consensus, loaded.validator.network]);
@@ -182,7 +184,8 @@ fn show(home: &Path, output: Output) -> Result<(), CliError> {
         object.insert("card".to_owned(), json!(card));
         rows.push(("descriptor", card.display().to_string()));
     }
-    let (hot, network) = (HotKeyFiles::all(home)?, HotKeys::network_keys(home)?);
+    let hot = HotKeyFiles::all(home)?;
+    let network = HotKeys::network_keys(home)?;
     let identity = KeyKind::Identity.path(home);
     let identity = exists(&identity)?.then(|| StoredKey::load(&identity, KeyKind::Identity)).transpose()?;
     let keys = (identity.iter().map(|key| ("identity", key.public(), key.reference())))

@@ -137,7 +137,8 @@ pub(crate) fn run(args: &PayArgs, output: Output) -> Result<(), CliError> {
 impl<'a> Run<'a> {
     fn check(args: &PayArgs, session: &'a Session, output: Output) -> Result<Self, CliError> {
         let keys: Arc<[OpenKey]> = open_keys(&args.keys, &args.unlocking)?.into();
-        let (payer, options) = (sender(args.account, &keys)?, args.reading.options());
+        let payer = sender(args.account, &keys)?;
+        let options = args.reading.options();
         session.chain_id(None, "--genesis")?;
         let mut file = PaymentFile::read(session, &args.file, payer, &options)?;
         let requests =
@@ -152,7 +153,8 @@ impl<'a> Run<'a> {
 
     /// Shows the totals. If there is something to send, it fails unless the user agrees, and returns `true`.
     fn confirm(&self) -> Result<bool, CliError> {
-        let (summary, due) = (self.file.summary(), self.file.due());
+        let summary = self.file.summary();
+        let due = self.file.due();
         let question = match &self.requests {
             None if due > 0 => {
                 self.file.check_keys(self.session, &Vec::from_iter(self.keys.iter().map(OpenKey::public)))?;

@@ -137,7 +137,8 @@ fn verify(args: &VerifyArgs, output: Output) -> Result<(), CliError> {
     if let Err(error) = verifier.keep() {
         output.progress(&format!("warning: {error}"));
     }
-    let (layout, variable) = (args.layout.read()?, args.variable.as_deref());
+    let layout = args.layout.read()?;
+    let variable = args.variable.as_deref();
     let explanation = explain_contract(&saved, &verified.value, layout.as_ref(), variable, &args.abis.abis)?;
     let explanation = explanation.or_else(|| explain_disclosure(&verified));
     let explanation = explanation.or_else(|| explain_system_state(&saved.method, &verified));
@@ -155,7 +156,8 @@ fn print_verified(
     ended: Option<Epoch>,
     output: Output,
 ) -> Result<(), CliError> {
-    let (height, at) = (verified.height, verified.timestamp_ms);
+    let height = verified.height;
+    let at = verified.timestamp_ms;
     let mut text = format!("proven for height {height}, {} ago", age(at));
     let mut json = json!({ "height": height, "timestamp_ms": at, "value": verified.value, "method": saved.method, "params": saved.params });
     if let Some(explanation) = explanation {

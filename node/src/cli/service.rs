@@ -91,7 +91,8 @@ fn query(args: &QueryArgs, output: Output) -> Result<(), CliError> {
 }
 
 fn status(chain: &ChainState, output: Output) -> Result<(), CliError> {
-    let (service, available) = (chain.service()?, chain.available_services()?);
+    let service = chain.service()?;
+    let available = chain.available_services()?;
     let list = |ids: &[_]| {
         let names: Vec<_> = ids.iter().copied().map(String::from).collect();
         if names.is_empty() { "none".to_owned() } else { names.join(", ") }

@@ -49,7 +49,8 @@ pub(crate) struct SignerArgs {
 /// Runs the signer until a shutdown signal arrives. Everything that it has acknowledged is already durable by
 /// then.
 pub(crate) fn run(args: &SignerArgs) -> Result<(), CliError> {
-    let (identity, ca) = (args.signer_identity.as_deref(), args.signer_ca.as_deref());
+    let identity = args.signer_identity.as_deref();
+    let ca = args.signer_ca.as_deref();
     let link = SignerAddress::new(&args.listen, &args.home, identity, ca)?;
     let (_log, _written) = start_log(&ConfigFile::load(&args.home)?)?;
     let chain = load_genesis(&args.home)?.0.chain_id();

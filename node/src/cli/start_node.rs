@@ -241,7 +241,9 @@ fn bytes(text: &str) -> Result<u64, &'static str> {
 /// Runs a node until a shutdown signal arrives or the node fails.
 pub(crate) fn run(args: NodeArgs) -> Result<(), CliError> {
     misspelt_variables::check::<NodeArgs>()?;
-    let (home, clean, stop_on_stdin_eof) = (args.home.clone(), args.clean.clone(), args.stop_on_stdin_eof);
+    let home = args.home.clone();
+    let clean = args.clean.clone();
+    let stop_on_stdin_eof = args.stop_on_stdin_eof;
     let configured_in = clean.clone().unwrap_or_else(|| home.clone());
     let has_peer_option = args.peers.is_some();
     let settings = ConfigFile::load(&configured_in)?.overridden_by(flags(args)?);

@@ -184,8 +184,10 @@ pub(crate) fn run(args: SuperviseArgs, output: Output) -> Result<(), CliError> {
     if args.now {
         folder.recover_now(|stage| output.progress(stage))?;
     }
-    let (Notice { supervised, waits, .. }, runs) = (Notice::read(&folder.clean())?, folder.lock()?.is_none());
-    let (mut rows, mut json) = (supervised.rows(now()), json!(supervised));
+    let Notice { supervised, waits, .. } = Notice::read(&folder.clean())?;
+    let runs = folder.lock()?.is_none();
+    let mut rows = supervised.rows(now());
+    let mut json = json!(supervised);
     rows.extend(waits.clone().map(|what| ("waits", what)));
     rows.extend((!runs).then(|| ("warning", "the supervisor is not running".to_owned())));
     (json["running"], json["waits"]) = (json!(runs), json!(waits));
@@ -202,7 +204,8 @@ fn supervise(args: SuperviseArgs, output: Output) -> Result<(), CliError> {
         return reject(why);
     };
     misspelt_variables::check::<NodeArgs>()?;
-    let (node, account) = (node_arguments(arguments)?, KeyFile::load(key, KeyKind::Account)?);
+    let node = node_arguments(arguments)?;
+    let account = KeyFile::load(key, KeyKind::Account)?;
     let found = |path: &Path| path.canonicalize().map_err(CliError::file("find", path));
     let home = found(&node.home)?;
     let cell = Sandbox::new(home.clone(), args.user, args.root.as_deref().map(found).transpose()?);

@@ -167,8 +167,10 @@ fn remove_revoked(home: &Path, name: &str) -> Result<(), CliError> {
 }
 
 fn list(home: &Path, output: Output) -> Result<(), CliError> {
-    let (uses, now) = (TokenUses::load(home), SystemTime::now());
-    let (mut lines, mut objects) = (Vec::new(), Vec::new());
+    let uses = TokenUses::load(home);
+    let now = SystemTime::now();
+    let mut lines = Vec::new();
+    let mut objects = Vec::new();
     for entry in api_tokens::entries(home)? {
         let last_use = uses.of(&entry.token);
         lines.push(line(&entry, last_use, now));

@@ -128,7 +128,8 @@ pub(crate) fn run(command: &WebhookCommand, output: Output) -> Result<(), CliErr
         }
         WebhookCommand::Test(named) => {
             let (target, message, status) = named.webhook()?.test()?;
-            let (origin, id) = (target.origin(), message.id());
+            let origin = target.origin();
+            let id = message.id();
             let text = format!("{origin} accepted the test event {id} with HTTP status {status}");
             (text, json!({ "name": named.name, "id": id, "status": status }))
         }
@@ -144,7 +145,8 @@ pub(crate) fn run(command: &WebhookCommand, output: Output) -> Result<(), CliErr
             (text, json!({ "name": target.name, "secrets": 1 }))
         }
         WebhookCommand::RotateSecret { target, secret_file, .. } => {
-            let (webhook, secret) = (target.webhook()?, new_secret(secret_file.as_deref())?);
+            let webhook = target.webhook()?;
+            let secret = new_secret(secret_file.as_deref())?;
             webhook.add_secret(&secret)?;
             let generated = secret_file.is_none().then(|| secret.reveal());
             let mut rows = Vec::from_iter(generated.map(|secret| ("secret", secret.to_owned())));
@@ -174,7 +176,8 @@ fn new_secret(file: Option<&Path>) -> Result<Secret, CliError> {
 }
 
 fn add(args: &AddArgs, output: Output) -> Result<(), CliError> {
-    let (webhook, name) = (args.target.webhook()?, &args.target.name);
+    let webhook = args.target.webhook()?;
+    let name = &args.target.name;
     let secret = new_secret(args.secret_file.as_deref())?;
     let start = Cursor { height: Height::ZERO, index: None };
     let mut settings = TargetSettings::new(name, &args.url, start, &secret);

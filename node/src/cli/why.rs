@@ -19,7 +19,8 @@ pub(crate) struct WhyArgs {
 pub(crate) fn run(args: &WhyArgs, output: Output) -> Result<(), CliError> {
     let client = args.node.client()?;
     let health = client.health()?;
-    let (mut text, mut json) = (describe_health(&health), serde_json::json!(health));
+    let mut text = describe_health(&health);
+    let mut json = serde_json::json!(health);
     let links = client.ask(&Links {});
     if let Some(failures) = links.as_ref().ok().and_then(|links| links.tolerated_failures) {
         json["tolerated_failures"] = failures.into();

@@ -227,7 +227,8 @@ impl Launch {
         by_setting.extend(self.named.clone());
         let mut unused: BTreeSet<_> = staged.digests.named.keys().cloned().collect();
         for named in by_setting.into_values().flatten().collect::<BTreeSet<_>>() {
-            let (name, original) = (clean_copy_name(&named), self.sandbox.host_path(&named));
+            let name = clean_copy_name(&named);
+            let original = self.sandbox.host_path(&named);
             if !again && unused.remove(&name) {
                 staged.digests.named.insert(name, original);
             } else if self.sandbox.can_write(&original) {

@@ -193,7 +193,8 @@ impl Directory {
         replace(&self.request(), b"")?;
         let mut told = None;
         while self.lock()?.is_none() {
-            let (has_begun, notice) = (!self.request().exists(), Notice::read(&self.clean())?);
+            let has_begun = !self.request().exists();
+            let notice = Notice::read(&self.clean())?;
             let stage = notice.supervised.stage.map(|name| match notice.waits {
                 Some(what) => format!("{name}: {what}"),
                 None => format!("{name} ..."),
@@ -246,7 +247,8 @@ impl Directory {
             .map_err(SupervisorError::file("create a temporary directory in", &self.path))?;
         // A file system without hard links gets copies.
         for name in digests.files.keys().filter(|name| self.clean().join(name).exists()) {
-            let (from, to) = (self.clean().join(name), new.path().join(name));
+            let from = self.clean().join(name);
+            let to = new.path().join(name);
             let linked = fs::hard_link(&from, &to).or_else(|_| fs::copy(&from, &to).map(drop));
             linked.map_err(SupervisorError::file("copy", &from))?;
         }
@@ -264,9 +266,11 @@ impl Directory {
     /// Verifies the trusted copies of the node's files against their digests, and reports the originals that
     /// differ from them. Call it before starting anything from the copies.
     pub(crate) fn check(&self) -> Result<Vec<String>, SupervisorError> {
-        let (digests, mut found) = (self.digests()?, Vec::new());
+        let digests = self.digests()?;
+        let mut found = Vec::new();
         for name in CHANGING.into_iter().chain(LASTING).chain(digests.named.keys().map(String::as_str)) {
-            let (copy, original) = (self.clean().join(name), digests.original(name));
+            let copy = self.clean().join(name);
+            let original = digests.original(name);
             let next = if LASTING.contains(&name) {
                 "To restore it, get the file from another member and put it at that path".to_owned()
             } else {
@@ -333,7 +337,8 @@ impl Staged<'_> {
         content: Option<impl Read>,
         mode: u32,
     ) -> Result<(), SupervisorError> {
-        let (from, to) = (self.digests.original(name), self.path().join(name));
+        let from = self.digests.original(name);
+        let to = self.path().join(name);
         if to.exists() {
             fs::remove_file(&to).map_err(SupervisorError::file("remove", &to))?;
         }

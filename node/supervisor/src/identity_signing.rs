@@ -95,9 +95,11 @@ mod tests {
 
     #[test]
     fn only_new_keys_for_the_own_seat_are_signed_and_not_ahead_of_time() {
-        let (chain, now) = (ChainId([1; 32]), TimestampMs(1_000));
+        let chain = ChainId([1; 32]);
+        let now = TimestampMs(1_000);
         let file = KeyFile::generate(KeyKind::Identity);
-        let (key, member) = (file.secret(), MemberKey::from(file.clone()));
+        let key = file.secret();
+        let member = MemberKey::from(file.clone());
         let sign = |message: Vec<u8>| sign_renewal(&member, &message[..], now).ok();
         let other = card(1, 9);
         let validator = Validator { identity: key.public(), ..other.validator.clone() };

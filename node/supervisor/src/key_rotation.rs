@@ -66,7 +66,8 @@ impl Supervisor {
                     "this member is not in the validator set, so its keys were not rotated".to_owned(),
                 ]);
             }
-            let (before, renewal) = (self.memory.validator.consensus, self.renewal()?);
+            let before = self.memory.validator.consensus;
+            let renewal = self.renewal()?;
             if self.seat(&renewal)? {
                 self.memory.since_ms = now();
                 self.keep()?;
@@ -86,11 +87,13 @@ impl Supervisor {
     /// it, unless the node is behind the trusted checkpoint. Returns `false` if the node has caught up and
     /// the validator is not in its set.
     fn learn(&mut self) -> Awaited<bool> {
-        let (is_level, chain) = (self.is_level().is_ok(), ChainState::ask(&self.orders.node).map_err(words)?);
+        let is_level = self.is_level().is_ok();
+        let chain = ChainState::ask(&self.orders.node).map_err(words)?;
         let Some((place, validator)) = chain.set.seat_of(self.memory.validator.identity) else {
             return Ok(!is_level);
         };
-        let (seat, memory) = (chain.seat(validator.identity).map_err(words)?, &mut self.memory);
+        let seat = chain.seat(validator.identity).map_err(words)?;
+        let memory = &mut self.memory;
         if seat.seat.validator != *validator {
             return Err("this validator's entry in the validator set changed during the query".to_owned());
         }
@@ -120,7 +123,8 @@ impl Supervisor {
 
     /// Creates new keys where the node uses them. Also returns the consensus key, unless a remote signer holds it.
     fn make_keys(&mut self) -> Result<(NewKeys, Option<SecretKey>), Break> {
-        let (old, address) = (self.memory.validator.clone(), self.memory.address.clone());
+        let old = self.memory.validator.clone();
+        let address = self.memory.address.clone();
         if self.has_signer() {
             let keys = self.retry("cannot create new keys at the remote signer", |this| {
                 Ok(this.ask_signer(Task::MakeKeys(Box::new(old.clone()), address.clone())))
@@ -181,7 +185,8 @@ impl Supervisor {
         chain: ChainId,
         payload: &impl BorshSerialize,
     ) -> Result<Signature, Break> {
-        let (message, identity) = (signed_bytes(domain, chain, payload), self.memory.validator.identity);
+        let message = signed_bytes(domain, chain, payload);
+        let identity = self.memory.validator.identity;
         self.retry("cannot get the identity key's signature for the key rotation", |this| {
             Ok(match this.ask_identity(&message)? {
                 Ok(signature) if !verify_strict(identity, domain, chain, payload, &signature) => {
@@ -231,7 +236,8 @@ impl Supervisor {
         command: Command,
         message: &[u8],
     ) -> Result<Awaited<Signature>, Break> {
-        let (mut errand, began) = (Errand::start(command, message)?, Instant::now());
+        let mut errand = Errand::start(command, message)?;
+        let began = Instant::now();
         self.wait(|_| match errand.answer() {
             Some((status, _)) if !status.success() => Ok(Err(format!("{name} exited with {status}"))),
             Some((_, said)) => Ok(signature_in(&said).ok_or_else(|| {
@@ -259,7 +265,9 @@ impl Supervisor {
     /// Submits the key rotation until the supervised node has committed it. Returns `false` if another change
     /// of this validator came first, which invalidates this one (R53).
     fn seat(&mut self, renewal: &Renewal) -> Result<bool, Break> {
-        let (mut sent, mut lacks, mut presence) = (None::<Instant>, String::new(), None);
+        let mut sent = None::<Instant>;
+        let mut lacks = String::new();
+        let mut presence = None;
         self.wait(|this| {
             let has_seat = this.learn()?;
             if this.memory.validator == renewal.card.validator {
@@ -306,8 +314,10 @@ impl Supervisor {
         node: &Client,
         own: Reply,
     ) -> Result<bool, SupervisorError> {
-        let (chain, Renewal { card, approved: (time_ms, signature), .. }) = (ChainState::ask(node)?, renewal);
-        let (heard, identity) = (Reachability::ask(&chain)?, card.validator.identity);
+        let chain = ChainState::ask(node)?;
+        let Renewal { card, approved: (time_ms, signature), .. } = renewal;
+        let heard = Reachability::ask(&chain)?;
+        let identity = card.validator.identity;
         let (seat, seated) = chain
             .set
             .seat_of(identity)
@@ -342,16 +352,17 @@ impl Supervisor {
     /// certificate has only a quorum's signatures and an idle chain produces no new one, so the supervisor's
     /// account sends payments to itself meanwhile.
     fn wait_for_signature(&mut self) -> Result<(), Break> {
-        let (began, mut paid, mut pause) = (Instant::now(), Instant::now(), SEND_EVERY / 2);
+        let began = Instant::now();
+        let mut paid = Instant::now();
+        let mut pause = SEND_EVERY / 2;
         self.wait(|this| {
             if began.elapsed() > OLD_KEY_PATIENCE {
                 this.network = Some(this.memory.validator.network);
             }
-            let (node, to) = (&this.orders.node, this.orders.account.public().into());
-            let (chain, commit) = (
-                ChainState::ask(node).map_err(words)?,
-                node.ask(&Commit { height: At::Latest }).map_err(words)?.commit,
-            );
+            let node = &this.orders.node;
+            let to = this.orders.account.public().into();
+            let chain = ChainState::ask(node).map_err(words)?;
+            let commit = node.ask(&Commit { height: At::Latest }).map_err(words)?.commit;
             let seat = chain
                 .set
                 .index_of(this.memory.validator.consensus)

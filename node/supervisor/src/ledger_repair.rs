@@ -50,8 +50,10 @@ impl Doubt {
 /// Repairs the ledger as far as the suspected damage (`doubt`) requires, and returns a description of each
 /// problem that it found.
 pub(crate) fn mend(home: &Path, clean: &Path, doubt: Doubt) -> Result<Vec<String>, SupervisorError> {
-    let (document, data) = (load_genesis(clean)?.0, home.join("data"));
-    let (genesis, mut found) = (document.load_state(&clean.join("genesis.json"))?, Vec::new());
+    let document = load_genesis(clean)?.0;
+    let data = home.join("data");
+    let genesis = document.load_state(&clean.join("genesis.json"))?;
+    let mut found = Vec::new();
     let held = if has_signer(clean) { Vec::new() } else { HotKeys::found(home)? };
     for keys in held.iter().filter(|keys| is_refused(keys, &document)) {
         erase_consensus_key(keys)?;
@@ -104,7 +106,8 @@ fn passes(trial: Result<(), SupervisorError>) -> Result<bool, SupervisorError> {
 }
 
 fn verify_journal(data: &Path, genesis: &GenesisState) -> Result<(), SupervisorError> {
-    let (journal, no_store) = (data.join("journal/chain"), Box::new(MemoryStore::default()));
+    let journal = data.join("journal/chain");
+    let no_store = Box::new(MemoryStore::default());
     if !journal.is_dir() {
         return Ok(());
     }
@@ -165,7 +168,8 @@ fn set_aside(data: &Path) -> Result<(), SupervisorError> {
     for part in
         ["journal/chain", "chain"].into_iter().filter(|part| data.join(part).symlink_metadata().is_ok())
     {
-        let (from, to) = (data.join(part), aside.join(part));
+        let from = data.join(part);
+        let to = aside.join(part);
         std::fs::rename(&from, &to)
             .and_then(|()| sync_name(&to))
             .and_then(|()| sync_name(&from))

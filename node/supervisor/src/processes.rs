@@ -221,7 +221,8 @@ impl Errand {
 
     /// Returns the process's exit status and output, or `None` if it is still running.
     pub(crate) fn answer(&mut self) -> Option<(ExitStatus, Vec<u8>)> {
-        let (status, mut answer) = (self.0.try_wait().ok()??, Vec::new());
+        let status = self.0.try_wait().ok()??;
+        let mut answer = Vec::new();
         // Something that it started may hold the pipe open.
         if let Some(output) =
             self.0.stdout.take().filter(|output| rustix::io::ioctl_fionbio(output, true).is_ok())

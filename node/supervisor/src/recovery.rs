@@ -32,7 +32,8 @@ impl Supervisor {
         self.named = views.flat_map(|view| self.peers_in(&view)).collect();
         // The node's own report only triggers a check, and is not trusted beyond that.
         let mut mend = self.view().is_ok_and(|view| has_failed_check(&view)).then_some(Doubt::Nothing);
-        let (mut doubt, mut starts) = (Doubt::Nothing, 1);
+        let mut doubt = Doubt::Nothing;
+        let mut starts = 1;
         loop {
             match self.stages(mend) {
                 Ok(()) => return self.finish(),
@@ -135,7 +136,8 @@ impl Supervisor {
 
     /// Checks whether the node has caught up with the other validators. The error says what is still missing.
     pub(crate) fn is_level(&self) -> Awaited<()> {
-        let (view, node) = (self.view()?, &self.orders.node);
+        let view = self.view()?;
+        let node = &self.orders.node;
         let heard = view
             .seats
             .iter()

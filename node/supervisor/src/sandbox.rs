@@ -277,7 +277,8 @@ mod tests {
     #[test]
     fn a_user_reaches_what_lies_below_anything_that_it_can_write() {
         let place = tempfile::tempdir().unwrap();
-        let (inner, stranger) = (place.path().join("inner"), "54321:54321".parse::<User>().unwrap());
+        let inner = place.path().join("inner");
+        let stranger = "54321:54321".parse::<User>().unwrap();
         Directory::make(&inner).unwrap();
         for (mode, is_reached) in [(0o755, false), (0o1777, false), (0o757, true)] {
             fs::set_permissions(place.path(), Permissions::from_mode(mode)).unwrap();

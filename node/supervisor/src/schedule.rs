@@ -21,7 +21,9 @@ const TAKEN_AWAY_MS: u64 = 600_000;
 impl Supervisor {
     /// Keeps the node running, and returns once a recovery must begin.
     pub(crate) fn watch(&mut self) -> Result<(), Break> {
-        let (mut ended, mut told, began) = (None::<Instant>, String::new(), Instant::now());
+        let mut ended = None::<Instant>;
+        let mut told = String::new();
+        let began = Instant::now();
         let why = loop {
             self.look_for_identity()?;
             let response = self.orders.node.ask(&RecoveryOf {});

@@ -59,7 +59,8 @@ impl Supervisor {
         if !self.has_signer() {
             return Ok(Ok(()));
         }
-        let (ticket, path) = (NodeTicket::generate(), self.folder.clean().join(NodeTicket::FILE));
+        let ticket = NodeTicket::generate();
+        let path = self.folder.clean().join(NodeTicket::FILE);
         let admitted = self.ask_signer::<()>(Task::Admit(ticket.fingerprint()));
         if admitted.is_ok() {
             replace(&path, ticket.as_bytes())?;

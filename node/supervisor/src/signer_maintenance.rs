@@ -133,7 +133,8 @@ fn attend(home: &Path, card: &Card, time: TimestampMs) -> Result<Presence, Super
 }
 
 fn settle(home: &Path, card: &Card) -> Result<(), SupervisorError> {
-    let (kept, pin) = (keys_of(home, card)?.consensus().public(), SecretSource::Unattended);
+    let kept = keys_of(home, card)?.consensus().public();
+    let pin = SecretSource::Unattended;
     replace(&member::card_path(home), &member::card_json(card)?)?;
     for keys in HotKeyFiles::found(home)?.iter().filter(|keys| keys.consensus().public() != kept) {
         erase_hot_keys(keys, &pin)?;
@@ -207,7 +208,9 @@ mod tests {
     #[test]
     fn requests_for_another_validator_and_invalid_input_change_nothing() {
         let (directory, card) = signer();
-        let (home, own, other) = (directory.path(), card.validator.identity, fixture::card(1, 9));
+        let home = directory.path();
+        let own = card.validator.identity;
+        let other = fixture::card(1, 9);
         let refused = [
             (other.validator.identity, Task::Admit(own)),
             (own, Task::MakeKeys(Box::new(other.validator.clone()), other.address.clone())),

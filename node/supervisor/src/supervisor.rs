@@ -190,7 +190,8 @@ impl Supervisor {
 
     /// Polls `look` at growing intervals until it succeeds, and periodically logs what is still missing.
     pub(crate) fn wait<T>(&mut self, mut look: impl FnMut(&mut Self) -> Awaited<T>) -> Result<T, Break> {
-        let (mut told, began) = (Instant::now(), Instant::now());
+        let mut told = Instant::now();
+        let began = Instant::now();
         loop {
             match look(self) {
                 Ok(found) => {
@@ -315,8 +316,8 @@ impl Supervisor {
         if self.shown.as_ref() == Some(&notice) {
             return Ok(());
         }
-        let (warning, warned) =
-            (notice.supervised.warning(), self.shown.as_ref().and_then(|old| old.supervised.warning()));
+        let warning = notice.supervised.warning();
+        let warned = self.shown.as_ref().and_then(|old| old.supervised.warning());
         if let Some(warning) = warning.as_ref().filter(|_| warning != warned) {
             tracing::warn!("{warning}");
         }

@@ -11,7 +11,8 @@ const VERIFIED: [&str; 3] = ["--wait", "--genesis", "genesis.json"];
 /// Runs `quorate tx transfer --json`, and returns its output or its error.
 fn transfer(node: &ScriptedNode, options: &[&str]) -> Result<Value, Value> {
     let directory = tempfile::tempdir().unwrap();
-    let (key, public) = (directory.path().join("key.json"), payer().public());
+    let key = directory.path().join("key.json");
+    let public = payer().public();
     let file = json!({ "kind": "account", "public": public, "secret": hex::encode(*payer().seed()) });
     std::fs::write(&key, file.to_string()).unwrap();
     std::fs::set_permissions(&key, std::fs::Permissions::from_mode(0o600)).unwrap();

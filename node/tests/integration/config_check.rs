@@ -8,7 +8,8 @@ use tempfile::TempDir;
 fn validator() -> TempDir {
     let home = tempfile::tempdir().unwrap();
     member(home.path(), "bank");
-    let (card, genesis) = (home.path().join("card.json"), home.path().join("genesis.json"));
+    let card = home.path().join("card.json");
+    let genesis = home.path().join("genesis.json");
     done(&["genesis", "merge", text(&card), "--out", text(&genesis)]);
     home
 }

@@ -204,7 +204,8 @@ fn a_backup_lists_what_it_leaves_out() {
 #[test]
 fn an_interrupted_export_leaves_no_file() {
     let workspace = Workspace::new();
-    let (command, before) = ("ledger export --home v --to second", entries(&workspace.path("")));
+    let command = "ledger export --home v --to second";
+    let before = entries(&workspace.path(""));
     // The export blocks at its first progress line, because standard error is a full pipe.
     let (_unread, mut progress) = std::io::pipe().unwrap();
     progress.write_all(&[b'\n'; PIPE_BYTES]).unwrap();

@@ -67,8 +67,9 @@ fn create_chain(home: &Path) -> [Transaction; 2] {
 }
 
 fn transfer(chain: ChainId, key: &SecretKey, nonce: Nonce) -> Transaction {
-    let (to, memo) = (SHOP.parse().unwrap(), Default::default());
-    let transfer = Instruction::Transfer { to, asset: AssetId::NATIVE, amount: Amount(5), memo };
+    let to = SHOP.parse().unwrap();
+    let transfer =
+        Instruction::Transfer { to, asset: AssetId::NATIVE, amount: Amount(5), memo: Default::default() };
     let body = TransactionBody::new(chain, key.public().into(), nonce, vec![transfer]).unwrap();
     Transaction::sign(body, chain, &[key]).unwrap()
 }

@@ -94,7 +94,9 @@ async fn take_offer(
     from: PublicKey,
     mut offer: Offer,
 ) -> Result<Response> {
-    let (claim, writer, bytes) = (offer.claim, offer.writer, offer.bytes);
+    let claim = offer.claim;
+    let writer = offer.writer;
+    let bytes = offer.bytes;
     let verify = |encoded: &[u8]| Checked::verify(claim.collection, writer, claim.commitment, encoded);
     let (contents, _turn) = match offer.contents.take() {
         Some(inline) => (verify(&inline.0), None),

@@ -28,7 +28,8 @@ impl LedgerHost {
         genesis: impl Fn() -> Result<GenesisState, String> + Send + Sync + 'static,
         is_current: impl Fn() -> bool + Send + Sync + 'static,
     ) -> Self {
-        let (genesis, is_current) = (Box::new(genesis), Box::new(is_current));
+        let genesis = Box::new(genesis);
+        let is_current = Box::new(is_current);
         Self { reader, genesis, is_current, audit: Box::new(unrecorded) }
     }
 

@@ -129,7 +129,8 @@ impl Connections {
                 Event::Direct { from, frame } => match decode(&frame) {
                     Ok(Frame::Request(_, Request::Fetch(..) | Request::FetchPart(..))) | Err(_) => {}
                     Ok(Frame::Request(number, request)) => {
-                        let (response, network) = (answer(PublicKey(from.0), request), self.network.clone());
+                        let response = answer(PublicKey(from.0), request);
+                        let network = self.network.clone();
                         tasks.spawn(async move {
                             network.send(from, encode(&Frame::Response(number, response.await)).into());
                             drop(frame);

@@ -87,7 +87,8 @@ impl Repair<'_> {
     async fn pass(&mut self) -> Result<bool> {
         // For each collection under way, the next page has the records with lower numbers.
         let mut cursors = BTreeMap::new();
-        let (mut has_news, mut is_complete) = (true, true);
+        let mut has_news = true;
+        let mut is_complete = true;
         while has_news || !cursors.is_empty() {
             self.sources
                 .retain(|key, _| self.shared.signals.peers.borrow().iter().any(|peer| peer.key == *key));
@@ -129,8 +130,8 @@ impl Repair<'_> {
         let mut open: BTreeMap<_, _> = sources.into_iter().map(|key| (key, start)).collect();
         let mut has_responded = false;
         loop {
-            let (now, standing) =
-                (Instant::now(), |key: &PublicKey| self.sources.get(key).copied().unwrap_or_default());
+            let now = Instant::now();
+            let standing = |key: &PublicKey| self.sources.get(key).copied().unwrap_or_default();
             open.retain(|key, progress| {
                 records.last().is_some_and(|oldest| oldest.number < Some(progress.before))
                     && progress.spent < PAGE_TIME
@@ -141,8 +142,10 @@ impl Repair<'_> {
             };
             let asked: Vec<_> =
                 records.iter().filter(|record| record.number < Some(progress.before)).collect();
-            let (fetched, elapsed) = (self.fetch(key, id, &asked).await, now.elapsed());
-            let (mut spent, mut settled) = (progress.spent + elapsed, Vec::new());
+            let fetched = self.fetch(key, id, &asked).await;
+            let elapsed = now.elapsed();
+            let mut spent = progress.spent + elapsed;
+            let mut settled = Vec::new();
             open.remove(&key);
             match fetched {
                 Ok(delivery) => {

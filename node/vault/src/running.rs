@@ -42,7 +42,9 @@ struct Opened {
 
 impl Opened {
     fn new(settings: Settings, host: Arc<dyn Host>) -> Result<Self> {
-        let (chain, organisation, key) = (host.chain(), settings.organisation, settings.key.public());
+        let chain = host.chain();
+        let organisation = settings.organisation;
+        let key = settings.key.public();
         let signals = Signals::default();
         let keeper = Keeper::open(settings, host, signals.clone())?;
         Ok(Self { keeper, chain, organisation, key, signals })
@@ -57,7 +59,9 @@ impl RunningVault {
     /// the files are then released.
     pub async fn start(settings: Settings, host: Arc<dyn Host>, listen: SocketAddr) -> Result<Self> {
         let failed = |error: &dyn std::fmt::Display| VaultError::Start(error.to_string());
-        let (key, chain, relays) = (settings.key.clone(), host.chain(), settings.relays.clone());
+        let key = settings.key.clone();
+        let chain = host.chain();
+        let relays = settings.relays.clone();
         let opening = tokio::task::spawn_blocking(move || Opened::new(settings, host));
         let opened = opening.await.map_err(|error| failed(&error))??;
         let (connections, events) = Connections::listen(&key, chain, listen, relays).await?;

@@ -86,7 +86,8 @@ impl Shared {
         request: &Request,
         wait: Duration,
     ) -> Result<Response, PeerError> {
-        let (start, mut pause) = (Instant::now(), Duration::from_millis(5));
+        let start = Instant::now();
+        let mut pause = Duration::from_millis(5);
         loop {
             let response = self.ask(to, request.clone(), wait.saturating_sub(start.elapsed())).await;
             let may_pass = match response {

@@ -94,7 +94,8 @@ fn view_of(report: Report) -> VaultReport {
 /// of the web explorer causes no request.
 pub(crate) async fn poll(shared: &Shared, polled: &Polled) {
     loop {
-        let (mut all, mut call) = (BTreeMap::new(), PrivateStatus::default());
+        let mut all = BTreeMap::new();
+        let mut call = PrivateStatus::default();
         while let Ok(page) = status(shared, call.clone(), |_| true).await {
             all.extend(page.collections.into_iter().map(|status| (status.collection, status)));
             call.after = page.next;

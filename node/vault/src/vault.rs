@@ -150,7 +150,8 @@ impl Vault {
     /// # Errors
     /// Fails if the vault does not know the organisation as a present or former member of the collection.
     pub async fn import(&self, call: PrivateImport) -> Result<PrivateImportView> {
-        let (_call, collection) = (self.admit_read().await?, call.collection);
+        let _call = self.admit_read().await?;
+        let collection = call.collection;
         let check = |record: ExportedRecord| {
             let checked =
                 Checked::new(collection, record.writer, &record.fields.into_contents(record.seed.0).ok()?);

@@ -32,9 +32,10 @@ pub(crate) async fn put(shared: &Shared, call: PrivatePut) -> Result<PrivatePutV
     let mut seed = [0; 32];
     getrandom::fill(&mut seed)?;
     let record = Checked::new(collection, shared.organisation, &fields.into_contents(seed)?);
-    let (writer, digest) = (record.writer(), record.digest());
-    let (bytes, contents) =
-        (u32::try_from(record.encoded().len()).unwrap_or(u32::MAX), Payload::of(record.encoded()));
+    let writer = record.writer();
+    let digest = record.digest();
+    let bytes = u32::try_from(record.encoded().len()).unwrap_or(u32::MAX);
+    let contents = Payload::of(record.encoded());
 
     // The plan leaves the keeper before the sync, so that all vaults sync at the same time.
     let (planned, plan) = oneshot::channel();
@@ -79,7 +80,8 @@ pub(crate) async fn put(shared: &Shared, call: PrivatePut) -> Result<PrivatePutV
 async fn collect_receipts(shared: &Shared, plan: &WritePlan, offer: Offer) -> Result<Vec<VaultSignature>> {
     let parts =
         if offer.bytes as usize > INLINE_BYTES_MAX { offer.bytes.div_ceil(PART_BYTES_MAX as u32) } else { 0 };
-    let (request, wait) = (Request::Offer(Box::new(offer)), RESPONSE_TIMEOUT + parts * PART_TIME);
+    let request = Request::Offer(Box::new(offer));
+    let wait = RESPONSE_TIMEOUT + parts * PART_TIME;
     let mut offers = FuturesUnordered::new();
     let mut silent = BTreeMap::new();
     for member in &plan.members {
@@ -113,7 +115,8 @@ async fn collect_receipts(shared: &Shared, plan: &WritePlan, offer: Offer) -> Re
         }
     }
     if receipts.len() < needed {
-        let (stored, silent) = (receipts.len() + 1, silent.into_values().collect());
+        let stored = receipts.len() + 1;
+        let silent = silent.into_values().collect();
         return Err(VaultError::TooFewCopies { stored, needed: plan.copies, silent });
     }
     receipts.sort_by_key(is_unsettled);

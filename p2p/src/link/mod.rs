@@ -131,8 +131,10 @@ impl Meter {
 
     /// Returns the connection's measurements, unless the peer sends no acknowledgements.
     pub(crate) fn link(&self) -> Option<Link> {
-        let (state, now) = (self.state(), Instant::now());
-        let (window, acknowledged_at) = (&state.window, state.acknowledged_at?);
+        let state = self.state();
+        let now = Instant::now();
+        let window = &state.window;
+        let acknowledged_at = state.acknowledged_at?;
         let is_stalled = now > acknowledged_at + STALLED_AFTER + window.round_trip;
         let (sent_per_second, received_per_second) = if is_stalled { (0, 0) } else { state.rates };
         Some(Link {
@@ -152,7 +154,8 @@ impl Meter {
 
     /// Counts gossip that has been published and will be written soon against the connection's send window.
     pub(crate) fn promise(&self, bytes: usize) {
-        let (mut state, now) = (self.state(), Instant::now());
+        let mut state = self.state();
+        let now = Instant::now();
         state.promised = (state.window.acknowledged + state.outstanding(now) + bytes as u64, now);
     }
 
@@ -207,7 +210,8 @@ impl Meter {
     /// Processes the peer's acknowledgement. Returns `false` if it is inconsistent with the data
     /// that was sent.
     fn acknowledge(&self, ack: Ack) -> bool {
-        let (mut state, now) = (self.state(), Instant::now());
+        let mut state = self.state();
+        let now = Instant::now();
         if !state.window.acknowledge(ack, now) {
             return false;
         }

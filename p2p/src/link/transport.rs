@@ -214,12 +214,14 @@ mod tests {
     #[test]
     fn bulk_data_waits_for_the_window_and_urgent_data_does_not() {
         let muxer = Muxer { inner: (), meter: Arc::new(Meter::new()) };
-        let (meter, bulk) = (&muxer.meter, vec![0; 1 << 20]);
+        let meter = &muxer.meter;
+        let bulk = vec![0; 1 << 20];
         let write = |stream: &mut Substream<Vec<u8>>, bytes: usize| {
             stream.write(&bulk[..bytes]).now_or_never().map(Result::unwrap)
         };
         assert!(meter.acknowledge(meter.report()));
-        let (mut stream, window) = (muxer.paced(Vec::new()), meter.link().unwrap().window_bytes as usize);
+        let mut stream = muxer.paced(Vec::new());
+        let window = meter.link().unwrap().window_bytes as usize;
         assert_eq!([write(&mut stream, bulk.len()), write(&mut stream, bulk.len())], [Some(window), None]);
         assert!(meter.link().unwrap().is_saturated);
         let short = [FREE_BYTES, PING_BYTES + 1, PING_BYTES];

@@ -175,7 +175,8 @@ impl Window {
 
     /// Adds a sample to the minimum delays, and returns them.
     fn renew_base(&mut self, sample: Minimum, sent: Instant, now: Instant) -> Minimum {
-        let (recent, mut base) = (sample.and(self.period.1), sample.and(self.base));
+        let recent = sample.and(self.period.1);
+        let mut base = sample.and(self.base);
         self.period.1 = Some(recent);
         if now >= self.period.0 {
             // A queue that stood throughout the period would otherwise become part of the base, and grow without end.

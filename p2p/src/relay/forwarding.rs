@@ -112,7 +112,8 @@ mod tests {
 
     #[tokio::test]
     async fn a_member_takes_only_one_of_the_places_of_another() {
-        let (mut circuits, now) = (Circuits::default(), Instant::now());
+        let mut circuits = Circuits::default();
+        let now = Instant::now();
         let [greedy, target] = [PeerId::random(), PeerId::random()];
         assert!(start(&mut circuits, now, [greedy, greedy]).is_closed());
         let mut first = start(&mut circuits, now, [greedy, target]);

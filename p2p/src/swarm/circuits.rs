@@ -25,7 +25,8 @@ impl Task {
         let now = Instant::now();
         match part {
             Part::Relay if self.peers.is_direct(far_end) => {
-                let (ends, protocol) = ([request.from, request.far_end], self.names.circuit.clone());
+                let ends = [request.from, request.far_end];
+                let protocol = self.names.circuit.clone();
                 let forwarding = forward(request, self.control.clone(), protocol, Arc::clone(&self.counters));
                 self.relaying.forwarded.start(now, ends, forwarding);
             }

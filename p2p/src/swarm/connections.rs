@@ -63,7 +63,9 @@ impl Task {
             commands: self.commands.clone(),
             counters: Arc::clone(&self.counters),
         };
-        let (control, protocol, peers) = (self.control.clone(), self.names.link.clone(), self.peers.clone());
+        let control = self.control.clone();
+        let protocol = self.names.link.clone();
+        let peers = self.peers.clone();
         let measured = Box::new(move |meter: &_| peers.measure(key, meter));
         let acknowledgements = acknowledgements::Receiver { peer, key, control, protocol, measured };
         self.sessions.start(key, connection, sender.start(acknowledgements));

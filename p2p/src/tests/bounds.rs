@@ -50,7 +50,9 @@ impl Door {
     /// Starts an incoming or outgoing connection. If it is denied, returns the limit that it exceeds.
     fn begin(&mut self, inbound: bool) -> Result<ConnectionId, u32> {
         let id = self.id();
-        let (behaviour, here, there) = (&mut self.behaviour, &self.here, &self.there);
+        let behaviour = &mut self.behaviour;
+        let here = &self.here;
+        let there = &self.there;
         let begun = if inbound {
             behaviour.handle_pending_inbound_connection(id, here, there)
         } else {
@@ -61,18 +63,19 @@ impl Door {
 
     /// Completes a connection's handshake. If it is denied, returns the limit that it exceeds.
     fn establish(&mut self, connection_id: ConnectionId, peer_id: PeerId) -> Result<(), u32> {
-        let (here, there) = (&self.here, &self.there);
+        let here = &self.here;
+        let there = &self.there;
         self.behaviour
             .handle_established_inbound_connection(connection_id, peer_id, here, there)
             .map_err(limit)?;
         let endpoint = ConnectedPoint::Listener { local_addr: here.clone(), send_back_addr: there.clone() };
-        let (failed_addresses, other_established) = (&[][..], 0);
+        let failed_addresses = &[][..];
         self.behaviour.on_swarm_event(FromSwarm::ConnectionEstablished(ConnectionEstablished {
             peer_id,
             connection_id,
             endpoint: &endpoint,
             failed_addresses,
-            other_established,
+            other_established: 0,
         }));
         Ok(())
     }
@@ -123,7 +126,8 @@ async fn a_connection_has_so_many_streams_and_ends_with_the_next() {
     let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = listener.local_addr().unwrap();
     let (near, far) = tokio::join!(listener.accept(), tokio::net::TcpStream::connect(address));
-    let (near, far) = (TcpStream(near.unwrap().0), TcpStream(far.unwrap()));
+    let near = TcpStream(near.unwrap().0);
+    let far = TcpStream(far.unwrap());
     let mut ours = multiplexer().upgrade_inbound(near, "/yamux/1.0.0").await.unwrap();
     let mut peer = yamux::Config::default().upgrade_outbound(far, "/yamux/1.0.0").await.unwrap();
     // Open streams until the connection closes. The other side sees a stream only after its first byte.

@@ -51,7 +51,9 @@ async fn a_peer_with_too_much_waiting_is_not_read_and_others_are() {
 async fn a_peer_with_too_much_gossip_waiting_is_not_heard_and_sends_frames_all_the_same() {
     let mut nodes = mesh(2).await;
     let [keeper, greedy] = &mut nodes[..] else { panic!("two") };
-    let (from, mut number, mut kept) = (greedy.key(), 0_u32, Vec::new());
+    let from = greedy.key();
+    let mut number = 0_u32;
+    let mut kept = Vec::new();
     let mut publish = |greedy: &Node| {
         number += 1;
         let mut batch = vec![0; GOSSIP_BATCH_BYTES_MAX];

@@ -94,7 +94,8 @@ async fn frames_to_nobody_are_dropped_and_counted() {
 async fn a_node_that_stops_reading_bounds_the_queue_and_holds_up_nobody() {
     let mut nodes = mesh(3).await;
     let [sender, stopped, reading] = &mut nodes[..] else { panic!("three") };
-    let (from, to) = (sender.key(), stopped.key());
+    let from = sender.key();
+    let to = stopped.key();
     let frame = Bytes::from(vec![1; 256 * 1024]);
     until("the queue is full", || {
         sender.network.send(to, frame.clone());
@@ -156,7 +157,8 @@ async fn a_peer_that_announces_too_long_a_frame_is_disconnected() {
 async fn only_neighbours_get_a_broadcast() {
     let mut line = cluster(3, |i, j| i.abs_diff(j) == 1).await;
     assert_eq!(seeds(3), line.iter().map(|node| node.seed).collect::<Vec<_>>());
-    let (first, last) = (line[0].key(), line[2].key());
+    let first = line[0].key();
+    let last = line[2].key();
     line[0].network.broadcast(Bytes::from_static(b"a"));
     line[2].network.broadcast(Bytes::from_static(b"c"));
     assert_eq!(line[1].frame(first).await, "a");

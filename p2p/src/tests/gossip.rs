@@ -154,7 +154,8 @@ async fn gossip_to_a_node_that_stops_reading_is_ignored_and_counted() {
     })
     .await;
     // Its swarm keeps running, so its requests are still answered.
-    let (from, to) = (stopped.key(), publisher.key());
+    let from = stopped.key();
+    let to = publisher.key();
     let network = stopped.network.clone();
     let asking = tokio::spawn(async move { network.request(to, Bytes::from_static(b"alive?")).await });
     publisher
@@ -177,7 +178,8 @@ async fn many_small_batches_do_not_break_gossip() {
     subscribed(&mut nodes).await;
     let [publisher, reader] = &mut nodes[..] else { panic!("two") };
     let group = 32; // This fits into the send and event queues, so no batch is dropped.
-    let (start, mut first) = (Instant::now(), 0);
+    let start = Instant::now();
+    let mut first = 0;
     // Run for several times the period that an advertisement covers.
     while start.elapsed() < 8 * GOSSIP_HEARTBEAT {
         let batches: Vec<_> = (first..first + group).map(|number| format!("batch {number}")).collect();
@@ -203,7 +205,8 @@ async fn a_peer_that_stops_taking_gossip_costs_little_and_holds_up_nobody() {
     let mut reader = node(config(reader, CHAIN, vec![publisher.address()])).await;
     let faults = Faults { stops_at_gossip: true, ..Faults::default() };
     let stopped = Raw::connect(stopped, &publisher, faults).await;
-    let (mut number, mut heard) = (0, false);
+    let mut number = 0;
+    let mut heard = false;
     until("one listens and the other has stopped", || {
         number += 1;
         publisher.network.publish(format!("warms up {number}").into()).unwrap();

@@ -59,7 +59,9 @@ async fn who_is_taken_off_the_list_is_disconnected() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_node_that_changes_its_key_is_known_by_the_new_one_only() {
     let mut nodes = mesh(3).await;
-    let (old, new, address) = (nodes[0].key(), key(9), nodes[0].network.local_address());
+    let old = nodes[0].key();
+    let new = key(9);
+    let address = nodes[0].network.local_address();
     let peers: Vec<_> = nodes.iter().map(Node::address).collect();
     nodes[0].network.change_key(super::secret(9)).await.unwrap();
     assert_eq!((nodes[0].key(), nodes[0].network.local_address()), (new, address));
@@ -83,7 +85,9 @@ async fn a_node_that_restarts_on_its_port_is_connected_again() {
         let mut nodes = mesh(2).await;
         let mut stays = nodes.remove(1 - restarts);
         let old = nodes.remove(0);
-        let (key, seed, address) = (old.key(), old.seed, old.network.local_address());
+        let key = old.key();
+        let seed = old.seed;
+        let address = old.network.local_address();
         stays.connected(key).await;
         old.network.shutdown().await;
         stays.disconnected(key).await;
@@ -122,7 +126,8 @@ async fn a_host_name_is_resolved_at_each_dial() {
 async fn comings_and_goings_that_are_not_read_stay_bounded() {
     let [small, large] = seeds(2)[..] else { panic!("two") };
     let mut large = node(config(large, CHAIN, vec![at(small, None)])).await;
-    let (here, away) = (vec![large.address()], Vec::new());
+    let here = vec![large.address()];
+    let away = Vec::new();
     let small = node(config(small, CHAIN, here.clone())).await;
     let rounds = 50; // More events than the channel holds.
     for _ in 0..rounds {
@@ -189,9 +194,12 @@ async fn the_own_key_is_passed_over() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_network_ends_with_its_last_handle_or_its_reader() {
     let mut nodes = mesh(3).await;
-    let (third, second) = (nodes.pop().unwrap(), nodes.pop().unwrap());
-    let (gone, unread) = (third.key(), second.key());
-    let (network, mut events) = (third.network, third.events);
+    let third = nodes.pop().unwrap();
+    let second = nodes.pop().unwrap();
+    let gone = third.key();
+    let unread = second.key();
+    let network = third.network;
+    let mut events = third.events;
     drop(network.clone());
     assert_eq!(network.connected().len(), 2, "another handle is left");
     drop(network);

@@ -23,7 +23,11 @@ async fn granted(raw: &Raw, protocol: &StreamProtocol, far_end: u8) -> Stream {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_circuit_needs_ends_that_are_admitted_and_accept_it() {
-    let (source, target, stranger, older, absent) = (2, 3, 4, 5, 6);
+    let source = 2;
+    let target = 3;
+    let stranger = 4;
+    let older = 5;
+    let absent = 6;
     let peers = [source, target, older, absent].map(|seed| at(seed, None));
     let relay = node(config(1, CHAIN, peers.into())).await;
     let target = node(config(target, CHAIN, vec![relay.address(), at(source, None)])).await;
@@ -46,7 +50,9 @@ async fn a_circuit_needs_ends_that_are_admitted_and_accept_it() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn unfinished_handshakes_of_one_relay_leave_room_for_another() {
-    let (faulty, sound, source) = (2, 3, 4);
+    let faulty = 2;
+    let sound = 3;
+    let source = 4;
     let target = node(config(1, CHAIN, [faulty, sound, source].map(|seed| at(seed, None)).into())).await;
     let faulty = Raw::connect(faulty, &target, Faults::default()).await;
     let sound = Raw::connect(sound, &target, Faults::default()).await;

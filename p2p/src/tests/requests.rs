@@ -12,7 +12,9 @@ use tokio::time::Instant;
 impl Node {
     /// Sends a request to another node in a background task.
     fn ask(&self, to: &Self, request: impl Into<Bytes>) -> JoinHandle<Result<Bytes, Error>> {
-        let (network, to, request) = (self.network.clone(), to.key(), request.into());
+        let network = self.network.clone();
+        let to = to.key();
+        let request = request.into();
         tokio::spawn(async move { network.request(to, request).await })
     }
 
@@ -113,7 +115,8 @@ async fn a_request_fails_at_once_when_it_can() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_request_that_is_not_answered_in_time_fails() {
     let mut nodes = star(2).await;
-    let (to, start) = (nodes[1].key(), Instant::now());
+    let to = nodes[1].key();
+    let start = Instant::now();
     let asking = nodes[0].ask(&nodes[1], "slow");
     let (_, late) = nodes[1].asked().await;
     let unanswered = asking.await.unwrap().unwrap_err();

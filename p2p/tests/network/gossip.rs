@@ -60,7 +60,8 @@ async fn warm(nodes: &mut [Node], neighbours: impl Fn(usize, usize) -> bool) {
 
 /// Starts four fully connected nodes, with a proxy that counts the bytes on each connection.
 async fn counted_mesh() -> (Vec<Node>, Vec<Proxy>) {
-    let (mut nodes, mut wires) = (Vec::new(), Vec::new());
+    let mut nodes = Vec::new();
+    let mut wires = Vec::new();
     for seed in seeds(4) {
         let node = Node::start(config(seed, Vec::new())).await;
         wires.push(Proxy::start(node.network.local_address()).await);
@@ -83,7 +84,8 @@ async fn a_full_batch_crosses_each_wire_about_once_and_is_told_exactly_once() {
     let (mut nodes, wires) = counted_mesh().await;
     warm(&mut nodes, |_, _| true).await;
     let crossed = || wires.iter().map(Proxy::bytes).sum::<u64>();
-    let (before, batches) = (crossed(), 10);
+    let before = crossed();
+    let batches = 10;
     let mut seen = vec![BTreeMap::new(); nodes.len()];
     for number in 0..batches {
         for (publisher, node) in nodes.iter().enumerate() {

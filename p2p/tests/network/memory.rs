@@ -84,7 +84,8 @@ impl Memory {
         let _ = state.wait_for(|state| !state.link.cut).await;
         let delay = state.borrow_and_update().link.delay;
         sleep(delay).await;
-        let ((near, near_wire), (far, far_wire)) = (duplex(BUFFER_BYTES), duplex(BUFFER_BYTES));
+        let (near, near_wire) = duplex(BUFFER_BYTES);
+        let (far, far_wire) = duplex(BUFFER_BYTES);
         let taken = self.table(|table| {
             let listener = table.listeners.get(&to);
             listener.is_some_and(|listener| listener.send((from, Socket(far))).is_ok())
@@ -92,7 +93,8 @@ impl Memory {
         if !taken {
             return Err(io::ErrorKind::ConnectionRefused.into());
         }
-        let (near_wire, far_wire) = (tokio::io::split(near_wire), tokio::io::split(far_wire));
+        let near_wire = tokio::io::split(near_wire);
+        let far_wire = tokio::io::split(far_wire);
         tokio::spawn(carry((from, near_wire.0), (to, far_wire.1), state.clone()));
         tokio::spawn(carry((to, far_wire.0), (from, near_wire.1), state));
         Ok(Socket(near))
@@ -112,7 +114,8 @@ async fn carry(
     to: (SocketAddr, impl AsyncWrite + Unpin),
     mut state: watch::Receiver<State>,
 ) {
-    let ((from, mut source), (to, mut sink)) = (from, to);
+    let (from, mut source) = from;
+    let (to, mut sink) = to;
     let breaks = state.borrow().breaks;
     let (packets, mut arriving) = mpsc::channel::<(Instant, Vec<u8>)>(UNDER_WAY_MAX);
     let mut links = state.clone();

@@ -35,7 +35,8 @@ async fn deliver(sender: &Node, receiver: &mut Node, sent: Bytes) {
 async fn what_a_stopped_reader_holds_up_is_bounded_and_comes_in_the_end() {
     let mut nodes = mesh(2).await;
     let [sender, stopped] = &mut nodes[..] else { panic!("two") };
-    let (bytes, to) = (64 * 1024, stopped.key());
+    let bytes = 64 * 1024;
+    let to = stopped.key();
     let tried = 4 * (DIRECT_QUEUE_BYTES_MAX + UNDER_WAY_BYTES_MAX) / bytes;
     let mut taken = Vec::new();
     for number in 0..tried as u32 {
@@ -62,7 +63,9 @@ async fn a_peer_that_restarts_on_its_port_is_back_within_seconds() {
         let mut nodes = mesh(2).await;
         let mut stays = nodes.remove(1 - restarts);
         let mut restarting = nodes.remove(0);
-        let (seed, address, key) = (restarting.seed, restarting.network.local_address(), restarting.key());
+        let seed = restarting.seed;
+        let address = restarting.network.local_address();
+        let key = restarting.key();
         for round in 0..2 {
             restarting.network.shutdown().await;
             drop(restarting);
@@ -88,7 +91,10 @@ async fn a_new_wire_neither_doubles_nor_reorders() {
     let wire = Proxy::start(second.network.local_address()).await;
     let first = Node::start(config(first, vec![at(second.key(), wire.address)])).await;
     second.network.set_peers(vec![silent(first.key())]);
-    let (mut next, mut last, mut breaks, mut come) = (0, None, 0, 0);
+    let mut next = 0;
+    let mut last = None;
+    let mut breaks = 0;
+    let mut come = 0;
     while breaks < 5 {
         until("connected", || first.has(second.key())).await;
         for _ in 0..100 {

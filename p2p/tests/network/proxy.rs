@@ -62,7 +62,8 @@ async fn accept(
             () = ended(&mut wire) => return,
         };
         let Ok(far) = TcpStream::connect(target).await else { continue };
-        let (near, far) = (near.into_split(), far.into_split());
+        let near = near.into_split();
+        let far = far.into_split();
         tokio::spawn(forward(near.0, far.1, Arc::clone(&bytes), wire.clone()));
         tokio::spawn(forward(far.0, near.1, Arc::clone(&bytes), wire.clone()));
     }

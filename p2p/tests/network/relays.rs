@@ -21,13 +21,15 @@ struct Square {
 
 impl Square {
     async fn start() -> Self {
-        let (memory, seeds) = (Memory::default(), seeds(4));
+        let memory = Memory::default();
+        let seeds = seeds(4);
         memory.set(address(seeds[0]), address(seeds[1]), CUT);
         let peers: Vec<_> = seeds.iter().map(|seed| at(key(*seed), address(*seed))).collect();
         let start = async |index: usize| {
             Node::start_on(&memory, address(seeds[index]), seeds[index], peers.clone()).await
         };
-        let (ends, relays) = ([start(0).await, start(1).await], [start(2).await, start(3).await]);
+        let ends = [start(0).await, start(1).await];
+        let relays = [start(2).await, start(3).await];
         let square = Self { memory, ends, relays };
         until("all are connected", || {
             square.ends.iter().chain(&square.relays).all(|node| node.network.connected().len() == 3)
@@ -68,7 +70,8 @@ async fn frames_requests_and_gossip_pass_a_relay_until_the_direct_link_returns()
     let mut square = Square::start().await;
     let relay = square.relay(None).await;
     let [one, other] = &mut square.ends;
-    let (from, to) = (one.key(), other.key());
+    let from = one.key();
+    let to = other.key();
     deliver(one, other, "relayed").await;
     until("the circuit is measured and paced", || one.network.link(to).is_some()).await;
     let network = one.network.clone();
@@ -94,7 +97,8 @@ async fn frames_requests_and_gossip_pass_a_relay_until_the_direct_link_returns()
 async fn the_longest_frame_passes_a_relay() {
     let mut square = Square::start().await;
     let [one, other] = &mut square.ends;
-    let (sender, longest) = (one.key(), Bytes::from(vec![7; FRAME_BYTES_MAX]));
+    let sender = one.key();
+    let longest = Bytes::from(vec![7; FRAME_BYTES_MAX]);
     let is_wanted = |event: &Event| matches!(event, Event::Direct { from, frame } if *from == sender && *frame == longest);
     // On a busy machine, the circuit looks throttled, and its replacement loses the frame.
     until("the frame arrives", || {
@@ -150,7 +154,8 @@ async fn a_relay_that_throttles_is_replaced() {
 async fn a_relay_that_closes_a_circuit_is_not_the_next_choice() {
     let square = Square::start().await;
     let first = square.relay(None).await;
-    let (relay, end) = (&square.relays[first], &square.ends[0]);
+    let relay = &square.relays[first];
+    let end = &square.ends[0];
     // The end dials the relay again at once, so the relay is available when the next circuit is opened.
     square.memory.break_for(address(end.seed), address(relay.seed));
     assert_eq!(square.relay(Some(first)).await, 1 - first);
@@ -176,7 +181,9 @@ async fn bans_and_the_allowlist_end_a_relayed_connection() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_member_that_only_dials_out_is_reached_under_its_new_key() {
-    let (old, new, peer) = (2, 3, 4);
+    let old = 2;
+    let new = 3;
+    let peer = 4;
     let relay = Node::start(config(1, [old, new, peer].map(|seed| silent(key(seed))).into())).await;
     let dials_out = |seed| PeerAddress { key: key(seed), address: Some("dial-out.invalid:1".to_owned()) };
     let mut member = Node::start(config(old, vec![relay.peer(), dials_out(peer)])).await;

@@ -27,7 +27,8 @@ async fn pair(memory: &Memory) -> [Node; 2] {
 async fn nodes_meet_without_sockets_and_notice_a_wire_that_ends() {
     let memory = Memory::default();
     let [mut first, mut second] = pair(&memory).await;
-    let (one, other) = (first.key(), second.key());
+    let one = first.key();
+    let other = second.key();
     first.network.send(other, Bytes::from_static(b"to"));
     second.network.send(one, Bytes::from_static(b"fro"));
     assert_eq!(second.frame().await, (one, Bytes::from_static(b"to")));
@@ -79,11 +80,14 @@ async fn what_was_sent_over_a_slow_wire_arrives_after_a_cut_too() {
 
 #[tokio::test]
 async fn a_long_thin_wire_is_measured_and_a_paced_response_arrives_whole() {
-    let (memory, delay) = (Memory::default(), Duration::from_millis(20));
+    let memory = Memory::default();
+    let delay = Duration::from_millis(20);
     let [one, other] = seeds(2)[..] else { panic!("two") };
     memory.set(address(one), address(other), Link { delay, bytes_per_second: Some(1_000_000), cut: false });
     let [first, mut second] = pair(&memory).await;
-    let (network, to, from) = (first.network.clone(), second.key(), first.key());
+    let network = first.network.clone();
+    let to = second.key();
+    let from = first.key();
     until("the wire is measured", || {
         second.network.link(from).is_some_and(|link| link.base_round_trip >= 2 * delay)
     })

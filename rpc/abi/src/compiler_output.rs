@@ -27,7 +27,9 @@ pub(crate) fn parse_json(text: &str) -> Result<Value, AbiError> {
 /// Fails unless exactly one contract matches.
 pub fn select_contract<'a>(json: &'a Value, name: Option<&str>) -> Result<&'a Value, AbiError> {
     let Some(files) = json.get("output").unwrap_or(json)["contracts"].as_object() else { return Ok(json) };
-    let (mut names, mut found, mut matching) = (Vec::new(), None, Vec::new());
+    let mut names = Vec::new();
+    let mut found = None;
+    let mut matching = Vec::new();
     let mut consider = |full: String, contract: &'a Value| {
         let short = full.rsplit(':').next().unwrap_or_default();
         names.push(short.to_owned());

@@ -35,10 +35,8 @@ fn calls_are_encoded_and_decoded_as_ethers_does() {
     assert!(vectors.lines().count() >= 100);
     for line in vectors.lines() {
         let vector: Value = serde_json::from_str(line).unwrap();
-        let (abi, values) = (
-            Abi::parse(vector["signature"].as_str().unwrap()).unwrap(),
-            vector["values"].as_array().unwrap(),
-        );
+        let abi = Abi::parse(vector["signature"].as_str().unwrap()).unwrap();
+        let values = vector["values"].as_array().unwrap();
         let data = abi.encode_call("f", values).unwrap().data;
         assert_eq!(hex::encode_prefixed(&data), vector["data"], "{line}");
         let as_text = |value: &Value| json!(value.as_str().map_or_else(|| value.to_string(), str::to_owned));
@@ -103,10 +101,11 @@ fn an_overload_is_selected_only_if_it_alone_fits() {
 
 #[test]
 fn the_files_of_solc_hardhat_and_foundry_give_the_same_artifact() {
-    let (output, artifact) =
-        (serde_json::from_str::<Value>(REGISTRY).unwrap(), Artifact::parse(REGISTRY).unwrap());
+    let output = serde_json::from_str::<Value>(REGISTRY).unwrap();
+    let artifact = Artifact::parse(REGISTRY).unwrap();
     let contract = select_contract(&output, Some("Registry.sol:Registry")).unwrap();
-    let (abi, code) = (&contract["abi"], contract["evm"]["bytecode"]["object"].as_str().unwrap());
+    let abi = &contract["abi"];
+    let code = contract["evm"]["bytecode"]["object"].as_str().unwrap();
     for json in [
         json!({ "abi": abi, "bytecode": format!("0x{code}") }),
         json!({ "abi": abi, "bytecode": { "object": format!("0x{code}") } }),
@@ -298,7 +297,8 @@ fn a_value_is_limited_in_depth_work_and_requests() {
         "t_array",
         |inner| json!({ "encoding": "dynamic_array", "base": inner, "numberOfBytes": "32" }),
     );
-    let (mut known, mut rounds) = (Vec::new(), 0);
+    let mut known = Vec::new();
+    let mut rounds = 0;
     while let Some(slots) = arrays.more_slots("v", &known).unwrap() {
         (known, rounds) = (slots.into_iter().map(|slot| (slot, Word::from(1))).collect(), rounds + 1);
     }
@@ -307,7 +307,8 @@ fn a_value_is_limited_in_depth_work_and_requests() {
 
 #[test]
 fn only_an_asset_has_the_built_in_layout() {
-    let (path, slot) = (format!("balanceOf[{HOLDER}]"), AssetSlot::Balance(HOLDER.parse().unwrap()).word());
+    let path = format!("balanceOf[{HOLDER}]");
+    let slot = AssetSlot::Balance(HOLDER.parse().unwrap()).word();
     let view = |address: &str, code_hash: Option<Word>| json!({ "address": address, "code_hash": code_hash, "slots": [{ "slot": slot, "value": Word::from(9) }] });
     let asset = format!("0xffffffff{}", "1".repeat(32));
     assert_eq!(read_proven(&view(&asset, Some(slot)), None, &path).unwrap().value, "9");

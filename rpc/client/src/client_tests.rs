@@ -173,7 +173,8 @@ fn an_answer_is_read_up_to_the_longest_and_a_longer_one_is_refused() {
 fn serve_groups(of: usize) -> (String, Arc<AtomicUsize>) {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let url = format!("http://{}", listener.local_addr().unwrap());
-    let (connections, group) = (Arc::new(AtomicUsize::new(0)), Arc::new(Barrier::new(of)));
+    let connections = Arc::new(AtomicUsize::new(0));
+    let group = Arc::new(Barrier::new(of));
     let counted = Arc::clone(&connections);
     std::thread::spawn(move || {
         while let Ok((stream, _)) = listener.accept() {

@@ -101,7 +101,8 @@ mod tests {
     use quorate_types::{Height, Nonce};
 
     fn deliver(script: Script, nonce: u64) -> Result<Option<CommittedView>, ClientError> {
-        let (chain, key) = (genesis().to_light_client().chain(), payer());
+        let chain = genesis().to_light_client().chain();
+        let key = payer();
         let step = Instruction::RequireHeightBelow { height: Height(9) };
         let body = TransactionBody::new(chain, key.public().into(), Nonce(nonce), vec![step]).unwrap();
         let transaction = Transaction::sign(body, chain, &[&key]).unwrap();
@@ -110,7 +111,8 @@ mod tests {
 
     #[test]
     fn a_signer_counts_from_the_committed_nonce_and_skips_none() {
-        let (chain, key) = (genesis().to_light_client().chain(), payer());
+        let chain = genesis().to_light_client().chain();
+        let key = payer();
         let node = ScriptedNode::start(Script::Honest);
         let client = Client::new(&node.url).unwrap();
         let steps = || vec![Instruction::RequireHeightBelow { height: Height(9) }];

@@ -27,7 +27,8 @@ impl Client {
         progress: fn(u64),
     ) -> Result<(), ClientError> {
         let wanted = block.header.height;
-        let (mut height, mut bound) = (end.header.height, (end.header.hash(), end.result.hash()));
+        let mut height = end.header.height;
+        let mut bound = (end.header.hash(), end.result.hash());
         let unlinked = || {
             let end = end.header.height;
             ProofError::Other(format!(

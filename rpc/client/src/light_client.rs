@@ -201,7 +201,8 @@ impl VerifyingClient {
     }
 
     fn find_fork(&self) -> Option<ProofError> {
-        let (mut known, mut from) = (self.trusted.clone(), self.trusted.first_epoch());
+        let mut known = self.trusted.clone();
+        let mut from = self.trusted.first_epoch();
         while from < self.trusted.epoch() {
             let ends = self.client.ends_from(from).ok()?;
             if let Err(error) = ends.iter().try_for_each(|end| known.learn(end)) {

@@ -191,7 +191,8 @@ mod tests {
 
     #[test]
     fn a_receipt_from_a_large_block_reads_at_most_twice_as_much_as_from_a_block_of_one() {
-        let (directory, key) = (tempfile::tempdir().unwrap(), SecretKey::from_seed(&[1; 32]));
+        let directory = tempfile::tempdir().unwrap();
+        let key = SecretKey::from_seed(&[1; 32]);
         let (mut opened, asset) = open_with_asset(directory.path(), &key);
         // Transfers of the native asset have no log, so the API does not show them.
         let transfer = |nonce: u64| {

@@ -219,12 +219,14 @@ async fn trace_method(
 
 async fn state_method(context: &Arc<Context>, method: &str, params: &Params<'_>) -> Result<Json> {
     if method == "eth_getStorageValues" {
-        let (slots, block) = (params.required(0)?, params.or_default(1)?);
+        let slots = params.required(0)?;
+        let block = params.or_default(1)?;
         return read(context, move |chain| accounts::storage_values(chain, slots, block)).await;
     }
     let address = params.required(0)?;
     if method == "eth_getStorageAt" {
-        let (slot, block) = (params.required(1)?, params.or_default(2)?);
+        let slot = params.required(1)?;
+        let block = params.or_default(2)?;
         return read(context, move |chain| accounts::storage(chain, address, slot, block)).await;
     }
     let block = params.or_default(1)?;
@@ -247,7 +249,8 @@ async fn block_method(context: &Arc<Context>, method: &str, params: &Params<'_>)
         }
         "eth_getTransactionReceipt" => json(&lookups::receipt(context, params.required(0)?).await?),
         "eth_getBlockByHash" | "eth_getBlockByNumber" => {
-            let (block, is_full): (_, bool) = (block()?, params.or_default(1)?);
+            let block = block()?;
+            let is_full: bool = params.or_default(1)?;
             let detail = if is_full { Detail::Full } else { Detail::Hashes };
             read(context, move |chain| lookups::block(chain, block, detail)).await
         }
@@ -267,7 +270,8 @@ async fn block_method(context: &Arc<Context>, method: &str, params: &Params<'_>)
         | "eth_getTransactionByBlockNumberAndIndex"
         | "eth_getRawTransactionByBlockHashAndIndex"
         | "eth_getRawTransactionByBlockNumberAndIndex" => {
-            let (block, index) = (block()?, params.required(1)?);
+            let block = block()?;
+            let index = params.required(1)?;
             read(context, move |chain| lookups::transaction_by_index(chain, block, index, form)).await
         }
         "eth_getUncleCountByBlockHash" | "eth_getUncleCountByBlockNumber" => {
@@ -317,7 +321,8 @@ async fn node_method(
         "eth_coinbase" => json(&Address::default()),
         "eth_config" => json(&node_info::config(&context.chain)?),
         "eth_feeHistory" => {
-            let (count, newest) = (params.required(0)?, params.required(1)?);
+            let count = params.required(0)?;
+            let newest = params.required(1)?;
             let percentiles: Vec<f64> = params.or_default(2)?;
             // Like a log query, this reads many whole blocks.
             let shared = Arc::clone(context);

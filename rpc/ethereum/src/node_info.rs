@@ -68,7 +68,8 @@ pub(crate) fn fee_history(
             "invalid reward percentile: give at most {PERCENTILES_MAX} ascending numbers from 0 to 100"
         )));
     }
-    let (head, limit) = (chain.head()?, chain.gas_limit()?);
+    let head = chain.head()?;
+    let limit = chain.gas_limit()?;
     let newest = chain.resolve(head, newest)?.ok_or_else(|| Error::rejected("request beyond head block"))?;
     let oldest = (newest.0 + 1).saturating_sub(count.0.min(FEE_HISTORY_BLOCKS_MAX));
     let oldest = oldest.max(first_block(chain).0.min(newest.0));
@@ -114,7 +115,8 @@ pub(crate) fn config(chain: &Chain) -> Result<Value> {
 pub(crate) fn capabilities(chain: &Chain) -> Result<Value> {
     let head = chain.head()?;
     let from = |height| json!({ "disabled": false, "oldestBlock": Quantity(head.number_of(height)) });
-    let (blocks, disabled) = (from(first_block(chain)), json!({ "disabled": true }));
+    let blocks = from(first_block(chain));
+    let disabled = json!({ "disabled": true });
     let oldest_state = match chain.reader.at(Height::ZERO) {
         Err(quorate_ledger::LedgerError::Pruned { first, .. }) if !chain.has_history() => first,
         _ => first_block(chain),

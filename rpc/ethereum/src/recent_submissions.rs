@@ -71,7 +71,8 @@ mod tests {
 
     #[test]
     fn the_oldest_submission_is_forgotten_and_a_cursor_notices() {
-        let (recent, hash) = (RecentSubmissions::default(), |n: usize| Word::from(n as u128));
+        let recent = RecentSubmissions::default();
+        let hash = |n: usize| Word::from(n as u128);
         (0..=RECENT_SUBMISSIONS_MAX).for_each(|n| recent.record(hash(n)));
         assert_eq!((recent.contains(hash(0)), recent.contains(hash(1))), (false, true));
         let mut cursor = 0;

@@ -36,7 +36,8 @@ pub(crate) async fn send(context: &Context, raw: &[u8]) -> Result<Word> {
     if needs_deployer || inner.value != Word::ZERO {
         context.chain.with_latest(|state| check_sender(state, sender, &inner, needs_deployer))?;
     }
-    let (verdict, hash) = (submit(&context.node.submit, transaction).await?, Word::keccak(raw));
+    let verdict = submit(&context.node.submit, transaction).await?;
+    let hash = Word::keccak(raw);
     if matches!(verdict, Ok(()) | Err(Rejection::Duplicate)) {
         context.submissions.record(hash);
     }
@@ -139,7 +140,8 @@ pub(crate) fn check_input(
     access_list: &[(Address, Vec<Word>)],
 ) -> Result<()> {
     if to.is_none() && input.len() > INIT_CODE_BYTES_MAX {
-        let (bytes, limit) = (input.len(), 2 * code_bytes_max(state)?);
+        let bytes = input.len();
+        let limit = 2 * code_bytes_max(state)?;
         if bytes > limit {
             return Err(Error::rejected(format!(
                 "max initcode size exceeded: code size {bytes}, limit {limit}"
@@ -249,7 +251,8 @@ mod tests {
     use quorate_types::{ChainId, Height, Instruction, Nonce, TransactionBody};
 
     fn transaction() -> Transaction {
-        let (key, chain) = (SecretKey::from_seed(&[1; 32]), ChainId([2; 32]));
+        let key = SecretKey::from_seed(&[1; 32]);
+        let chain = ChainId([2; 32]);
         let step = Instruction::RequireHeightBelow { height: Height(9) };
         let body = TransactionBody::new(chain, key.public().into(), Nonce(0), vec![step]).unwrap();
         Transaction::sign(body, chain, &[&key]).unwrap()

@@ -83,7 +83,8 @@ impl Cursor {
                 Ok(headers)
             }
             Self::Logs(criteria, position) => {
-                let (criteria, start) = (Arc::clone(criteria), *position);
+                let criteria = Arc::clone(criteria);
+                let start = *position;
                 committed(context, start.height).await?;
                 let read = move |chain: &Chain| {
                     let deadline = Deadline::after(BATCH_TIME);
@@ -109,7 +110,8 @@ async fn committed(context: &Context, height: Height) -> Result<()> {
 }
 
 fn headers(chain: &Chain, first: Height) -> Result<Vec<Json>> {
-    let (head, deadline) = (chain.head()?, Deadline::after(BATCH_TIME));
+    let head = chain.head()?;
+    let deadline = Deadline::after(BATCH_TIME);
     let heights = (first.0..=head.height.0).take(BATCH_HEADERS).map(Height);
     let heights = heights.take_while(|height| *height == first || !deadline.has_passed());
     heights.map(|height| chain.block_object(head, height, Detail::Header)).collect()

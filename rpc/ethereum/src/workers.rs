@@ -131,7 +131,8 @@ impl Workers {
         job: impl FnOnce(Deadline) -> Result<T> + Send + 'static,
     ) -> Result<T> {
         let (sender, result) = oneshot::channel();
-        let (deadline, metrics) = (Deadline::after(self.time_limit), self.metrics.clone());
+        let deadline = Deadline::after(self.time_limit);
+        let metrics = self.metrics.clone();
         let job = move || {
             let began = Instant::now();
             let run = AssertUnwindSafe(|| deadline.check().and_then(|()| job(deadline)));
@@ -182,7 +183,8 @@ mod tests {
 
     #[test]
     fn a_client_gets_half_of_the_queue_and_clients_take_turns() {
-        let (mut waiting, (ran, order)) = (Waiting::default(), std::sync::mpsc::channel());
+        let mut waiting = Waiting::default();
+        let (ran, order) = std::sync::mpsc::channel();
         let mut fill = |client: u8| {
             let job =
                 |ran: std::sync::mpsc::Sender<u8>| -> Job { Box::new(move || ran.send(client).unwrap()) };

@@ -89,7 +89,8 @@ mod tests {
 
     #[tokio::test]
     async fn searches_share_one_reading_until_it_is_too_old() {
-        let (cache, start) = (DirectoryCache::default(), Instant::now());
+        let cache = DirectoryCache::default();
+        let start = Instant::now();
         let read = |is_complete| async move { Ok(Directory { names: Vec::new(), is_complete }) };
         assert!(cache.get(start, read(true)).await.unwrap().is_complete);
         assert!(cache.get(start + DIRECTORY_LIFETIME / 2, read(false)).await.unwrap().is_complete);

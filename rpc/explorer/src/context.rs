@@ -71,7 +71,8 @@ impl Explorer {
         &self,
         render: impl FnOnce(&Labels<'_>) -> Html + Send + 'static,
     ) -> Result<Html, ExplorerError> {
-        let (names, is_limited) = (Arc::clone(&self.names), self.is_limited);
+        let names = Arc::clone(&self.names);
+        let is_limited = self.is_limited;
         self.read(move |reader| Ok(render(&Labels::new(reader, &names).limited(is_limited)))).await
     }
 
@@ -81,7 +82,8 @@ impl Explorer {
         decoder: crate::decoder::Decoder,
         render: impl FnOnce(&Labels<'_>) -> Html + Send + 'static,
     ) -> Result<Html, ExplorerError> {
-        let (names, is_limited) = (Arc::clone(&self.names), self.is_limited);
+        let names = Arc::clone(&self.names);
+        let is_limited = self.is_limited;
         self.read(move |reader| {
             let mut labels = Labels::new(reader, &names).limited(is_limited);
             labels.decoder = decoder;

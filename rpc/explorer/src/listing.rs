@@ -55,7 +55,8 @@ impl<T: Send + Sync> List<'_, T> {
         call: &C,
         filters: &Filters,
     ) -> Result<Listing<T>, ExplorerError> {
-        let (order, cursor) = (filters.order()?, filters.cursor());
+        let order = filters.order()?;
+        let cursor = filters.cursor();
         let mut all = fetch(explorer, call, None, None, PER_PAGE_MAX).await?;
         let sort = match filters.get("sort") {
             Some(parameter) => Some(self.sort(parameter)?),

@@ -85,7 +85,8 @@ impl Store for Plain {
     }
 
     fn commit(&self, changes: &mut dyn Iterator<Item = Change>) -> Result<()> {
-        let (mut state, mut logged) = (lock(&self.0), Vec::new());
+        let mut state = lock(&self.0);
+        let mut logged = Vec::new();
         for change in changes {
             if !change.iter().all(|step| state.holds(step)) {
                 return Err(FileError::Stale);

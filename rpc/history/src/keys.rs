@@ -205,7 +205,8 @@ mod tests {
     #[test]
     fn a_short_hash_is_the_start_of_the_hash_of_its_kind_and_parts() {
         for length in [0, 32, 33, 200] {
-            let (first, second) = ([1; 32], vec![2; length]);
+            let first = [1; 32];
+            let second = vec![2; length];
             let whole = blake3::hash(&[&[7], &first[..], &second].concat());
             assert_eq!(short_hash(7, &[&first, &second]), whole.as_bytes()[..16]);
         }

@@ -41,7 +41,8 @@ impl<'a> LegacyForm<'a> {
         if transaction.ethereum_raw().is_some() || !logs::is_shown(transaction, receipt) {
             return None;
         }
-        let (nonce, mut s) = (transaction.body().nonce.0, Word(transaction.id().0));
+        let nonce = transaction.body().nonce.0;
+        let mut s = Word(transaction.id().0);
         s.0[0] &= 0x3f;
         for step in transaction.body().instructions.iter() {
             if let Instruction::CallContract { address, value, input, .. } = &step.instruction {
@@ -87,7 +88,8 @@ mod tests {
     use quorate_types::{AccountId, Amount, AssetId, ChainId, Nonce, TransactionBody};
 
     fn transfer(asset: AssetId) -> (Transaction, Receipt) {
-        let (chain, key) = (ChainId([7; 32]), SecretKey::from_seed(&[1; 32]));
+        let chain = ChainId([7; 32]);
+        let key = SecretKey::from_seed(&[1; 32]);
         let account: AccountId = key.public().into();
         let amount = Amount(5);
         let step = Instruction::Transfer { to: account, asset, amount, memo: Bytes::default() };

@@ -85,7 +85,8 @@ pub(crate) fn move_aside(directory: &Path) -> io::Result<PathBuf> {
     }
     for entry in fs::read_dir(directory)? {
         let entry = entry?;
-        let (name, path) = (entry.file_name(), entry.path());
+        let name = entry.file_name();
+        let path = entry.path();
         // Other files stay, because the directory may be a mount point.
         if is_run(&path) {
             fs::rename(path, unfinished.join(name))?;

@@ -70,7 +70,8 @@ type Fetched = Result<Batch, IndexError>;
 
 /// Joins the workers' blocks into batches, in order of height. The blocks before an error are still delivered.
 fn collect(workers: &[Receiver<Fetched>], parent: Link, batches: &SyncSender<Fetched>) {
-    let (mut batch, mut started) = (Batch::after(parent), Instant::now());
+    let mut batch = Batch::after(parent);
+    let mut started = Instant::now();
     let mut failure = None;
     for block in workers.iter().cycle().map_while(|worker| worker.recv().ok()) {
         match block {

@@ -156,7 +156,8 @@ impl Indexer<'_> {
         loop {
             database.check_in_place()?;
             let position = database.position()?;
-            let (status, sync) = (self.status()?, self.node.ask(&SyncOf {})?);
+            let status = self.status()?;
+            let sync = self.node.ask(&SyncOf {})?;
             let first_height = *self.first_height.get_or_insert(status.height);
             position.map_or(Ok(()), |position| same_chain("database", position.chain, status.chain_id))?;
             let height = position.map_or(Height::ZERO, |position| position.last.height);

@@ -53,7 +53,8 @@ pub(crate) fn write_rows(
         }
     }
     let result = state.result().map_err(|error| IndexError::Inconsistent(error.to_string()))?;
-    let (chain, time) = (Id(state.chain.0), Value::integer(state.timestamp_ms.0));
+    let chain = Id(state.chain.0);
+    let time = Value::integer(state.timestamp_ms.0);
     rows.blocks.push(vec![
         Integer(0),
         chain.clone(),

@@ -174,10 +174,13 @@ impl Store for Postgres<'_> {
     }
 
     fn change(&mut self, table: &Table, change: Change, rows: &[Row]) -> Result<usize, IndexError> {
-        let (name, others, given) = (table.name, table.other_columns(), given(table));
+        let name = table.name;
+        let others = table.other_columns();
+        let given = given(table);
         let sql = match change {
             Change::Put => {
-                let (columns, keys) = (table.columns.join(", "), table.keys().join(", "));
+                let columns = table.columns.join(", ");
+                let keys = table.keys().join(", ");
                 let set = joined(others, ", ", |column| format!("{column} = excluded.{column}"));
                 format!(
                     "INSERT INTO {name} ({columns}) SELECT {columns} FROM {given} ON CONFLICT ({keys}) DO UPDATE SET {set}"

@@ -140,7 +140,8 @@ fn add_transaction(
     if receipt.transaction != transaction.id() {
         return None;
     }
-    let (body, height) = (transaction.body(), header.height);
+    let body = transaction.body();
+    let height = header.height;
     let (error, failed_instruction) = match &receipt.status {
         ReceiptStatus::Success => (Null, Null),
         ReceiptStatus::Failed { instruction, error } => (Value::name(error), Value::integer(*instruction)),

@@ -243,7 +243,8 @@ impl Store for Sqlite {
     }
 
     fn change(&mut self, table: &Table, change: Change, rows: &[Row]) -> Result<usize, IndexError> {
-        let (name, others) = (table.name, table.other_columns());
+        let name = table.name;
+        let others = table.other_columns();
         let sql = match change {
             Change::Put => {
                 let set = joined(others, ", ", |column| format!("{column} = excluded.{column}"));

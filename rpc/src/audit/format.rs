@@ -118,7 +118,8 @@ impl Head {
     /// Returns the line of the next entry, and advances to it.
     pub(super) fn append(&mut self, event: &Event) -> String {
         let Event { name, time, actor, details } = event;
-        let (seq, previous) = (self.seq.saturating_add(1), self.hash);
+        let seq = self.seq.saturating_add(1);
+        let previous = self.hash;
         let time = time.utc().replace(" UTC", "Z").replace(' ', "T");
         let hashed = format!(
             r#"{{"seq":{seq},"time":"{time}","event":"{name}"{actor}{details},"previous":"{previous}""#
@@ -191,7 +192,8 @@ mod tests {
 
     #[test]
     fn a_line_has_the_documented_format() {
-        let (mut head, mut event) = (Head::empty(Series::Events), Event::new("node_stopped").with("a", 1));
+        let mut head = Head::empty(Series::Events);
+        let mut event = Event::new("node_stopped").with("a", 1);
         event.time = TimestampMs(1_767_225_600_007);
         let line = head.append(&event);
         let start = r#"{"seq":1,"time":"2026-01-01T00:00:00.007Z","event":"node_stopped","a":1,"previous":"#;

@@ -49,7 +49,8 @@ impl Queue {
 
     /// Removes the events for one write. If events were lost, the last one reports that.
     pub(super) fn take_batch(&mut self) -> Vec<Job> {
-        let (mut batch, mut bytes) = (Vec::new(), 0);
+        let mut batch = Vec::new();
+        let mut bytes = 0;
         while bytes < BATCH_BYTES
             && let Some(job) = self.jobs.pop_front()
         {
@@ -124,7 +125,8 @@ mod tests {
 
     #[test]
     fn a_full_queue_fails_those_who_wait_and_counts_the_other_events() {
-        let (mut queue, event) = (Queue::default(), Event::new("e"));
+        let mut queue = Queue::default();
+        let event = Event::new("e");
         let room = WAITING_BYTES_MAX / event.bytes();
         (0..room + 3).for_each(|_| queue.push(event.clone(), None));
         let (written, mut result) = oneshot::channel();

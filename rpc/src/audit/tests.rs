@@ -57,7 +57,8 @@ fn write(chain: &mut Chain, label: &str) -> io::Result<()> {
 
 /// Returns a disk on which each of three runs has written three entries, and the last of them.
 fn three_runs() -> (MemDisk, Head) {
-    let (disk, mut head) = (MemDisk::new(1), None);
+    let disk = MemDisk::new(1);
+    let mut head = None;
     for _ in 0..3 {
         let mut chain = start(&disk);
         ["a", "b", "c"].into_iter().for_each(|label| write(&mut chain, label).unwrap());
@@ -120,7 +121,8 @@ fn a_rewritten_log_shows_only_against_a_head_and_a_spliced_one_always() {
 #[test]
 fn rotation_keeps_the_limit_and_differs_from_a_deletion() {
     let disk = MemDisk::new(1);
-    let (mut chain, label) = (start(&disk), "x".repeat(1_000));
+    let mut chain = start(&disk);
+    let label = "x".repeat(1_000);
     write(&mut chain, "first").unwrap();
     let first = chain.durable().unwrap();
     (0..500).for_each(|_| write(&mut chain, &label).unwrap());
@@ -138,7 +140,8 @@ fn a_power_loss_at_any_moment_keeps_confirmed_entries_and_breaks_no_chain() {
     for operations in 1..40 {
         for loss in [PowerLoss::Drop, PowerLoss::Keep] {
             let disk = MemDisk::new(1);
-            let (mut chain, label) = (start(&disk), "x".repeat(1_500));
+            let mut chain = start(&disk);
+            let label = "x".repeat(1_500);
             disk.cut_power_after(Some(operations));
             while write(&mut chain, &label).is_ok() {}
             let confirmed: Vec<_> = chain.durable().into_iter().collect();
@@ -182,7 +185,8 @@ fn a_damaged_or_unreadable_file_is_left_alone_and_reported() {
         let path = Path::new(DIRECTORY).join(name(3));
         disk.damage(&path, disk.contents(&path).unwrap().len() as u64 - 9, b"?").unwrap();
         disk.fail_reads(&path, !is_readable).unwrap();
-        let (before, mut chain) = (disk.contents(&path).unwrap(), start(&disk));
+        let before = disk.contents(&path).unwrap();
+        let mut chain = start(&disk);
         write(&mut chain, "after").unwrap();
         assert!(chain.is_damaged() && disk.contents(&path).unwrap() == before);
         assert_eq!(kinds(&check(&files(&disk), &[]).problems)[0], "damaged_line");
@@ -211,7 +215,8 @@ fn endless_lines_and_many_problems_give_a_bounded_report() {
 #[tokio::test]
 async fn a_failing_disk_fails_those_who_wait_and_delays_the_other_events() {
     for fail in [MemDisk::fail_writes_after, MemDisk::fail_syncs_after] {
-        let (disk, log) = (MemDisk::new(1), AuditLog::new(DIRECTORY.into(), SMALL));
+        let disk = MemDisk::new(1);
+        let log = AuditLog::new(DIRECTORY.into(), SMALL);
         let thread = log.start_on(Arc::new(disk.clone())).unwrap();
         log.record(Event::new("first")).await.unwrap();
         fail(&disk, Some(0));
@@ -227,7 +232,8 @@ async fn a_failing_disk_fails_those_who_wait_and_delays_the_other_events() {
         assert_eq!(log.record(Event::new("closed")).await, Err(AuditError));
 
         disk.power_loss(PowerLoss::Drop);
-        let (report, text) = (check(&files(&disk), &[]), text(&disk));
+        let report = check(&files(&disk), &[]);
+        let text = text(&disk);
         assert!(report.problems.is_empty() && report.notes.is_empty(), "{report:?}");
         assert!(text.contains("noted") && text.contains("last") && !text.contains("denied"), "{text}");
     }
@@ -235,7 +241,8 @@ async fn a_failing_disk_fails_those_who_wait_and_delays_the_other_events() {
 
 #[tokio::test]
 async fn other_vaults_and_customers_cannot_push_out_the_reads_of_records() {
-    let (disk, log) = (MemDisk::new(1), AuditLog::new(DIRECTORY.into(), SMALL));
+    let disk = MemDisk::new(1);
+    let log = AuditLog::new(DIRECTORY.into(), SMALL);
     let thread = log.start_on(Arc::new(disk.clone())).unwrap();
     log.record(Event::new("private_read")).await.unwrap();
     let filler = "x".repeat(3_000);
@@ -245,7 +252,8 @@ async fn other_vaults_and_customers_cannot_push_out_the_reads_of_records() {
         }
     }
     thread.finish().await;
-    let (report, text) = (check(&files(&disk), &[]), text(&disk));
+    let report = check(&files(&disk), &[]);
+    let text = text(&disk);
     assert!(report.problems.is_empty() && report.heads.len() == 3, "{report:?}");
     assert!(text.contains("private_read") && (text.len() as u64) < SMALL_BYTES);
 }

@@ -115,7 +115,8 @@ struct Walk<'a> {
 
 impl Walk<'_> {
     fn file(&mut self, name: &str, mut file: impl BufRead) -> io::Result<()> {
-        let (mut line, mut number) = (Vec::new(), 0_u64);
+        let mut line = Vec::new();
+        let mut number = 0_u64;
         loop {
             line.clear();
             if file.by_ref().take(LINE_BYTES_MAX as u64).read_until(b'\n', &mut line)? == 0 {

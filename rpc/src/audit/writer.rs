@@ -82,7 +82,8 @@ impl Writer {
 
     /// Writes events until the log is closed, and then those that are left.
     pub(super) fn run(mut self) {
-        let (mut anchored, mut minute) = (Instant::now(), Instant::now());
+        let mut anchored = Instant::now();
+        let mut minute = Instant::now();
         self.check_space();
         while !self.shared.wait() {
             if minute.elapsed() >= MINUTE {

@@ -136,7 +136,10 @@ pub fn error_table() -> String {
     );
     for kind in ErrorKind::ALL {
         let row = kind.row();
-        let (code, status, reason, meaning) = (row.code, row.status.as_u16(), row.reason, row.meaning);
+        let code = row.code;
+        let status = row.status.as_u16();
+        let reason = row.reason;
+        let meaning = row.meaning;
         // Writing into a String cannot fail.
         let _ = writeln!(table, "| {code} | `{reason}` | {status} | {} | {meaning} |", row.data);
     }

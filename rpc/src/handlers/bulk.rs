@@ -134,7 +134,8 @@ fn outcomes_of(CommittedBlock { block, receipts, .. }: &CommittedBlock) -> Block
 fn collect(reader: &Reader, from: Height) -> Result<Vec<BlockOutcomes>, ApiError> {
     let first = find_block(reader, At::Height(from))?;
     let mut blocks = vec![outcomes_of(&first)];
-    let (mut height, mut transactions) = (from.next(), first.block.transactions.len());
+    let mut height = from.next();
+    let mut transactions = first.block.transactions.len();
     while blocks.len() < OUTCOME_BLOCKS_MAX && transactions < OUTCOME_TRANSACTIONS_MAX {
         let Some(found) = reader.block(height)? else { break };
         transactions += found.block.transactions.len();
@@ -168,7 +169,8 @@ mod tests {
     #[tokio::test]
     async fn outcomes_of_a_pruned_block_are_an_error() {
         let chain = TestChain::pruned();
-        let (first, last) = (chain.api.view.reader.first_block(), chain.api.height());
+        let first = chain.api.view.reader.first_block();
+        let last = chain.api.height();
         assert_eq!(
             chain.api.outcomes(first.previous(), Duration::ZERO).await,
             Err(ApiError::Pruned { first, last })

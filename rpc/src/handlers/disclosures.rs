@@ -63,7 +63,8 @@ impl Api {
     pub(crate) async fn private_open(self, call: PrivateOpen) -> Result<PrivateOpenView, ApiError> {
         let vault = self.vault_for(PrivateRight::Read, call.collection)?;
         self.reach_optional(call.min_height).await?;
-        let (mut view, mut bytes) = (PrivateOpenView::default(), 0);
+        let mut view = PrivateOpenView::default();
+        let mut bytes = 0;
         let mut read = Vec::new();
         for commitment in call.commitments.into_inner() {
             let (record, contents) =
@@ -155,7 +156,8 @@ fn unavailable(record: &PrivateRecord) -> ApiError {
         RecordState::Expired => "it is expired",
         _ => "the collection has no such record. Check the commitment",
     };
-    let (commitment, state) = (record.commitment, record.state);
+    let commitment = record.commitment;
+    let state = record.state;
     let message = format!("cannot disclose the record {commitment}, because {cause}");
     ApiError::private(
         ErrorKind::RecordUnavailable,

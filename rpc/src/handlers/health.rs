@@ -82,12 +82,14 @@ impl<'a> Facts<'a> {
         for (index, validator) in tip.validators.seats() {
             let heard = node.validators.get(usize::from(index.0)).copied().unwrap_or_default();
             if !heard.present {
-                let (name, last_heard_ms) = (validator.name.to_string(), heard.last_heard);
+                let name = validator.name.to_string();
+                let last_heard_ms = heard.last_heard;
                 absent.push(AbsentView { validator: index, name, last_heard_ms, chain_id: heard.elsewhere });
             }
         }
         let size = tip.validators.quorum();
-        let (present, quorum) = (size.n() - absent.len(), size.q());
+        let present = size.n() - absent.len();
+        let quorum = size.q();
         Self {
             node,
             diagnosis,
@@ -207,7 +209,9 @@ impl<'a> Facts<'a> {
     }
 
     fn no_quorum(&self) -> String {
-        let (present, quorum, needed) = (self.present, self.quorum, self.quorum - self.present);
+        let present = self.present;
+        let quorum = self.quorum;
+        let needed = self.quorum - self.present;
         let those = if needed == self.absent.len() { "them".to_owned() } else { format!("{needed} of them") };
         let same_chain = self.absent.iter().filter(|one| one.chain_id.is_none()).count();
         let remedy = if same_chain < needed {
@@ -257,7 +261,8 @@ impl<'a> Facts<'a> {
         let Self { node, tip, now, .. } = self;
         let stalled = now.0.saturating_sub(node.stalled_since?.0);
         (stalled >= STALLED_MS).then(|| {
-            let (waiting, primary) = (node.mempool_transactions, named(tip, node.primary));
+            let waiting = node.mempool_transactions;
+            let primary = named(tip, node.primary);
             let waiting = if waiting == 1 {
                 "1 transaction has".to_owned()
             } else {

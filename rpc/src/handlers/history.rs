@@ -31,7 +31,8 @@ impl Api {
         self,
         query: impl Fn(&Query<'_>) -> Result<T, HistoryError> + Send + 'static,
     ) -> Result<T, ApiError> {
-        let (height, wait) = (self.view.reader.tip().height, self.has_history());
+        let height = self.view.reader.tip().height;
+        let wait = self.has_history();
         self.indexed_at(height, wait, move |index| index.retry_if_pruned(query)).await
     }
 
@@ -70,7 +71,8 @@ impl Api {
         {
             history.wait_for(height, INDEX_WAIT).await;
         }
-        let (began, has_predecessor) = (self.began.unwrap_or_default(), self.has_predecessor);
+        let began = self.began.unwrap_or_default();
+        let has_predecessor = self.has_predecessor;
         let read = move |reader: &Reader| {
             match query(
                 &Query::new(reader, history.as_ref(), height, began).with_predecessor(has_predecessor),

@@ -94,7 +94,8 @@ fn listed_accounts(
     accounts: &BTreeSet<AccountId>,
     call: &ListAccounts,
 ) -> Result<Page<AccountRow>, ApiError> {
-    let (height, mut rows) = (reader.tip().height, Vec::new());
+    let height = reader.tip().height;
+    let mut rows = Vec::new();
     for id in accounts {
         let account = reader.account_entry(*id).map_err(LedgerError::from)?;
         rows.extend(account.map(|account| AccountRow::new(*id, &account)));

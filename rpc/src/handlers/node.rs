@@ -73,7 +73,8 @@ impl Api {
     /// Returns the reason why the node is not ready to serve clients, or `None` if it is ready.
     pub(crate) fn not_ready(&self, wanted: Ready) -> Option<String> {
         let (node, tip) = self.view.seated();
-        let (height, quorum) = (tip.height, tip.validators.quorum().q());
+        let height = tip.height;
+        let quorum = tip.validators.quorum().q();
         let heard = node.validators.iter().filter(|heard| heard.present).count();
         let behind = node.highest.0.saturating_sub(height.0);
         // The highest height needs f + 1 validators, which an observer may not be connected to.
@@ -153,7 +154,8 @@ impl Api {
 
     pub(crate) fn links(&self) -> LinksView {
         let (node, tip) = self.view.seated();
-        let (diagnosis, mut view) = (self.diagnosis(), LinksView::default());
+        let diagnosis = self.diagnosis();
+        let mut view = LinksView::default();
         view.tolerated_failures = diagnosis.tolerated_failures(&node, &tip);
         view.links = diagnosis.links;
         view

@@ -29,7 +29,8 @@ impl Source for Latest {
 
 impl Api {
     pub(crate) async fn proposals(self) -> Result<ProposalsView, ApiError> {
-        let (state, chain) = (Latest(self.view.reader.clone()), self.status().chain_id);
+        let state = Latest(self.view.reader.clone());
+        let chain = self.status().chain_id;
         self.indexed(move |query| {
             Governance::read(&state, chain)?.pending(|call| query.list_publishers(call), now())
         })

@@ -97,7 +97,8 @@ impl Recent {
 
     /// Returns the statistics of the recent complete seconds before `now`, oldest first.
     pub(crate) fn seconds(&self, now: TimestampMs) -> Vec<Second> {
-        let (past, end) = (self.past(), now.0 / 1_000);
+        let past = self.past();
+        let end = now.0 / 1_000;
         let second = |at| past.seconds.iter().find(|second| second.at == at).copied();
         let first = end.saturating_sub(SECONDS_MAX as u64);
         (first..end).map(|at| second(at).unwrap_or_default()).collect()
@@ -128,7 +129,8 @@ impl Recent {
         let mut past = self.past();
         push(&mut past.blocks, Signers::of(block), BLOCKS_MAX);
         let Some(seen) = seen else { return };
-        let (header, at) = (&block.block.header, seen.0 / 1_000);
+        let header = &block.block.header;
+        let at = seen.0 / 1_000;
         if past.seconds.back().is_none_or(|last| last.at < at) {
             push(&mut past.seconds, Second { at, ..Second::default() }, SECONDS_MAX + 1);
         }
@@ -157,7 +159,8 @@ fn push<T>(all: &mut VecDeque<T>, one: T, most: usize) {
 
 /// Records commits and view changes in the statistics until the node stops.
 pub(crate) async fn follow(api: Api) {
-    let (mut committed, mut status) = (api.view.committed.clone(), api.view.status.clone());
+    let mut committed = api.view.committed.clone();
+    let mut status = api.view.status.clone();
     let mut stopping = api.stopping.clone();
     let start = *committed.borrow_and_update();
     let mut seen = Height::ZERO;
@@ -219,7 +222,8 @@ mod tests {
             recent.note_view(&node);
         }
         for height in 0..BLOCKS_MAX as u64 + 5 {
-            let (epoch, proposer) = (Epoch(0), ValidatorIndex(0));
+            let epoch = Epoch(0);
+            let proposer = ValidatorIndex(0);
             let signers = Signers { height: Height(height), epoch, proposer, seats: 1 };
             push(&mut recent.past().blocks, signers, BLOCKS_MAX);
         }

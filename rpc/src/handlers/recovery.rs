@@ -15,7 +15,8 @@ impl Api {
     }
 
     fn read_recovery(&self, reader: &Reader) -> Result<RecoveryView, ApiError> {
-        let ((node, tip), time_ms) = (self.view.seated(), now());
+        let (node, tip) = self.view.seated();
+        let time_ms = now();
         let mut heard =
             self.sources.recoveries.as_ref().map(|heard| heard.borrow().clone()).unwrap_or_default();
         let mut seats = Vec::new();

@@ -110,7 +110,8 @@ fn check_runnable(state: &StateAt, transaction: &Transaction) -> Result<(), ApiE
 }
 
 fn check(reader: &Reader, transaction: &Transaction) -> Result<CheckedView, ApiError> {
-    let (state, body) = (reader.latest()?, transaction.body());
+    let state = reader.latest()?;
+    let body = transaction.body();
     let refuse = |error: InvalidTransaction| ApiError::from(Rejection::from(error));
     check_form(transaction, reader.chain(), state.height().next()).map_err(refuse)?;
     let parameters = state.parameters().map_err(LedgerError::from)?;
@@ -133,7 +134,8 @@ fn check(reader: &Reader, transaction: &Transaction) -> Result<CheckedView, ApiE
 
 /// Executes a transaction alone in a temporary block on top of `state`, and discards the changes.
 fn simulate(reader: &Reader, state: &StateAt, transaction: Transaction) -> Result<SimulatedView, ApiError> {
-    let (tip, id) = (state.tip(), transaction.id());
+    let tip = state.tip();
+    let id = transaction.id();
     let rules = Rules::after(state).map_err(LedgerError::from)?;
     let work = rules.work(&transaction);
     let transactions = vec![transaction];

@@ -181,7 +181,8 @@ mod tests {
     async fn a_proof_of_a_state_that_has_outlived_its_block_fails_as_pruned() {
         let chain = TestChain::pruned();
         let reader = &chain.api.view.reader;
-        let (first, last) = (reader.first_block(), reader.tip().height);
+        let first = reader.first_block();
+        let last = reader.tip().height;
         let has_only_state =
             |height: &Height| reader.at(*height).is_ok() && reader.certified(*height).unwrap().is_none();
         let height = (1..first.0).map(Height).find(has_only_state).unwrap();

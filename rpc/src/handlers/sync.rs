@@ -14,8 +14,11 @@ pub(crate) fn pruned_below(reader: &Reader) -> Option<Height> {
 
 impl Api {
     pub(crate) fn sync(&self) -> SyncView {
-        let (status, node, height) = (self.view.reader.shelf().status(), self.node(), self.height());
-        let (blocks_per_s, highest) = (self.recent.blocks_per_s(height, now()), node.highest.max(height));
+        let status = self.view.reader.shelf().status();
+        let node = self.node();
+        let height = self.height();
+        let blocks_per_s = self.recent.blocks_per_s(height, now());
+        let highest = node.highest.max(height);
         let work = |work: Work| WorkView {
             task: work.task.name().to_owned(),
             height: work.height,

@@ -203,7 +203,8 @@ impl Api {
         let limit = self.limit.clone();
         let read = move |mut places: Places<'_>| {
             let mut page = Page::new(call.page, call.per_page);
-            let (mut transactions, mut bytes) = (Vec::new(), 0);
+            let mut transactions = Vec::new();
+            let mut bytes = 0;
             while !page.is_full()
                 && bytes <= PAGE_BYTES_MAX
                 && let Some((block, index)) = places.next()?

@@ -99,7 +99,8 @@ impl Api {
             return Ok(());
         };
         let deadline = Instant::now() + wait.min(OUTCOME_WAIT_MAX);
-        let (mut committed, mut stopping) = (self.view.committed.clone(), self.stopping.clone());
+        let mut committed = self.view.committed.clone();
+        let mut stopping = self.stopping.clone();
         loop {
             committed.mark_unchanged();
             let (height, next) = self.committed_nonce(body.account)?;
@@ -159,7 +160,8 @@ impl Api {
         next: Nonce,
         height: Height,
     ) -> TxStatusView {
-        let (nonce, view) = (transaction.body().nonce, nonces(queue, next, height));
+        let nonce = transaction.body().nonce;
+        let view = nonces(queue, next, height);
         let health = self.health();
         let head = if nonce == next {
             "it".to_owned()

@@ -134,7 +134,8 @@ mod tests {
                 answer.proof.unwrap().verify_content().unwrap();
             })
         };
-        let (small, large) = (&small.block.transactions, &large.block.transactions);
+        let small = &small.block.transactions;
+        let large = &large.block.transactions;
         // The first lookup in a block reads all of it.
         let [_, _, in_small, in_large] = [&small[0], &large[0], &small[0], &large[1_500]].map(cost);
         assert!(in_small > 0 && in_large <= 2 * in_small, "{in_large} bytes instead of {in_small}");

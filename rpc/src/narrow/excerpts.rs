@@ -132,7 +132,8 @@ pub(super) fn cut(viewer: &Viewer<'_>, transaction: &mut TransactionView, receip
 /// signatures, whereas the path to a state entry has hashes from which its neighbours' balances can be guessed.
 pub(super) fn may_see_proof(viewer: &Viewer<'_>, proof: &Proof) -> bool {
     let Content::Transaction(proven) = &proof.content else { return false };
-    let (body, events) = (proven.transaction.0.body(), &proven.receipt.0.events[..]);
+    let body = proven.transaction.0.body();
+    let events = &proven.receipt.0.events[..];
     Excerpt::of(viewer, body, events)
         .is_some_and(|excerpt| excerpt.steps[..] == body.instructions[..] && excerpt.events[..] == *events)
 }
@@ -210,8 +211,12 @@ mod tests {
     /// Returns the steps of a payment with a reference.
     fn payment(reference: &str, recipients: &[AccountId]) -> Vec<Step> {
         let pay = |to: &AccountId| {
-            let memo = Bytes::default();
-            Step::from(Instruction::Transfer { to: *to, asset: AssetId::NATIVE, amount: Amount(5), memo })
+            Step::from(Instruction::Transfer {
+                to: *to,
+                asset: AssetId::NATIVE,
+                amount: Amount(5),
+                memo: Bytes::default(),
+            })
         };
         let steps: Vec<_> = recipients.iter().map(pay).collect();
         reference.parse::<IdempotencyKey>().unwrap().guard(PAYER, &steps)
@@ -233,7 +238,8 @@ mod tests {
         let instructions = List::new(steps.to_vec()).unwrap();
         let any = TransactionBody::new(ChainId([7; 32]), PAYER, Nonce(0), vec![unique_marker(0).instruction]);
         let body = TransactionBody { instructions, ..any.unwrap() };
-        let (limit, state) = (AccountLimit::Accounts([account].into()), State::default());
+        let limit = AccountLimit::Accounts([account].into());
+        let state = State::default();
         let excerpt =
             Viewer::with(&limit, &state, |viewer| Ok(Excerpt::of(viewer, &body, &events_of(steps))));
         let excerpt = excerpt.unwrap()?;
@@ -254,13 +260,12 @@ mod tests {
 
     /// Checks the view of `wallet` of a call that pays it, after which `holder` has the amount.
     fn check_call_to(wallet: Address, holder: AccountId) {
-        let asset = AssetId::NATIVE;
         let call =
             Instruction::CallContract { address: wallet, value: Amount(5), gas: 1, input: Bytes::default() };
         let body = TransactionBody::new(ChainId([7; 32]), PAYER, Nonce(0), vec![call]).unwrap();
         let change = |account, before, after| BalanceChange {
             account,
-            asset,
+            asset: AssetId::NATIVE,
             before: Amount(before),
             after: Amount(after),
         };

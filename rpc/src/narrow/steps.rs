@@ -100,8 +100,11 @@ mod tests {
 
     #[test]
     fn an_organisation_cannot_test_the_balance_of_an_account_that_it_has_only_registered() {
-        let (bank, member, claimed) = (OrganisationId([8; 32]), AccountId([1; 32]), AccountId([2; 32]));
-        let (limit, mut state) = (AccountLimit::Organisation(bank), State::default());
+        let bank = OrganisationId([8; 32]);
+        let member = AccountId([1; 32]);
+        let claimed = AccountId([2; 32]);
+        let limit = AccountLimit::Organisation(bank);
+        let mut state = State::default();
         for (id, nonce) in [(member, 1), (claimed, 0)] {
             let account = Account { nonce: Nonce(nonce), ..Account::new(Some(bank), Roles::MEMBER) };
             state.0.insert(StateKey::Account(id), StateValue::Account(account));
@@ -117,9 +120,12 @@ mod tests {
 
     #[test]
     fn a_transaction_may_pay_another_account_but_not_examine_it_or_act_for_it() {
-        let (own, other) = (AccountId([1; 32]), AccountId([2; 32]));
-        let (limit, state) = (AccountLimit::Accounts([own].into()), State::default());
-        let (asset, amount) = (AssetId::NATIVE, Amount(1));
+        let own = AccountId([1; 32]);
+        let other = AccountId([2; 32]);
+        let limit = AccountLimit::Accounts([own].into());
+        let state = State::default();
+        let asset = AssetId::NATIVE;
+        let amount = Amount(1);
         let pay = Instruction::Transfer { to: other, asset, amount, memo: Bytes::default() };
         let plain = TransactionBody::new(ChainId([7; 32]), own, Nonce(0), vec![pay.clone()]).unwrap();
         let with =

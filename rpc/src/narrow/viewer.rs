@@ -168,14 +168,16 @@ pub(super) mod tests {
 
     #[test]
     fn an_organisation_covers_only_its_accounts_that_have_consented() {
-        let (bank, rival) = (OrganisationId([8; 32]), OrganisationId([9; 32]));
+        let bank = OrganisationId([8; 32]);
+        let rival = OrganisationId([9; 32]);
         let mut state = State::default();
         let accounts = [(1, Some(bank), 1), (2, Some(bank), 0), (3, Some(rival), 0), (4, None, 1)];
         for (id, organisation, nonce) in accounts {
             let account = Account { nonce: Nonce(nonce), ..Account::new(organisation, Roles::MEMBER) };
             state.0.insert(StateKey::Account(AccountId([id; 32])), StateValue::Account(account));
         }
-        let (limit, ids) = (AccountLimit::Organisation(bank), [1, 2, 3, 4, 5].map(|id| AccountId([id; 32])));
+        let limit = AccountLimit::Organisation(bank);
+        let ids = [1, 2, 3, 4, 5].map(|id| AccountId([id; 32]));
         assert_eq!(ids.map(|id| limit.covers(&state, id).unwrap()), [true, false, false, false, false]);
         assert_eq!(ids.map(|id| limit.covers_sender(&state, id).unwrap()), [true, true, false, false, false]);
 

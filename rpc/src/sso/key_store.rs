@@ -176,7 +176,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn an_unknown_key_causes_one_early_fetch_at_a_time() {
-        let (provider, store) = (Scripted::default(), KeyStore::new());
+        let provider = Scripted::default();
+        let store = KeyStore::new();
         provider.modulus.set(Some("AQAB"));
         let test = async {
             assert_eq!(store.current_or_fetched(|_| false).await.keys.len(), 1);
@@ -197,8 +198,10 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn keys_end_when_they_are_retired_or_too_old() {
-        let (provider, store) = (Scripted::default(), KeyStore::new());
-        let (old, new) = (key("AQAB").thumbprint, key("AQAC").thumbprint);
+        let provider = Scripted::default();
+        let store = KeyStore::new();
+        let old = key("AQAB").thumbprint;
+        let new = key("AQAC").thumbprint;
         let test = async {
             assert!(store.current_or_fetched(|_| false).await.keys.is_empty() && store.is_failing());
             provider.modulus.set(Some("AQAB"));

@@ -194,7 +194,8 @@ impl Visit {
             ("redirect_uri", self.url(CALLBACK)),
             ("code_verifier", attempt.verifier()),
         ];
-        let (provider, authorization) = (self.sso.0.provider.clone(), self.client.authorization.clone());
+        let provider = self.sso.0.provider.clone();
+        let authorization = self.client.authorization.clone();
         if authorization.is_none() {
             form.push(("client_id", self.client.settings.client_id.clone()));
         }

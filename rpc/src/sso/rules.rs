@@ -206,7 +206,8 @@ mod tests {
             { "when": {}, "read": true, "submit": true },
         ]);
         let limit = |claims: Value| apply(&rules, &claims).map(|rights| rights.limit);
-        let (one, two) = (AccountId([1; 32]), AccountId([2; 32]));
+        let one = AccountId([1; 32]);
+        let two = AccountId([2; 32]);
         let both = Ok(Some(AccountLimit::Accounts([one, two].into())));
         assert_eq!(limit(json!({ "role": "customer", "accounts": [one, two.bech32m()] })), both);
         assert_eq!(limit(json!({ "role": "customer", "accounts": format!("{one}, {two}") })), both);

@@ -54,7 +54,8 @@ mod tests {
         let take_all = |host: u8| -> Vec<Place> {
             std::iter::from_fn(|| waiting.enter(Some(IpAddr::from([10, 0, 0, host])))).collect()
         };
-        let (first, second) = (take_all(1), take_all(2));
+        let first = take_all(1);
+        let second = take_all(2);
         assert_eq!([first.len(), second.len(), take_all(3).len()], [WAITING_MAX / 2, WAITING_MAX / 2, 0]);
         drop(first);
         assert_eq!([take_all(2).len(), take_all(3).len()], [0, WAITING_MAX / 2]);

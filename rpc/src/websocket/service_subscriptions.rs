@@ -48,10 +48,12 @@ impl Session {
             Some(limit) => service.subscribe_limited(limit, params)?,
             None => service.subscribe(params)?,
         };
-        let (number, namespace) = (self.next, service.namespace());
+        let number = self.next;
+        let namespace = service.namespace();
         self.next += 1;
         let (answered, is_answered) = oneshot::channel();
-        let (outgoing, interrupted) = (self.outgoing.clone(), Arc::clone(&self.interrupted));
+        let outgoing = self.outgoing.clone();
+        let interrupted = Arc::clone(&self.interrupted);
         let connection = Arc::clone(&self.connection);
         let task = self.tasks.spawn(async move {
             let _place = place;

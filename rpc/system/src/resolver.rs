@@ -48,7 +48,8 @@ fn look_up(uri: &Uri, config: &Config, timeout: NextTimeout) -> Result<ResolvedS
     let is_address = uri.host().is_some_and(|host| host.trim_matches(['[', ']']).parse::<IpAddr>().is_ok());
     // Without a time limit, `ureq` starts no thread.
     let unlimited = NextTimeout { after: time::Duration::NotHappening, ..timeout };
-    let (uri, config) = (uri.clone(), config.clone());
+    let uri = uri.clone();
+    let config = config.clone();
     let resolve = move || DefaultResolver::default().resolve(&uri, &config, unlimited);
     if is_address {
         return resolve();
@@ -65,12 +66,13 @@ mod tests {
     #[test]
     fn an_answer_is_used_while_it_is_fresh() {
         let resolver = CachingResolver::new(Duration::from_secs(1));
-        let (after, reason) = (Duration::from_secs(60).into(), ureq::Timeout::Resolve);
+        let after = Duration::from_secs(60).into();
+        let reason = ureq::Timeout::Resolve;
         let timeout = NextTimeout { after, reason, per_read: None, per_write: None };
         let resolve =
             || resolver.resolve(&Uri::from_static("http://127.0.0.1:7"), &Config::default(), timeout);
-        let (true_one, moved) =
-            (SocketAddr::from(([127, 0, 0, 1], 7)), SocketAddr::from(([127, 0, 0, 2], 7)));
+        let true_one = SocketAddr::from(([127, 0, 0, 1], 7));
+        let moved = SocketAddr::from(([127, 0, 0, 2], 7));
         // One from the future is fresh however slow this machine is.
         *resolver.last.lock().unwrap() = Some((Instant::now() + Duration::from_hours(1), vec![moved]));
         assert_eq!(resolve().unwrap()[..], [moved]);

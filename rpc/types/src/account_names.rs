@@ -225,7 +225,8 @@ mod tests {
     /// Every release, and the SQL index, must read the same entries.
     #[test]
     fn the_entries_have_fixed_keys_and_values() {
-        let (account, admin) = (AccountId([0xaa; 32]), AccountId([0xbb; 32]));
+        let account = AccountId([0xaa; 32]);
+        let admin = AccountId([0xbb; 32]);
         let key = bytes("display-name-admin");
         assert_eq!(
             choose_admin(account, admin),

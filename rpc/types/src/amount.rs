@@ -167,7 +167,9 @@ impl WrittenAmount {
     }
 
     fn decimal(&self, unit: &Unit) -> Result<Amount, String> {
-        let (number, symbol, decimals) = (&self.number, shown(&unit.symbol), unit.decimals);
+        let number = &self.number;
+        let symbol = shown(&unit.symbol);
+        let decimals = unit.decimals;
         Amount::from_decimal(number, decimals).ok_or_else(|| match number.split_once('.') {
             Some((_, fraction)) if fraction.trim_end_matches('0').len() > usize::from(decimals) => format!(
                 "{number} {symbol} has too many decimals. {symbol} has {decimals} decimals, and an amount is never \

@@ -181,7 +181,8 @@ impl Topic {
         let mut found = Posts { posts: Vec::new(), is_complete };
         let mut digests = BTreeSet::new();
         let mut junk = BTreeMap::<AccountId, usize>::new();
-        let (mut posts_left, mut bytes_left) = (POSTS_MAX, READ_BYTES_MAX);
+        let mut posts_left = POSTS_MAX;
+        let mut bytes_left = READ_BYTES_MAX;
         for (_, poster, listing) in turns {
             let junk = junk.entry(poster).or_default();
             if *junk == JUNK_MAX || digests.contains(&listing.digest) {

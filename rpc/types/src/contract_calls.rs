@@ -56,7 +56,8 @@ pub fn tokens_needing_a_link(steps: &[Step], is_checked: impl Fn(u64) -> bool) -
 /// # Errors
 /// Fails if the init code is empty or does not fit into a call. The chain's own limit may be lower.
 pub fn deployment(init_code: &[u8], salt: Word, value: Amount, gas: u64) -> Result<Instruction, String> {
-    let (bytes, max) = (init_code.len(), INPUT_BYTES_MAX - salt.0.len());
+    let bytes = init_code.len();
+    let max = INPUT_BYTES_MAX - salt.0.len();
     if !(1..=max).contains(&bytes) {
         return Err(format!("the init code has {bytes} bytes, but must have 1 to {max}"));
     }
@@ -86,7 +87,8 @@ pub fn revert_reason(data: &[u8]) -> Option<String> {
         ([0x08, 0xc3, 0x79, 0xa0], fields) => {
             let field = fields.get(number(fields)?..)?;
             // A receipt truncates long revert data.
-            let (length, text) = (number(field)?, field.get(32..)?);
+            let length = number(field)?;
+            let text = field.get(32..)?;
             Some(shown(&String::from_utf8_lossy(&text[..length.min(text.len())])).into_owned())
         }
         ([0x4e, 0x48, 0x7b, 0x71], fields) => Some(match number(fields)? {

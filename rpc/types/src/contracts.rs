@@ -196,7 +196,8 @@ fn settings<S: StateReader>(
     _: After,
 ) -> Result<Option<ContractSettingsView>, StateError> {
     let entry = state.contracts_entry()?;
-    let (mode, evm_chain_id) = (entry.settings.mode, entry.settings.evm_chain_id);
+    let mode = entry.settings.mode;
+    let evm_chain_id = entry.settings.evm_chain_id;
     Ok(Some(ContractSettingsView { mode, evm_chain_id, number_offset: entry.number_offset }))
 }
 

@@ -411,7 +411,8 @@ mod tests {
 
     #[test]
     fn the_guards_of_another_payer_are_folded_into_its_payments() {
-        let (body, payer) = (payment(AssetId::NATIVE, ""), AccountId([7; 32]));
+        let body = payment(AssetId::NATIVE, "");
+        let payer = AccountId([7; 32]);
         let guarded =
             ["A", "B"].map(|key| key.parse::<IdempotencyKey>().unwrap().guard(payer, &body.instructions));
         let steps = guarded.concat().into_iter().map(|step| step.instruction.by(payer)).collect();

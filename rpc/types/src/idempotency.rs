@@ -167,10 +167,12 @@ impl KeyedPayment {
 pub fn keyed_payments(body: &TransactionBody) -> Vec<KeyedPayment> {
     let steps = &body.instructions[..];
     if let Some((key, own)) = IdempotencyKey::of(body) {
-        let (payer, fingerprint) = (body.account, fingerprint(body.account, own));
+        let payer = body.account;
+        let fingerprint = fingerprint(body.account, own);
         return vec![KeyedPayment { payer, key, steps: GUARD_STEPS..steps.len(), fingerprint }];
     }
-    let (mut payments, mut end) = (Vec::new(), steps.len());
+    let mut payments = Vec::new();
+    let mut end = steps.len();
     for (position, pair) in steps.windows(GUARD_STEPS).enumerate().rev() {
         let Some((payer, key, recorded)) = read_guard(body.account, pair) else { continue };
         // Two guards cannot overlap, because their first and second steps differ in kind.

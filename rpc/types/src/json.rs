@@ -15,7 +15,9 @@ pub const VALUES_MAX: usize = 2_000_000;
 /// Checks that a JSON text has at most [`VALUES_MAX`] values, without parsing it or allocating memory.
 #[must_use]
 pub fn fits(json: &[u8]) -> bool {
-    let (mut quoted, mut escaped, mut values) = (false, false, 1);
+    let mut quoted = false;
+    let mut escaped = false;
+    let mut values = 1;
     if json.len() <= VALUES_MAX {
         return true;
     }

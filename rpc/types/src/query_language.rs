@@ -370,14 +370,18 @@ mod tests {
 
     #[test]
     fn one_event_has_to_fit_all_conditions() {
-        let (key, chain) = (SecretKey::from_seed(&[1; 32]), ChainId([7; 32]));
-        let (alice, bob, carol) = (AccountId(key.public().0), AccountId([2; 32]), AccountId([3; 32]));
+        let key = SecretKey::from_seed(&[1; 32]);
+        let chain = ChainId([7; 32]);
+        let alice = AccountId(key.public().0);
+        let bob = AccountId([2; 32]);
+        let carol = AccountId([3; 32]);
         let anchor =
             Instruction::AnchorDocument { digest: Digest([1; 32]), size: 1, metadata: Default::default() };
         let body = TransactionBody::new(chain, alice, Nonce(0), vec![anchor]).unwrap();
         let transaction = Transaction::sign(body, chain, &[&key]).unwrap();
         let moved = |to, asset| Event::Transferred { from: alice, to, asset, amount: Amount(1) };
-        let (euro, pound) = (AssetId([8; 32]), AssetId([9; 32]));
+        let euro = AssetId([8; 32]);
+        let pound = AssetId([9; 32]);
         let put = Event::DataPut {
             namespace: carol,
             key: quorate_types::codec::Bytes::new(vec![0xab, 1]).unwrap(),
@@ -405,9 +409,10 @@ mod tests {
 
     #[test]
     fn a_reference_matches_only_a_whole_key_of_a_successful_payment() {
-        let (key, chain) = (SecretKey::from_seed(&[1; 32]), ChainId([7; 32]));
-        let (payer, step) =
-            (AccountId(key.public().0), Instruction::RequireHeightBelow { height: Height(9) });
+        let key = SecretKey::from_seed(&[1; 32]);
+        let chain = ChainId([7; 32]);
+        let payer = AccountId(key.public().0);
+        let step = Instruction::RequireHeightBelow { height: Height(9) };
         let mut body = TransactionBody::new(chain, payer, Nonce(0), vec![step]).unwrap();
         let reference: IdempotencyKey = "INV 7=a".parse().unwrap();
         body.instructions = List::new(reference.guard(payer, &body.instructions)).unwrap();

@@ -101,14 +101,13 @@ impl SavedProof {
             Ok(result) => (Some(result), None),
             Err(error) => (None, Some(error)),
         };
-        let light = Vec::new();
         Self {
             quorate_proof: FORMAT,
             method: method.to_owned(),
             params,
             result,
             error,
-            light,
+            light: Vec::new(),
             signed: None,
             variable: None,
             disclosure: None,
@@ -285,7 +284,8 @@ impl SavedProof {
             let transaction = file.writer(trusted.chain(), folder, signed)?;
             let mut signers = Vec::new();
             transaction.signers().for_each(|key| signers.push(json!(key)));
-            let (id, time) = (json!(transaction.id()), signed.block.header.timestamp_ms.0.into());
+            let id = json!(transaction.id());
+            let time = signed.block.header.timestamp_ms.0.into();
             for (name, value) in
                 [("transaction", id), ("written_ms", time), ("signers", Value::Array(signers))]
             {

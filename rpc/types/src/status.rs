@@ -156,16 +156,15 @@ impl TxStatusView {
     /// Creates a status without details.
     #[must_use]
     pub const fn new(status: TxState, reason: StatusReason, message: String, height: Height) -> Self {
-        let (transaction, committed, stuck_nonce, replaced_by) = (None, None, None, None);
         Self {
             status,
             reason,
             message,
             height,
-            transaction,
-            committed,
-            stuck_nonce,
-            replaced_by,
+            transaction: None,
+            committed: None,
+            stuck_nonce: None,
+            replaced_by: None,
             replaced_at_ms: None,
             tx: None,
             proof: None,
@@ -181,7 +180,8 @@ impl TxStatusView {
     /// Creates the status of a committed transaction.
     #[must_use]
     pub fn committed(answer: TransactionAnswer) -> Self {
-        let (height, receipt) = (answer.committed.height, &answer.committed.receipt);
+        let height = answer.committed.height;
+        let receipt = &answer.committed.receipt;
         let (reason, outcome) = match (receipt.status, receipt.error) {
             (Outcome::Success, _) => (StatusReason::Success, "and succeeded".to_owned()),
             (Outcome::Failed, error) => {
@@ -190,7 +190,8 @@ impl TxStatusView {
             }
         };
         let message = format!("The transaction was committed at height {height}, {outcome}.");
-        let (transaction, committed) = (Some(answer.transaction), Some(answer.committed));
+        let transaction = Some(answer.transaction);
+        let committed = Some(answer.committed);
         Self { transaction, committed, ..Self::new(TxState::Committed, reason, message, height) }
     }
 
@@ -257,7 +258,8 @@ impl PendingNonceView {
     /// Creates the response from the account's committed nonce and its pending nonces in ascending order.
     #[must_use]
     pub fn new(nonce: Nonce, pending: &[Nonce], blocked: Option<String>, height: Height) -> Self {
-        let (mut missing, mut next) = (Vec::new(), nonce);
+        let mut missing = Vec::new();
+        let mut next = nonce;
         let pending = &pending[pending.partition_point(|one| *one < nonce)..];
         for taken in pending {
             missing.extend((next.0..taken.0).map(Nonce).take(MISSING_NONCES_MAX - missing.len()));

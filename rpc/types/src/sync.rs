@@ -119,7 +119,9 @@ impl SyncView {
         rows.extend(self.bases.is_empty().then(|| ("Snapshot", "none yet".to_owned())));
         if let Some(work) = &self.work {
             let [done, total, rate] = [work.done_bytes, work.total_bytes, work.bytes_per_s].map(Size);
-            let (task, height, left) = (&work.task, work.height, left(work.seconds_left));
+            let task = &work.task;
+            let height = work.height;
+            let left = left(work.seconds_left);
             rows.push((
                 "Progress",
                 format!("{task} the state snapshot at height {height}: {done} of {total}, {rate}/s{left}"),

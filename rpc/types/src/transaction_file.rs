@@ -246,7 +246,8 @@ mod tests {
     use quorate_types::{AccountId, Amount, Instruction, Nonce};
 
     fn signed_file() -> TransactionFile {
-        let (chain, key) = (ChainId([1; 32]), SecretKey::from_seed(&[2; 32]));
+        let chain = ChainId([1; 32]);
+        let key = SecretKey::from_seed(&[2; 32]);
         let label = AssetLabel { issuer: AccountId([3; 32]), symbol: Text::new("EUR").unwrap(), decimals: 2 };
         let pay = Instruction::Transfer {
             to: label.issuer,

@@ -35,7 +35,8 @@ mod tests {
 
     #[test]
     fn all_reads_together_take_half_of_the_time() {
-        let (budget, start) = (ReadBudget::default(), Instant::now());
+        let budget = ReadBudget::default();
+        let start = Instant::now();
         let at = |ms| start + Duration::from_millis(ms);
         let pause = |from, to| budget.charge(at(from), at(to)).as_millis();
         assert_eq!([pause(0, 10), pause(0, 10)], [10, 30], "two targets read at the same time");

@@ -63,7 +63,8 @@ fn sender() -> PublicKey {
 }
 
 fn genesis() -> GenesisState {
-    let (mut state, hash) = (BTreeMap::new(), Word::keccak(&code()));
+    let mut state = BTreeMap::new();
+    let hash = Word::keccak(&code());
     state.insert(StateKey::Code(hash), StateValue::Code(Bytes::new(code()).unwrap()));
     for address in (0..=CONTRACTS).map(contract) {
         let account = Account { nonce: Nonce(1), ..Account::new(None, Roles::NONE) };
@@ -80,7 +81,8 @@ fn genesis() -> GenesisState {
 
 /// Commits the benchmark's blocks. Their signatures are placeholders, because the ledger does not verify any.
 fn generate(ledger: &mut Ledger, blocks: u64) {
-    let (sender, mut certificate) = (sender(), None);
+    let sender = sender();
+    let mut certificate = None;
     for height in ledger.tip().height.0 + 1..=blocks {
         let address = contract(called_at(height, blocks));
         let step =
@@ -170,8 +172,8 @@ impl Client {
         let mut total = Duration::ZERO;
         for call in round * CALLS_PER_ROUND..(round + 1) * CALLS_PER_ROUND {
             let random = u64::from_le_bytes(*Word::keccak(&call.to_le_bytes()).0.first_chunk().unwrap());
-            let (number, height) =
-                (call % CONTRACTS, if is_past { 1 + random % (blocks - 1_024) } else { blocks });
+            let number = call % CONTRACTS;
+            let height = if is_past { 1 + random % (blocks - 1_024) } else { blocks };
             let block = if is_past { format!("{height:#x}") } else { "latest".to_owned() };
             let params = json!([{ "to": contract(number), "input": "0x01" }, block]);
             let start = Instant::now();
@@ -203,7 +205,8 @@ pub(crate) struct Arguments {
 
 pub(crate) fn run(arguments: &Arguments) {
     let blocks = arguments.blocks;
-    let (temporary, start) = (tempfile::tempdir().unwrap(), Instant::now());
+    let temporary = tempfile::tempdir().unwrap();
+    let start = Instant::now();
     let directory = arguments.directory.as_deref().unwrap_or(temporary.path());
     let options = LedgerOptions { retain_states: 1_024, ..LedgerOptions::default() };
     let opened = options.with_executor(Arc::new(EvmExecutor::default())).open(directory, &genesis());
@@ -211,7 +214,8 @@ pub(crate) fn run(arguments: &Arguments) {
     generate(&mut ledger, blocks);
     println!("{blocks} blocks with {} logs were generated in {:.0?}", 10 * blocks, start.elapsed());
 
-    let (mut options, start) = (Options::new(directory.join("history"), || Ok(genesis())), Instant::now());
+    let mut options = Options::new(directory.join("history"), || Ok(genesis()));
+    let start = Instant::now();
     options.history = true;
     let follower = Follower::start(ledger.reader(), options).unwrap();
     while follower.history().height() != Some(Height(blocks)) {
@@ -226,8 +230,8 @@ pub(crate) fn run(arguments: &Arguments) {
     let runtime = tokio::runtime::Runtime::new().unwrap();
     let address = runtime.block_on(serve(ledger.reader(), follower.history()));
     let mut client = Client(BufReader::new(TcpStream::connect(address).unwrap()));
-    let (rare, common) =
-        (contract(CONTRACTS), (1..=blocks).filter(|height| called_at(*height, blocks) == 1).count());
+    let rare = contract(CONTRACTS);
+    let common = (1..=blocks).filter(|height| called_at(*height, blocks) == 1).count();
     report("eth_getLogs, one address, 200 logs", |_| client.logs(rare, &[], 10 * RARE_CALLS));
     report("eth_getLogs, one address without logs", |_| client.logs(contract(CONTRACTS + 1), &[], 0));
     let name = format!("eth_getLogs, one address and topic, {common} logs in as many blocks");

@@ -172,7 +172,8 @@ fn validate(seat: u8, arguments: &Arguments) -> Outcome<()> {
     let mut streams = listener.incoming().take(callers).collect::<Result<Vec<_>, _>>()?;
     let journal = tempfile::tempfile()?;
     fallocate(&journal, FallocateFlags::empty(), 0, 4 << 20)?;
-    let (keys, secret) = ((0..=CLIENT).map(|signer| key(signer).public()).collect(), key(seat));
+    let keys = (0..=CLIENT).map(|signer| key(signer).public()).collect();
+    let secret = key(seat);
     let quorum = Quorum::of(arguments.validators.into()).q();
     let mut this = Validator { seat, secret, keys, quorum, journal, peers, rounds: BTreeMap::new(), tip: 0 };
     let mut client = None;
@@ -203,9 +204,11 @@ pub(crate) fn run(arguments: &Arguments) -> Outcome<()> {
         command.args(std::env::args().skip(1)).args(["--seat", &seat.to_string()]).spawn()
     };
     let validators = (0..arguments.validators).map(start).collect::<Result<Vec<_>, _>>()?;
-    let (mut primary, secret) = (connect(arguments.base_port)?, key(CLIENT));
+    let mut primary = connect(arguments.base_port)?;
+    let secret = key(CLIENT);
     let mut commit = |height: u64| -> Outcome<Duration> {
-        let (kind, request) = (Kind::Request, sign(&secret, Kind::Request, height));
+        let kind = Kind::Request;
+        let request = sign(&secret, Kind::Request, height);
         let bytes = borsh::to_vec(&Message { kind, signer: CLIENT, height, signature: request, request })?;
         let began = Instant::now();
         primary.write_all(&bytes)?;

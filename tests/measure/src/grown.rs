@@ -60,7 +60,9 @@ pub(crate) struct Arguments {
 /// quorum.
 fn found(dir: &Path, base_port: u16) -> Outcome<(Genesis, Vec<SecretKey>)> {
     let homes: Vec<_> = (0..4).map(|index| dir.join(format!("validator-{index}"))).collect();
-    let (mut cards, mut keys, mut rich) = (Vec::new(), Vec::new(), vec![BANK]);
+    let mut cards = Vec::new();
+    let mut keys = Vec::new();
+    let mut rich = vec![BANK];
     for (index, home) in (0..).zip(&homes) {
         let address = format!("127.0.0.1:{}", base_port + 2 * index + 1);
         cards.push(member::create(home, &format!("validator-{index}"), &address, None)?);
@@ -103,7 +105,8 @@ fn pay(
 fn commit(ledger: &mut Ledger, keys: &[SecretKey], transactions: Vec<Transaction>) -> Outcome<()> {
     let mut block = next_block(ledger, transactions);
     block.header.timestamp_ms.0 += 999;
-    let (vote, chain) = (commit_vote(&block.header, ledger.execute(&block)?.hash()), ledger.reader().chain());
+    let vote = commit_vote(&block.header, ledger.execute(&block)?.hash());
+    let chain = ledger.reader().chain();
     let sign = |(seat, key): (u16, &SecretKey)| ValidatorSignature {
         validator: ValidatorIndex(seat),
         signature: key.sign(Domain::Commit, chain, &vote),
@@ -137,8 +140,9 @@ fn mebibytes(folder: &Path) -> u64 {
 
 pub(crate) fn run(arguments: &Arguments) -> Outcome<()> {
     let (genesis, keys) = found(&arguments.dir, arguments.base_port)?;
-    let (data, chain, state) =
-        (arguments.dir.join("validator-0/data"), genesis.chain_id(), Arc::new(genesis.to_state()));
+    let data = arguments.dir.join("validator-0/data");
+    let chain = genesis.chain_id();
+    let state = Arc::new(genesis.to_state());
     let mut ledger =
         LedgerOptions { index: arguments.index, ..LedgerOptions::default() }.open(&data, &state)?.ledger;
     let mut options = UpkeepOptions::default();

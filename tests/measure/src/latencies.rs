@@ -32,7 +32,8 @@ impl Series {
         if self.json {
             println!("{}", serde_json::json!({ "p50_ms": p50, "p90_ms": p90, "p99_ms": p99, "max_ms": max }));
         } else {
-            let (count, load) = (self.count, std::fs::read_to_string("/proc/loadavg").unwrap_or_default());
+            let count = self.count;
+            let load = std::fs::read_to_string("/proc/loadavg").unwrap_or_default();
             println!("{count} {what}: p50 {p50:.2} ms, p90 {p90:.2} ms, p99 {p99:.2} ms, max {max:.2} ms");
             println!("load average {}", load.trim());
         }

@@ -54,7 +54,8 @@ impl Signers {
     /// transaction writes data.
     fn transaction(&self, genesis: &Genesis, number: u64) -> Outcome<Transaction> {
         let turn = usize::from(number % 2 == 1);
-        let (from, to) = (&self.accounts[turn], &self.accounts[1 - turn]);
+        let from = &self.accounts[turn];
+        let to = &self.accounts[1 - turn];
         let account = AccountId::from(from.public());
         let step = if number.is_multiple_of(10) {
             let key = Bytes::new((number % 1_000).to_be_bytes().to_vec())?;
@@ -64,8 +65,8 @@ impl Signers {
                 value: Bytes::new(number.to_be_bytes().to_vec())?,
             }
         } else {
-            let (to, memo) = (to.public().into(), Bytes::default());
-            Instruction::Transfer { to, asset: AssetId::NATIVE, amount: Amount(1), memo }
+            let to = to.public().into();
+            Instruction::Transfer { to, asset: AssetId::NATIVE, amount: Amount(1), memo: Bytes::default() }
         };
         let body = TransactionBody::new(genesis.chain_id(), account, Nonce(number / 2), vec![step])?;
         Ok(Transaction::sign(body, genesis.chain_id(), &[from])?)
@@ -94,7 +95,8 @@ pub(crate) fn run(arguments: &Arguments) -> Outcome<()> {
     std::fs::copy(&document, arguments.home.join("genesis.json"))?;
     KeyFile::generate(KeyKind::Network).write_new(&KeyKind::Network.path(&arguments.home))?;
     let opened = LedgerOptions::default().open(&arguments.home.join("data"), &genesis.to_state())?;
-    let (mut ledger, started) = (opened.ledger, Instant::now());
+    let mut ledger = opened.ledger;
+    let started = Instant::now();
     for number in 0..arguments.blocks {
         signers.commit(&mut ledger, &genesis, number)?;
         if (number + 1) % 100_000 == 0 {

@@ -71,7 +71,9 @@ fn milliseconds(work: impl FnOnce()) -> f64 {
 
 /// Times transfers and private data records in turn, each from the first request to the commit.
 fn measure_latency(options: &Options, writer: &mut Writer, collection: CollectionId) {
-    let (mut transfers, mut records, mut ratios) = (Vec::new(), Vec::new(), Vec::new());
+    let mut transfers = Vec::new();
+    let mut records = Vec::new();
+    let mut ratios = Vec::new();
     for _ in 0..options.runs.get() {
         let pair = |number| {
             let transfer = milliseconds(|| pay(writer));
@@ -89,7 +91,8 @@ fn measure_latency(options: &Options, writer: &mut Writer, collection: Collectio
 
 /// Returns how often per second all clients together complete `work`.
 fn rate(options: &Options, writers: &mut [Writer], work: &(impl Fn(&mut Writer) + Sync)) -> f64 {
-    let (started, length) = (Instant::now(), Duration::from_secs(options.seconds));
+    let started = Instant::now();
+    let length = Duration::from_secs(options.seconds);
     let repeat = move |writer: &mut Writer| {
         std::iter::from_fn(|| (started.elapsed() < length).then(|| work(writer))).count()
     };
@@ -104,7 +107,8 @@ fn rate(options: &Options, writers: &mut [Writer], work: &(impl Fn(&mut Writer) 
 fn measure_payments(options: &Options, network: &mut Consortium, writers: &mut [Writer]) {
     let files: Vec<_> = network.homes.iter().map(|home| home.join("config.toml")).collect();
     let configs: Vec<_> = files.iter().map(|file| fs::read_to_string(file).unwrap()).collect();
-    let (mut with, mut without) = (Vec::new(), Vec::new());
+    let mut with = Vec::new();
+    let mut without = Vec::new();
     for has_vaults in [false, true].repeat(options.runs.get()) {
         network.nodes.iter_mut().for_each(nodes::Node::stop);
         for (file, config) in files.iter().zip(&configs) {

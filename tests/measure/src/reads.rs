@@ -32,15 +32,19 @@ pub(crate) struct Arguments {
 pub(crate) fn run(args: &Arguments) {
     let host = args.rpc.trim_start_matches("http://").trim_end_matches('/').to_owned();
     let pause = Duration::from_secs_f64(f64::from(args.connections) / args.rate);
-    let (begin, length) = (Instant::now() + Duration::from_millis(100), Duration::from_secs(args.duration));
+    let begin = Instant::now() + Duration::from_millis(100);
+    let length = Duration::from_secs(args.duration);
     let threads: Vec<_> = (0..args.connections)
         .map(|number| {
-            let (host, paths) = (host.clone(), args.path.clone());
+            let host = host.clone();
+            let paths = args.path.clone();
             let first = begin + pause.mul_f64(f64::from(number) / f64::from(args.connections));
             std::thread::spawn(move || ask(&host, &paths, first, pause, begin + length))
         })
         .collect();
-    let (mut latencies, mut bytes, mut failed) = (Vec::new(), 0, 0);
+    let mut latencies = Vec::new();
+    let mut bytes = 0;
+    let mut failed = 0;
     for thread in threads {
         let (some, read, refused) = thread.join().unwrap();
         latencies.extend(some);
@@ -76,7 +80,10 @@ fn ask(
     stream.get_ref().set_nodelay(true).unwrap();
     let requests: Vec<_> =
         paths.iter().map(|path| format!("GET {path} HTTP/1.1\r\nHost: {host}\r\n\r\n")).collect();
-    let (mut latencies, mut bytes, mut failed, mut due) = (Vec::new(), 0, 0, first);
+    let mut latencies = Vec::new();
+    let mut bytes = 0;
+    let mut failed = 0;
+    let mut due = first;
     for request in requests.iter().cycle() {
         if due >= end {
             break;
@@ -94,7 +101,8 @@ fn ask(
 
 /// Reads an HTTP response, and returns its status and length.
 fn answer(stream: &mut BufReader<TcpStream>) -> (u16, usize) {
-    let (mut status, mut length) = (0, 0);
+    let mut status = 0;
+    let mut length = 0;
     let mut line = String::new();
     loop {
         line.clear();

@@ -38,16 +38,15 @@ fn memory(pid: u64) -> u64 {
 pub(crate) fn run(args: &Arguments) {
     let manifest = std::fs::read_to_string(args.network.join("devnet.json")).unwrap();
     let manifest: Value = serde_json::from_str(&manifest).unwrap();
-    let (url, pid) = (
-        manifest["validators"][0]["rpc"].as_str().unwrap(),
-        manifest["validators"][0]["pid"].as_u64().unwrap(),
-    );
+    let url = manifest["validators"][0]["rpc"].as_str().unwrap();
+    let pid = manifest["validators"][0]["pid"].as_u64().unwrap();
     let node = Client::new(url).unwrap();
     let before = memory(pid);
     let host = url.trim_start_matches("http://").to_owned();
     let (heard, told) = mpsc::channel();
     for _ in 0..args.count {
-        let (heard, host) = (heard.clone(), host.clone());
+        let heard = heard.clone();
+        let host = host.clone();
         let thread = std::thread::Builder::new().stack_size(64 * 1024);
         let follow = move || {
             let mut stream = TcpStream::connect(&host).unwrap();
@@ -69,7 +68,8 @@ pub(crate) fn run(args: &Arguments) {
     println!("{} streams; the node has {} MiB, {before} MiB before", args.count, memory(pid));
     let key =
         KeyFile::load(&args.network.join("accounts/demo-1.json"), KeyKind::Account).unwrap().into_secret();
-    let (chain, account) = (node.status().unwrap().chain_id, key.public().into());
+    let chain = node.status().unwrap().chain_id;
+    let account = key.public().into();
     let mut nonce = node.account(account).unwrap().nonce;
     let mut delays = Vec::new();
     for _ in 0..args.transfers {

@@ -46,7 +46,9 @@ pub(crate) fn run() -> Outcome<()> {
         let base = Tree::build(store.0.iter().copied())?;
         let build = start.elapsed();
 
-        let (mut stored, mut loaded, mut evicted) = (Duration::ZERO, Duration::ZERO, Duration::ZERO);
+        let mut stored = Duration::ZERO;
+        let mut loaded = Duration::ZERO;
+        let mut evicted = Duration::ZERO;
         let all = (0..keys).map(|i| (pair(i).0, Some(ValueHash([0; 32])))).collect();
         let mut warm = base.update(&store, &all)?;
         for round in 1..=ROUNDS {

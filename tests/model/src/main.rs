@@ -28,7 +28,9 @@ fn run(bounds: &Bounds) -> Result<(), String> {
     let started = Instant::now();
     let report = search(bounds, &[Property::Agreement, Property::Progress], None);
     let report = report.map_err(|run| format!("{name}: {run}"))?;
-    let (views, blocks, seconds) = (views.len() + 1, blocks.join(" "), started.elapsed().as_secs_f64());
+    let views = views.len() + 1;
+    let blocks = blocks.join(" ");
+    let seconds = started.elapsed().as_secs_f64();
     println!("| `{name}` | {views} | {window} | {blocks} | {} | {seconds:.1} |", report.states);
     if report.missed.is_empty() {
         Ok(())

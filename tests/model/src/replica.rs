@@ -278,7 +278,8 @@ impl Replica {
     }
 
     fn may_enter(&self, network: &Network, new_view: &NewView) -> Result<(), Refusal> {
-        let (epoch, view) = (self.log.epoch, new_view.view);
+        let epoch = self.log.epoch;
+        let view = new_view.view;
         require(view > self.log.view && view >= self.log.target(), "R29: the replica has left the view")?;
         let mut signers = 0;
         for (seat, view_change) in &new_view.view_changes {

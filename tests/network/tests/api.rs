@@ -44,7 +44,8 @@ pub(crate) fn by_rest(url: &str, api: &Value, method: &str, params: &Value) -> R
     });
     let found = operations.into_iter().find(|(.., operation)| operation["operationId"] == method);
     let (path, verb, _) = found.unwrap_or_else(|| panic!("{method} has no route"));
-    let (mut path, mut query) = (path.clone(), Vec::new());
+    let mut path = path.clone();
+    let mut query = Vec::new();
     for (name, value) in params.as_object().unwrap() {
         let text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
         let place = format!("{{{name}}}");
@@ -142,7 +143,8 @@ fn every_method_and_every_route_answers_and_refuses() {
     let mut devnet = Devnet::start(4);
     let chain = devnet.chain();
     chain.wait_until_voting();
-    let (node, url) = (&chain.nodes[0], devnet.manifest().validators[0].rpc.clone());
+    let node = &chain.nodes[0];
+    let url = devnet.manifest().validators[0].rpc.clone();
     let id = chain.genesis.chain_id();
     let mut wallet = devnet.wallets().remove(0);
     let sent = fill(node, &mut wallet);

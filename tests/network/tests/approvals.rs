@@ -23,8 +23,8 @@ impl Treasury {
         });
         let admin = devnet.manifest().accounts[0].key_file.display().to_string();
         let sponsor = devnet.wallets()[0].address();
-        let (treasury, sponsored) =
-            (Self { devnet, eve }, format!("--key @ann --sponsor {sponsor} --key {admin}"));
+        let treasury = Self { devnet, eve };
+        let sponsored = format!("--key @ann --sponsor {sponsor} --key {admin}");
         treasury.online(
             true,
             &format!("transfer --to {ann} --allow-unchecked-payees --amount 500 --key {admin} --wait"),
@@ -60,7 +60,8 @@ impl Treasury {
 #[test]
 fn a_wrong_key_and_a_void_file_are_refused_online() {
     let treasury = Treasury::start();
-    let (one, two) = (treasury.file("one"), treasury.file("two"));
+    let one = treasury.file("one");
+    let two = treasury.file("two");
     assert_says(
         &treasury.online(false, "sign @one --online --key @eve"),
         &["belongs to none", &treasury.eve],

@@ -18,7 +18,8 @@ pub(crate) fn audit_text(home: &Path, kind: &str) -> String {
 /// Sends a request with a token, and returns the body of the response. Returns `None` if the node does not respond.
 fn send(port: u16, path: &str, token: &str, body: Option<&str>) -> Option<String> {
     let agent = ureq::Agent::from(ureq::Agent::config_builder().http_status_as_error(false).build());
-    let (url, token) = (format!("http://127.0.0.1:{port}{path}"), format!("Bearer {}", token.trim()));
+    let url = format!("http://127.0.0.1:{port}{path}");
+    let token = format!("Bearer {}", token.trim());
     let response = match body {
         Some(body) => {
             agent.post(url).header("authorization", token).content_type("application/json").send(body)
@@ -32,7 +33,9 @@ fn send(port: u16, path: &str, token: &str, body: Option<&str>) -> Option<String
 fn a_node_records_its_operator_and_refused_clients_and_tampering_shows() {
     let mut devnet = Devnet::start(1);
     devnet.stop();
-    let (home, port, admin) = (devnet.home(0), devnet.base_port, devnet.spare_port(0));
+    let home = devnet.home(0);
+    let port = devnet.base_port;
+    let admin = devnet.spare_port(0);
     assert_says(&fail(&["audit", "verify", "--home", &path(&home)]), &["audit = true"]);
     let settings = fs::read_to_string(home.join("config.toml")).unwrap();
     let settings = format!("audit = true\nadmin_listen = '127.0.0.1:{admin}'\n{settings}");
@@ -47,7 +50,8 @@ fn a_node_records_its_operator_and_refused_clients_and_tampering_shows() {
     requests_are_counted(port, &token);
     node.stop();
 
-    let (events, refusals) = (audit_text(&home, "events"), audit_text(&home, "refusals"));
+    let events = audit_text(&home, "events");
+    let refusals = audit_text(&home, "refusals");
     let changed = r#""event":"admin_log_filter","token":"operator","address":"127.0.0.1","filter":"info""#;
     assert_says(&events, &["node_started", changed, "tokens_reloaded", r#"["teller"]"#, "node_stopped"]);
     let refused = r#""address":"127.0.0.1","port":"admin","credential":"token","reason":"unknown""#;
@@ -78,7 +82,8 @@ fn requests_are_counted(port: u16, token: &str) {
 }
 
 fn tampering_shows(home: &Path, events: &str) {
-    let (directory, file) = (path(home), home.join("audit/events-0000000001.jsonl"));
+    let directory = path(home);
+    let file = home.join("audit/events-0000000001.jsonl");
     let verify = ["audit", "verify", "--json", "--home", &directory];
     let report: Value = serde_json::from_str(&succeed(&verify)).unwrap();
     let head = report["heads"][0].as_str().unwrap();

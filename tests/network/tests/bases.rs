@@ -77,7 +77,9 @@ fn printed(program: &str, arguments: &[&str]) -> Vec<u8> {
 #[test]
 fn r56_a_node_that_prunes_says_from_where_on_it_looks() {
     let mut devnet = Devnet::pruned();
-    let (first, url, home) = (devnet.sync(0).first_block, devnet.url(0), path(devnet.home(0)));
+    let first = devnet.sync(0).first_block;
+    let url = devnet.url(0);
+    let home = path(devnet.home(0));
     let from = format!("from height {first} on");
     let page = |path: &str| {
         ureq::get(format!("{url}/{path}")).call().map(|mut page| page.body_mut().read_to_string().unwrap())
@@ -140,7 +142,8 @@ fn r57_a_wiped_validator_takes_the_state_and_an_archive_only_if_it_is_told() {
     devnet.kill(2);
     devnet.prune_above(devnet.sync(0).height.next(), 2);
     wait_until("all have the same", || devnet.sync(3).first_block == devnet.sync(0).first_block);
-    let (settings, genesis) = (devnet.home(2).join("config.toml"), path(devnet.dir().join("genesis.json")));
+    let settings = devnet.home(2).join("config.toml");
+    let genesis = path(devnet.dir().join("genesis.json"));
     succeed(&["query", "validators", "--genesis", &genesis, "--rpc", &devnet.url(3)]);
     fs::write(
         &settings,
@@ -252,7 +255,8 @@ fn a_store_in_which_sled_computes_for_ever_is_made_again_by_the_same_process() {
 #[test]
 fn r47_a_backup_of_a_running_node_has_no_key_and_brings_a_validator_back() {
     let devnet = Devnet::pruned();
-    let (home, genesis) = (path(devnet.home(3)), path(devnet.dir().join("genesis.json")));
+    let home = path(devnet.home(3));
+    let genesis = path(devnet.dir().join("genesis.json"));
     let [backup, other] = ["backup", "other"].map(|name| path(devnet.beside(name)));
     std::thread::scope(|scope| {
         let making = scope.spawn(|| succeed(&["backup", "create", "--home", &home, "--to", &backup]));

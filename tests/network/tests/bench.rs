@@ -18,8 +18,10 @@ const RATE: &str = "600";
 #[test]
 fn a_load_is_accounted_for_and_proposals_name_its_transactions() {
     let mut devnet = Devnet::start(4);
-    let (dir, report) = (devnet.dir(), devnet.beside("report.html"));
-    let (dir, report) = (dir.to_str().unwrap(), report.to_str().unwrap());
+    let dir = devnet.dir();
+    let report = devnet.beside("report.html");
+    let dir = dir.to_str().unwrap();
+    let report = report.to_str().unwrap();
     let load = ["bench", "--network", dir, "--rate", RATE, "--accounts", "100", "--clients", "4", "--json"];
     // The last has more bytes than go to the primary alone, so it is gossiped.
     for (mix, bytes) in [("transfer", "0"), ("data,atomic", "0"), ("data", "2048")] {

@@ -139,7 +139,9 @@ fn check_first_genesis(devnet: &Devnet) {
 /// Replaces the stopped devnet with a successor chain (a new chain that disaster recovery starts from the old
 /// state), whose only validator uses the same ports.
 fn check_successor(devnet: &Devnet) {
-    let (home, api, p2p) = (devnet.beside("next"), devnet.base_port, devnet.base_port + 1);
+    let home = devnet.beside("next");
+    let api = devnet.base_port;
+    let p2p = devnet.base_port + 1;
     succeed(&command_line(devnet, "validator seal --home @net/validator-0 --out @old.seal"));
     succeed(&command_line(devnet, &format!("keys new --home @next --name next --address 127.0.0.1:{p2p}")));
     let create = "genesis succeed @old.seal @next/card.json --old @net/validator-0 \
@@ -224,7 +226,8 @@ fn create_certificate(devnet: &Devnet, name: &str, days: u64) {
 /// Moves the keys of the stopped validator 0 to a remote signer, and starts both. The signer's certificate is valid for
 /// 2 days, and the node's for 102 days.
 fn start_with_remote_signer(devnet: &Devnet) -> (Background, Node) {
-    let (home, signer) = (devnet.home(0), devnet.beside("signer"));
+    let home = devnet.home(0);
+    let signer = devnet.beside("signer");
     fs::create_dir_all(signer.join("data/journal")).unwrap();
     fs::copy(home.join("genesis.json"), signer.join("genesis.json")).unwrap();
     for part in ["keys", "data/journal/votes"] {
@@ -252,14 +255,16 @@ fn renew_refuses_the_directory_of_a_node_with_a_signer_and_expiring_certificates
     let series =
         |setting: &str| format!("quorate_certificate_expiry_timestamp_seconds{{setting=\"{setting}\"}}");
     let expiry = |setting: &str| wait_for(setting, || metric(&devnet, 0, &series(setting)));
-    let (soon, later) = (expiry("signer"), expiry("signer_identity"));
+    let soon = expiry("signer");
+    let later = expiry("signer_identity");
     assert_eq!((later - soon) / 86_400, 100);
     let notes =
         ["The certificate of the remote signer expires in", "The certificate in `signer_ca` expires in"];
     let report = wait_for_report(&devnet, 0, (&series("signer_ca"), soon), &notes);
     assert!(!report.contains("signer_identity"), "{report}");
 
-    let (home, identity) = (devnet.home(0), path(devnet.beside("signer/keys/identity.json")));
+    let home = devnet.home(0);
+    let identity = path(devnet.beside("signer/keys/identity.json"));
     let renew = devnet.change(0, &["renew", "--home", &path(&home), "--identity", &identity]);
     let refusal = "is the directory of a node that uses a remote signer";
     assert_says(&fail(&renew), &[refusal]);

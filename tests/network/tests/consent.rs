@@ -87,7 +87,8 @@ impl Registry {
 fn a_first_signature_is_refused_unless_its_organisation_is_named() {
     let registry = Registry::start();
     let organisation = registry.organisation.to_string();
-    let (account, payment) = (registry.register("a", ""), registry.payment("a"));
+    let account = registry.register("a", "");
+    let payment = registry.payment("a");
     assert!(registry.tx(&organisation, &format!("{payment} --out @payment.json")).status.success());
     for line in [&format!("{payment} --yes"), "submit @payment.json", "sign @payment.json --online --key @a"]
     {
@@ -119,7 +120,8 @@ fn a_first_signature_is_refused_unless_its_organisation_is_named() {
 #[test]
 fn the_owner_of_a_registered_address_can_empty_and_close_it() {
     let registry = Registry::start();
-    let (account, safe) = (registry.register("a", ""), registry.devnet.wallets()[0].address());
+    let account = registry.register("a", "");
+    let safe = registry.devnet.wallets()[0].address();
     let escape = |amount: &str| {
         let steps = json!([
             { "type": "transfer", "actor": account, "to": safe, "asset": AssetId::NATIVE, "amount": amount, "memo": "" },
@@ -167,7 +169,8 @@ fn a_shared_folder_is_not_changed_without_the_writers_consent() {
 #[test]
 fn the_rust_sdk_consents_only_to_a_named_organisation() {
     let registry = Registry::start();
-    let (address, _) = (registry.register("a", ""), registry.register("agreed", "--key @agreed"));
+    let address = registry.register("a", "");
+    let _ = registry.register("agreed", "--key @agreed");
     let [key, agreed] = ["a", "agreed"].map(|name| signer_from_file(registry.devnet.beside(name)).unwrap());
     let admin = signer_from_file(&registry.admin).unwrap();
     let client = |consent| {

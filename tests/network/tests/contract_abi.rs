@@ -145,7 +145,8 @@ fn calls_are_decoded(session: &Session) -> String {
 }
 
 fn every_kind_of_variable_has_the_value_that_solidity_stored(session: &Session) {
-    let (me, [one, two]) = (session.account, [1, 2].map(|number| Address::from_word(Word::from(number))));
+    let me = session.account;
+    let [one, two] = [1, 2].map(|number| Address::from_word(Word::from(number)));
     let proven = |path: &str| {
         let proof = session.json(&format!("contract prove CONTRACT {path} --layout REGISTRY GENESIS"));
         assert_eq!(proof["verified"], true);
@@ -237,7 +238,9 @@ fn a_linked_asset_needs_no_abi_or_layout(session: &Session) {
     let created = session.json("tx create-asset --symbol BOND --decimals 2 --supply 1000units SIGNED");
     let mut events = created["receipt"]["events"].as_array().unwrap().iter();
     let asset = events.find_map(|event| event["asset"].as_str()).unwrap();
-    let (token, me, holder) = (asset_address(asset.parse().unwrap()), session.account, Address([9; 20]));
+    let token = asset_address(asset.parse().unwrap());
+    let me = session.account;
+    let holder = Address([9; 20]);
     session.fails(
         &format!("contract prove {token} totalSupply"),
         &["no contract or linked asset", "tx link-address"],
@@ -345,8 +348,10 @@ async fn the_sdk_does_the_same(session: &Session) {
     let client = Client::builder([&session.url]).genesis_file(&session.genesis).build().unwrap();
     let me = client.account(signer_from_file(&session.key).unwrap());
     let source = fs::read_to_string(in_repository(REGISTRY)).unwrap();
-    let (artifact, layout) = (Artifact::parse(&source).unwrap(), Layout::parse(&source).unwrap());
-    let (owner, options) = (json!(me.address()), SendOptions::default);
+    let artifact = Artifact::parse(&source).unwrap();
+    let layout = Layout::parse(&source).unwrap();
+    let owner = json!(me.address());
+    let options = SendOptions::default;
     let (registry, _) =
         me.deploy(&artifact, &[owner.clone(), json!(9)], Word::ZERO, options()).await.unwrap();
     let deal = |amount: u32| [json!([owner, amount, 0, 0, "memo", [1]]), json!("tag")];
@@ -362,7 +367,8 @@ async fn the_sdk_does_the_same(session: &Session) {
     );
     let read =
         client.read_contract(&registry, "dealAt", &[json!(0)], ReadContractOptions::default()).await.unwrap();
-    let (address, layout) = (registry.address, Some(&layout));
+    let address = registry.address;
+    let layout = Some(&layout);
     let deals = client.contract_variable(address, layout, "deals", At::Latest).await.unwrap().value;
     assert_eq!((&deals.value[0], &deals.value_types[0]["memo"]), (&read.value(), &json!("string")));
     let error = client.prove_variable(address, layout, "deals[1]", At::Latest).await.unwrap_err();

@@ -114,7 +114,8 @@ fn last_view(first: View, began: Instant) -> u64 {
 /// gas-burning contract and calls it on every node without a pause, while four others pay.
 fn withstand(burners: &[Burner], blocks: usize) {
     let devnet = Devnet::start_with(program(), 4, "--ethereum-port PORT");
-    let (chain, mut sender) = (devnet.chain(), EthereumWallet::funded(&devnet, 0));
+    let chain = devnet.chain();
+    let mut sender = EthereumWallet::funded(&devnet, 0);
     let urls: Vec<_> = devnet.manifest().validators.into_iter().map(|seat| seat.ethereum.unwrap()).collect();
     let mut load = Load::fund(&chain, &mut devnet.wallets());
     for Burner { name, code, input } in burners {
@@ -122,7 +123,9 @@ fn withstand(burners: &[Burner], blocks: usize) {
         let limits = FULL_BLOCK.into_iter().cycle().take(2 * blocks);
         let heavy: Vec<_> = limits.map(|gas| sender.sign(Some(contract), gas, input)).collect();
         let view = chain.status(0).view;
-        let (is_over, calls, began) = (AtomicBool::new(false), AtomicUsize::new(0), Instant::now());
+        let is_over = AtomicBool::new(false);
+        let calls = AtomicUsize::new(0);
+        let began = Instant::now();
         let latencies = load.during(&chain, |wait_for_payments| {
             std::thread::scope(|scope| {
                 scope.spawn(|| {
@@ -141,8 +144,9 @@ fn withstand(burners: &[Burner], blocks: usize) {
                 sent.unwrap_or_else(|panic| resume_unwind(panic));
             });
         });
-        let (count, median, slowest) =
-            (latencies.len(), latencies[latencies.len() / 2], latencies[latencies.len() - 1]);
+        let count = latencies.len();
+        let median = latencies[latencies.len() / 2];
+        let slowest = latencies[latencies.len() - 1];
         println!(
             "{name}: {blocks} full blocks and {calls:?} calls in {:.1?}; {count} payments, median {median:.0?}, slowest {slowest:.0?}",
             began.elapsed()
@@ -174,7 +178,8 @@ fn generous_gas_limits_are_served_in_turn_and_cause_no_view_change() {
     let counter = wallets[0].deploy(&chain, COUNTER);
     let calls = |wallet: &mut EthereumWallet| [(); 6].map(|()| wallet.sign(Some(counter), 9_000_000, &[]));
     let calls: Vec<_> = wallets.iter_mut().flat_map(calls).collect();
-    let (view, began) = (chain.status(0).view, Instant::now());
+    let view = chain.status(0).view;
+    let began = Instant::now();
     commit_all(&chain, &calls);
     println!("{} calls with a limit of 6 million gas took {:.1?}", calls.len(), began.elapsed());
     assert_eq!(wallets[0].count(&chain, 1, counter)[0], calls.len() as u64 + 1);
@@ -189,7 +194,8 @@ fn a_stream_of_logs_does_not_starve_a_call_with_a_high_gas_limit() {
     let devnet = Devnet::start(1);
     let chain = devnet.chain();
     let [mut writer, mut caller] = [0, 1].map(|index| EthereumWallet::funded(&devnet, index));
-    let (logger, counter) = (writer.deploy(&chain, &Burner::logs().code), caller.deploy(&chain, COUNTER));
+    let logger = writer.deploy(&chain, &Burner::logs().code);
+    let counter = caller.deploy(&chain, COUNTER);
     // Each writes 96 KiB, so together they take more than half a minute.
     let stream: Vec<_> = (0..400).map(|_| writer.sign(Some(logger), 1_000_000, &[])).collect();
     for transaction in &stream {

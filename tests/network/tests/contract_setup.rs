@@ -18,7 +18,8 @@ use std::net::TcpListener;
 #[test]
 fn a_devnet_prints_its_wallets_confirms_blocks_and_keeps_its_settings() {
     let mut devnet = Devnet::start_with(program(), 1, "--ethereum-port PORT --contracts deployers");
-    let (chain, url) = (devnet.chain(), devnet.manifest().validators[0].ethereum.clone().unwrap());
+    let chain = devnet.chain();
+    let url = devnet.manifest().validators[0].ethereum.clone().unwrap();
     let first = "0xf39Fd6e51aad88F6F4ce6aB8827279cffFb92266  0xac0974bec39a17e36ba4a6b4d238ff944bacb478cbed5efcae784d7bf4f2ff80";
     assert_says(&devnet.output(), &[&url, "deployers, with EVM chain id 1337", first]);
     let mut wallet = EthereumWallet::funded(&devnet, 0);
@@ -37,7 +38,8 @@ fn a_devnet_prints_its_wallets_confirms_blocks_and_keeps_its_settings() {
 #[test]
 fn the_mempool_takes_the_largest_transaction_and_rejects_calls_that_cannot_run() {
     let devnet = Devnet::start(4);
-    let (chain, mut wallet) = (devnet.chain(), EthereumWallet::funded(&devnet, 3));
+    let chain = devnet.chain();
+    let mut wallet = EthereumWallet::funded(&devnet, 3);
     let counter = Some(wallet.deploy(&chain, COUNTER));
     let rejection = |transaction| chain.nodes[0].broadcast_tx_sync(&transaction).unwrap_err().to_string();
     assert_says(&rejection(wallet.draft(counter, 21_000, &[1])), &["needs at least 21040"]);
@@ -62,13 +64,17 @@ fn a_genesis_document_enables_contracts_and_an_ethereum_transaction_waits_for_it
     // The devnet only provides a directory and ports.
     let mut devnet = Devnet::start(1);
     devnet.stop();
-    let (home, rpc) = (devnet.beside("member"), devnet.spare_port(0));
-    let (p2p, genesis) = (format!("127.0.0.1:{}", devnet.spare_port(1)), home.join("genesis.json"));
+    let home = devnet.beside("member");
+    let rpc = devnet.spare_port(0);
+    let p2p = format!("127.0.0.1:{}", devnet.spare_port(1));
+    let genesis = home.join("genesis.json");
     succeed(&["keys", "new", "--home", &path(&home), "--name", "member", "--address", &p2p]);
     let parameters = devnet.beside("parameters.json");
     fs::write(&parameters, r#"{"account_work_max": 20000, "account_work_per_second": 1000}"#).unwrap();
     let merge = |options: &str| {
-        let (card, out, parameters) = (path(home.join("card.json")), path(&genesis), path(&parameters));
+        let card = path(home.join("card.json"));
+        let out = path(&genesis);
+        let parameters = path(&parameters);
         let wallet = "0xf39Fd6e51aad88F6F4ce6aB8827279cffFb92266=5,member,deployer";
         let fixed =
             ["genesis", "merge", &card, "--out", &out, "--parameters", &parameters, "--account", wallet];
@@ -94,7 +100,8 @@ fn a_genesis_document_enables_contracts_and_an_ethereum_transaction_waits_for_it
     assert_says(&submit(wallet.draft(None, 3_000_000, &[])).unwrap_err(), &["will never cover"]);
     // The opcode INVALID spends all gas, which is nearly the whole quota. The next transaction needs two seconds of refill.
     let spent = chain.commit(0, &wallet.sign(None, 1_600_000, &[0xfe]));
-    let (waiting, other) = (wallet.draft(None, 180_000, &[]), wallet.draft(None, 60_000, &[]));
+    let waiting = wallet.draft(None, 180_000, &[]);
+    let other = wallet.draft(None, 60_000, &[]);
     assert_eq!(submit(waiting.clone()), Ok(()));
     assert!(submit(other).is_err(), "only a higher fee replaces a waiting transaction");
     assert_eq!(chain.commit(0, &waiting).height, Height(spent.height.0 + 1));
@@ -103,7 +110,8 @@ fn a_genesis_document_enables_contracts_and_an_ethereum_transaction_waits_for_it
 #[test]
 fn a_call_that_can_no_longer_run_causes_no_suspicion_and_frees_its_nonce() {
     let devnet = Devnet::start_with(program(), 4, "--max-idle-ms 100");
-    let (chain, mut sender) = (devnet.chain(), devnet.wallets().remove(0));
+    let chain = devnet.chain();
+    let mut sender = devnet.wallets().remove(0);
     let own = sender.address();
     let call = Instruction::CallContract {
         address: Address([1; 20]),

@@ -51,7 +51,8 @@ impl Consortium {
     }
 
     fn upgrade(mut self, version: u16) {
-        let (chain, mut counter) = (self.devnet.chain(), None);
+        let chain = self.devnet.chain();
+        let mut counter = None;
         let mut load = Load::fund(&chain, &mut self.devnet.wallets());
         let payments = load.during(&chain, |wait_for_payments| {
             self.activate_contracts();
@@ -127,7 +128,8 @@ impl Consortium {
     }
 
     fn deploy_with_the_role(&mut self) -> Address {
-        let (mut admin, account) = (self.devnet.wallets().remove(0), self.wallet.account());
+        let mut admin = self.devnet.wallets().remove(0);
+        let account = self.wallet.account();
         admin.ask_nonce(&self.chain.nodes[0]);
         self.chain.transfer(0, &mut admin, account, 1);
         // The new account's quota is still empty, so this transaction waits in the mempool (C32).
@@ -170,7 +172,8 @@ impl Consortium {
         let [count, _, missed] = self.wallet.count(&self.chain, 0, counter);
         // A snapshot is due when the changes since the last one are as large as the state.
         for round in 0..10 {
-            let (key, value) = (Bytes::new(vec![1]).unwrap(), Bytes::new(vec![round; 16_000]).unwrap());
+            let key = Bytes::new(vec![1]).unwrap();
+            let value = Bytes::new(vec![round; 16_000]).unwrap();
             self.as_admin(|namespace| Instruction::PutData { namespace, key, value });
         }
         wait_until("blocks are pruned", || {
@@ -197,8 +200,9 @@ impl Consortium {
 
     fn recover_from_a_disaster(&mut self, counter: Address, count: u64, version: u16) {
         self.nodes.iter_mut().for_each(Node::stop);
-        let (rpc, p2p, home) =
-            (self.devnet.spare_port(0), self.devnet.spare_port(1), self.devnet.beside("heir"));
+        let rpc = self.devnet.spare_port(0);
+        let p2p = self.devnet.spare_port(1);
+        let home = self.devnet.beside("heir");
         succeed(&self.line("validator seal --home ~0 --out @0.seal"));
         succeed(&self.line("validator seal --home ~3 --out @3.seal"));
         succeed(&self.line(&format!("keys new --home @heir --name heir --address 127.0.0.1:{p2p}")));

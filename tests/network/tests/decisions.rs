@@ -29,7 +29,8 @@ fn call(node: &Client, method: &str) -> Value {
 #[test]
 fn a_quorum_of_the_members_sets_parameters_and_names_an_admin() {
     let devnet = Devnet::start(4);
-    let (node, rpc) = (devnet.chain().nodes.remove(0), devnet.manifest().validators[0].rpc.clone());
+    let node = devnet.chain().nodes.remove(0);
+    let rpc = devnet.manifest().validators[0].rpc.clone();
     let key = devnet.manifest().accounts[1].key_file.to_str().unwrap().to_owned();
     let apply = |files: &[String]| -> Vec<String> {
         let files = files.iter().map(String::as_str);

@@ -81,8 +81,8 @@ impl Devnet {
         let folder = tempfile::tempdir().unwrap();
         let (base_port, reservation) = reserve_ports();
         let options = options.replace("PORT", &(base_port + PORTS_EACH - 4).to_string());
-        let (program, options) =
-            (program.to_owned(), options.split_whitespace().map(str::to_owned).collect());
+        let program = program.to_owned();
+        let options = options.split_whitespace().map(str::to_owned).collect();
         let mut devnet = Self {
             folder,
             base_port,

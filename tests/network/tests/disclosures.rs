@@ -37,7 +37,8 @@ impl Seller {
         let text = |name: &str| setup["organisations"][0][name].as_str().unwrap().to_owned();
         let token = fs::read_to_string(devnet.dir().join(text("token_file"))).unwrap().trim().to_owned();
         let access = Access { token: Some(token.clone()), ..Access::default() };
-        let (url, collection) = (text("rpc"), setup["collection"].as_str().unwrap().to_owned());
+        let url = text("rpc");
+        let collection = setup["collection"].as_str().unwrap().to_owned();
         let wallet = Wallet::load(&devnet.dir().join(text("key_file")), devnet.manifest().chain_id);
         let node = Client::with_access(&url, access).unwrap();
         Self { devnet, setup, url, token, node, wallet, collection }
@@ -74,7 +75,8 @@ impl Seller {
 
     /// Returns the arguments of `quorate private disclose` that write the file `name`.
     fn disclose(&self, name: &str, options: &[&str]) -> Vec<String> {
-        let (out, command) = (self.file(name), ["private", "disclose", &self.collection]);
+        let out = self.file(name);
+        let command = ["private", "disclose", &self.collection];
         let rest = ["--rpc", &self.url, "--vault-token", &self.token, "--out", &out];
         [&command, options, &rest].concat().into_iter().map(str::to_owned).collect()
     }
@@ -109,7 +111,8 @@ fn one_record(seller: &Seller, commitment: &str) {
     assert_eq!(fs::metadata(seller.file("one")).unwrap().permissions().mode() & 0o777, 0o600);
     assert_says(&fail(&seller.disclose("one", &chosen)), &["exists already"]);
 
-    let (shown, text) = (seller.verify("one"), fs::read_to_string(seller.file("one")).unwrap());
+    let shown = seller.verify("one");
+    let text = fs::read_to_string(seller.file("one")).unwrap();
     let [writer, buyer] = [0, 1].map(|index| seller.setup["organisations"][index]["id"].as_str().unwrap());
     let signers =
         [format!("written by   organisation {writer}"), format!("stored by    organisation {buyer}")];
@@ -158,7 +161,8 @@ fn whole_collection(seller: &Seller, commitment: &str) {
 fn public_state(seller: &Seller, commitment: &str) {
     let api: Value =
         ureq::get(&format!("{}/v1/openapi.json", seller.url)).call().unwrap().body_mut().read_json().unwrap();
-    let (collection, organisation) = (&seller.collection, &seller.setup["organisations"][0]["id"]);
+    let collection = &seller.collection;
+    let organisation = &seller.setup["organisations"][0]["id"];
     for (method, params, pointer, expected) in [
         ("vaults", json!({ "organisation": organisation }), "/descriptor/organisation", organisation.clone()),
         ("collection", json!({ "collection": collection }), "/count", json!(RECORDS)),

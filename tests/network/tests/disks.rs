@@ -10,7 +10,8 @@ use std::process::{Child, Command, Stdio};
 /// Returns a stopped single-validator devnet with some blocks, and the validator's directory.
 fn lone() -> (Devnet, PathBuf) {
     let mut devnet = Devnet::start(1);
-    let (chain, mut wallets) = (devnet.chain(), devnet.wallets());
+    let chain = devnet.chain();
+    let mut wallets = devnet.wallets();
     let receiver = wallets[1].address();
     chain.transfer(0, &mut wallets[0], receiver, 1);
     devnet.stop();
@@ -26,7 +27,8 @@ fn try_start(devnet: &Devnet, home: &Path, before: &[&str]) -> Option<String> {
     command.args(&before[1..]).arg(program()).arg("node").arg("--home").arg(home);
     command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(fs::File::create(&log).unwrap());
     let mut child: Child = command.spawn().unwrap();
-    let (chain, mut ended) = (devnet.chain(), None);
+    let chain = devnet.chain();
+    let mut ended = None;
     wait_until("the node serves or ends", || {
         ended = child.try_wait().unwrap();
         ended.is_some() || chain.nodes[0].status().is_ok()

@@ -58,8 +58,9 @@ fn length(list: &Value) -> usize {
 #[test]
 fn requests_to_the_ethereum_api_are_limited() {
     let devnet = Devnet::start_with(program(), 1, "--ethereum-port PORT --max-idle-ms 0");
-    let (chain, mut client, mut wallet) =
-        (devnet.chain(), Client::connect(&devnet), EthereumWallet::funded(&devnet, 0));
+    let chain = devnet.chain();
+    let mut client = Client::connect(&devnet);
+    let mut wallet = EthereumWallet::funded(&devnet, 0);
     let address = Address([7; 20]);
     let slots = |count| json!([{ address.to_string(): vec!["0x1"; count] }]);
     assert_eq!(length(&client.result("eth_getStorageValues", slots(1_024))[address.to_string()]), 1_024);
@@ -91,8 +92,9 @@ fn requests_to_the_ethereum_api_are_limited() {
 #[test]
 fn too_many_logs_are_rejected_but_one_block_is_always_served() {
     let devnet = Devnet::start_with(program(), 1, "--ethereum-port PORT --max-idle-ms 0");
-    let (chain, mut client, mut wallet) =
-        (devnet.chain(), Client::connect(&devnet), EthereumWallet::funded(&devnet, 0));
+    let chain = devnet.chain();
+    let mut client = Client::connect(&devnet);
+    let mut wallet = EthereumWallet::funded(&devnet, 0);
     let logger = Some(wallet.deploy(&chain, LOGGER));
     let filter = client.result("eth_newFilter", json!([{}]));
     for count in [1, 10_001] {

@@ -102,15 +102,18 @@ impl Scene {
     }
 
     fn transfer(&mut self, memo: &[u8]) -> Transaction {
-        let (to, memo) = (self.wallets[1].address(), Bytes::new(memo.to_vec()).unwrap());
+        let to = self.wallets[1].address();
+        let memo = Bytes::new(memo.to_vec()).unwrap();
         self.commit(vec![Instruction::Transfer { to, asset: AssetId::NATIVE, amount: Amount(5), memo }])
     }
 
     /// Returns the name and path of one example of each kind of explorer page.
     fn pages(&mut self) -> Vec<(&'static str, String)> {
-        let (alice, symbol) = (self.wallets[0].address(), Text::new("EUR").unwrap());
+        let alice = self.wallets[0].address();
+        let symbol = Text::new("EUR").unwrap();
         let asset = asset_id(alice, &symbol);
-        let (supply, rules) = (Amount(1_000), AssetRules::default());
+        let supply = Amount(1_000);
+        let rules = AssetRules::default();
         let key = Bytes::new(NAUGHTY.to_vec()).unwrap();
         self.commit(vec![
             Instruction::CreateAsset { symbol, decimals: 2, rules, supply_max: None, supply },
@@ -202,7 +205,8 @@ fn a_phone_shows_the_first_movement_and_opens_the_menu_without_scripts() {
     const SCREEN: f64 = 844.0;
     let mut scene = Scene::new();
     scene.transfer(b"rent");
-    let (browser, account) = (&scene.browser, scene.wallets[1].address());
+    let browser = &scene.browser;
+    let account = scene.wallets[1].address();
     browser.look(PHONE);
     for (tab, first) in [("", ".transactions tbody"), ("/statement", ".ledger tbody tr:nth-child(2)")] {
         scene.open(&format!("/explorer/accounts/{account}{tab}"));
@@ -224,13 +228,16 @@ fn a_phone_shows_the_first_movement_and_opens_the_menu_without_scripts() {
 fn a_browser_uploads_to_a_folder_downloads_from_it_and_verifies_the_evidence() {
     const NAME: &str = "deed #1 & <i>ü.txt";
     let scene = Scene::new();
-    let (browser, shared) = (&scene.browser, Shared::on(&scene.devnet, "1"));
-    let (relay, runtime) = (shared.relay(&[1]), tokio::runtime::Runtime::new().unwrap());
+    let browser = &scene.browser;
+    let shared = Shared::on(&scene.devnet, "1");
+    let relay = shared.relay(&[1]);
+    let runtime = tokio::runtime::Runtime::new().unwrap();
     relay.make_directory(InodeNumber::ROOT, &name("minutes"), 0o755).unwrap();
     let bind = dav::bind(relay, ([127, 0, 0, 1], 0).into(), Some("secret"), std::future::pending());
     let (address, serve) = runtime.block_on(bind).unwrap();
     runtime.spawn(serve);
-    let (own, bytes) = (scene.devnet.beside(NAME), "signed and sealed\n".repeat(5_000));
+    let own = scene.devnet.beside(NAME);
+    let bytes = "signed and sealed\n".repeat(5_000);
     std::fs::write(&own, &bytes).unwrap();
     // The browser remembers the password. A page whose own URL contains one could not upload.
     browser.open(&format!("http://any:secret@{address}/"));

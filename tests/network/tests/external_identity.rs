@@ -77,7 +77,8 @@ impl Bank {
              --out bank/genesis.json",
             account["address"].as_str().unwrap()
         ));
-        let (rpc, p2p) = (self.port, self.port + 1);
+        let rpc = self.port;
+        let p2p = self.port + 1;
         let config = format!("rpc_listen = \"127.0.0.1:{rpc}\"\np2p_listen = \"127.0.0.1:{p2p}\"\n");
         fs::write(self.path("bank/config.toml"), config).unwrap();
         let mut node = Node::start(&self.path("bank"));

@@ -32,8 +32,8 @@ impl<'a> Shared<'a> {
         let manifest = devnet.manifest();
         let urls: Vec<_> = manifest.validators.iter().map(|seat| seat.rpc.clone()).collect();
         let genesis = devnet.dir().join("genesis.json").display().to_string();
-        let (key, other) =
-            (manifest.accounts[0].key_file.to_str().unwrap(), manifest.accounts[1].address.to_string());
+        let key = manifest.accounts[0].key_file.to_str().unwrap();
+        let other = manifest.accounts[1].address.to_string();
         let init = [
             "files",
             "init",
@@ -106,8 +106,9 @@ pub(crate) fn proxy(
     node: &str,
     answer: impl Fn(Value, &dyn Fn(&Value) -> Vec<u8>) -> Vec<u8> + Send + Sync + 'static,
 ) -> String {
-    let (listener, node, answer) =
-        (TcpListener::bind(("127.0.0.1", port)).unwrap(), node.to_owned(), Arc::new(answer));
+    let listener = TcpListener::bind(("127.0.0.1", port)).unwrap();
+    let node = node.to_owned();
+    let answer = Arc::new(answer);
     let agent = ureq::agent();
     let serve = move |mut stream: TcpStream| -> Option<()> {
         let ask =
@@ -135,7 +136,8 @@ pub(crate) fn proxy(
 fn a_flipped_bit_in_a_proof_or_a_chunk_never_reaches_a_reader() {
     let flips = std::env::var("QUORATE_FLIPS").map_or(200, |count| count.parse().unwrap());
     let devnet = Devnet::start(4);
-    let (shared, bytes) = (Shared::on(&devnet, "1"), noise(0, 20_000));
+    let shared = Shared::on(&devnet, "1");
+    let bytes = noise(0, 20_000);
     let writer = shared.relay(&[0]);
     put(&writer, writer.make_directory(ROOT, &name("d"), 0o755).unwrap().number, "f", &bytes).unwrap();
     devnet.chain().wait_for_agreement();
@@ -143,7 +145,8 @@ fn a_flipped_bit_in_a_proof_or_a_chunk_never_reaches_a_reader() {
     let armed = Arc::new(Mutex::new((u64::MAX, 0u64)));
     let flip = Arc::clone(&armed);
     let url = [proxy(devnet.spare_port(0), &shared.urls[0], move |request, ask| {
-        let (mut body, mut armed) = (ask(&request), flip.lock().unwrap());
+        let mut body = ask(&request);
+        let mut armed = flip.lock().unwrap();
         if armed.0 == 0 {
             let place = (armed.1 >> 3) as usize % body.len();
             body[place] ^= 1 << (armed.1 & 7);
@@ -154,8 +157,16 @@ fn a_flipped_bit_in_a_proof_or_a_chunk_never_reaches_a_reader() {
     let trusted = devnet.chain().genesis.to_light_client();
     let read = |answers, random| {
         let nodes = vec![Node::new(&url[0], Default::default()).unwrap()];
-        let (folder, trusted, patience) = (shared.folder, trusted.clone(), Duration::ZERO);
-        let reader = relay(Settings { folder, nodes, trusted, keys: Vec::new(), strict: false, patience });
+        let folder = shared.folder;
+        let trusted = trusted.clone();
+        let reader = relay(Settings {
+            folder,
+            nodes,
+            trusted,
+            keys: Vec::new(),
+            strict: false,
+            patience: Duration::ZERO,
+        });
         *armed.lock().unwrap() = (answers, random);
         let found = get(&reader, "d/f")
             .and_then(|bytes| Ok((bytes, reader.lookup(reader.walk(&[name("d")])?, &name("f"))?)));
@@ -238,8 +249,8 @@ fn four_eyes_a_frozen_folder_and_no_quorum() {
     assert_eq!(put(&shared.relay(&[0]), ROOT, "f", b"one pair"), Err(FileError::NotWriter));
     let both = shared.relay(&[0, 1]);
     put(&both, ROOT, "f", b"four eyes").unwrap();
-    let (key, folder) =
-        (devnet.manifest().accounts[0].key_file.display().to_string(), shared.folder.to_string());
+    let key = devnet.manifest().accounts[0].key_file.display().to_string();
+    let folder = shared.folder.to_string();
     let set = |status| {
         succeed(&[
             "tx",
@@ -279,7 +290,8 @@ fn four_eyes_a_frozen_folder_and_no_quorum() {
 fn a_long_upload_fills_the_transactions_of_protocol_version_3() {
     let devnet = Devnet::start(1);
     // A whole window of these transactions is larger than a request may be.
-    let (shared, bytes) = (Shared::on(&devnet, "1"), noise(2, 3_000_000));
+    let shared = Shared::on(&devnet, "1");
+    let bytes = noise(2, 3_000_000);
     put(&shared.relay(&[0]), ROOT, "large", &bytes).unwrap();
     assert!(get(&shared.relay(&[]), "large").unwrap() == bytes);
     let client = quorate_rpc_client::Client::new(&shared.urls[0]).unwrap();
@@ -292,8 +304,10 @@ fn a_long_upload_fills_the_transactions_of_protocol_version_3() {
 #[test]
 fn evidence_names_who_wrote_the_bytes_and_needs_no_node() {
     let mut devnet = Devnet::start(4);
-    let (shared, bytes) = (Shared::on(&devnet, "1"), noise(1, 500_000));
-    let (writer, other) = (shared.relay(&[1]), shared.relay(&[0]));
+    let shared = Shared::on(&devnet, "1");
+    let bytes = noise(1, 500_000);
+    let writer = shared.relay(&[1]);
+    let other = shared.relay(&[0]);
     let directory = writer.make_directory(ROOT, &name("<b>"), 0o755).unwrap().number;
     put(&writer, directory, "other", b"other").unwrap();
     let number = put(&writer, directory, "deed", &bytes).unwrap();

@@ -43,7 +43,8 @@ pub(crate) fn validator_series(name: &str, index: u16) -> String {
 /// Waits until a node's Prometheus series has the value in `sample` and the diagnostic command `quorate why`
 /// prints all phrases. Returns the output of `why`.
 pub(crate) fn wait_for_report(devnet: &Devnet, node: u16, sample: (&str, u64), phrases: &[&str]) -> String {
-    let ((series, value), mut report) = (sample, String::new());
+    let (series, value) = sample;
+    let mut report = String::new();
     wait_until(&format!("node {node} has {series} {value} and reports {phrases:?}"), || {
         // The metric comes first, because reading it costs much less than starting a process.
         if metric(devnet, node, series) != Some(value) {
@@ -64,7 +65,8 @@ pub(crate) fn copy_directory(from: &Path, to: &Path) {
 
 /// Restores validator 2 of three from a backup that lacks its latest votes. Leaves validator 1 stopped.
 fn restore_outdated_vote_log(devnet: &Devnet) {
-    let (data, backup) = (devnet.home(2).join("data"), devnet.beside("backup"));
+    let data = devnet.home(2).join("data");
+    let backup = devnet.beside("backup");
     devnet.pay();
     devnet.kill(2);
     copy_directory(&data, &backup);
@@ -91,7 +93,8 @@ fn a_validator_with_an_outdated_vote_log_counts_neither_in_why_nor_for_a_removal
     wait_for_report(&devnet, 0, ("quorate_validators_present", 2), &phrases);
     assert_eq!(metric(&devnet, 0, &validator_series("present", 2)), Some(0));
 
-    let (node, danger) = (rpc(&devnet, 0), "a quorum is 2 of 2, but validator-2 cannot vote now");
+    let node = rpc(&devnet, 0);
+    let danger = "a quorum is 2 of 2, but validator-2 cannot vote now";
     for member in 0..2 {
         let files = format!("--home @net/validator-{member} --out @{member}.yes");
         let approve = format!("validator approve --remove validator-1 {files} {node}");
@@ -208,7 +211,8 @@ fn check_stale_trust(devnet: &Devnet, observer: &mut Node) {
 
 /// Runs validator 3 both from its directory and from a copy, as after a move that left the old service enabled.
 fn check_duplicate_validator(devnet: &Devnet) {
-    let (duplicated, copy) = (validator_series("duplicated", 3), devnet.beside("copy"));
+    let duplicated = validator_series("duplicated", 3);
+    let copy = devnet.beside("copy");
     assert_eq!(metric(devnet, 0, &duplicated), Some(0));
     devnet.kill(3);
     copy_directory(&devnet.home(3), &copy);

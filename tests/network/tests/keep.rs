@@ -9,12 +9,14 @@ use std::fs;
 #[test]
 fn what_waits_when_a_node_is_stopped_is_committed_after_its_next_start() {
     let mut devnet = Devnet::start(4);
-    let (chain, mut wallets) = (devnet.chain(), devnet.wallets());
+    let chain = devnet.chain();
+    let mut wallets = devnet.wallets();
     let receiver = wallets[1].address();
     chain.transfer(0, &mut wallets[0], receiver, 1);
     chain.wait_for_agreement();
     devnet.stop();
-    let (home, config) = (devnet.home(0), devnet.home(0).join("config.toml"));
+    let home = devnet.home(0);
+    let config = devnet.home(0).join("config.toml");
     let settings = fs::read_to_string(&config).unwrap();
     let payment = wallets[0].transfer(receiver, 1);
     for keeps in [false, true] {

@@ -41,7 +41,8 @@ fn old_chain(home: &Path, accounts: impl Iterator<Item = AccountId>) -> GenesisS
     let entry = |id| {
         (StateKey::Account(id), StateValue::Account(Account { balance: Amount(10), ..Account::default() }))
     };
-    let (chain, set) = (ChainId([1; 32]), ValidatorSet::new(vec![card(9, 9).validator]).unwrap());
+    let chain = ChainId([1; 32]);
+    let set = ValidatorSet::new(vec![card(9, 9).validator]).unwrap();
     let first =
         GenesisState::new(chain, TimestampMs(1), set, Parameters::default(), accounts.map(entry).collect());
     let before = Predecessor {
@@ -69,8 +70,8 @@ fn old_chain(home: &Path, accounts: impl Iterator<Item = AccountId>) -> GenesisS
 /// and then the replacement of validator 1 by 4. The signed statements that validators 0, 1 and 4 make for
 /// the recovery report both blocks as prepared at most.
 fn seal_too_late(folder: &Path, state: &GenesisState, payer: &mut Wallet) {
-    let (chain, mut ledger) =
-        (state.chain, LedgerOptions::default().open(&folder.join("ahead/data"), state).unwrap().ledger);
+    let chain = state.chain;
+    let mut ledger = LedgerOptions::default().open(&folder.join("ahead/data"), state).unwrap().ledger;
     let tip = ledger.tip().clone();
     let context = EpochContext {
         chain,
@@ -111,7 +112,9 @@ fn r49_a_change_that_only_the_dead_saw_needs_seals_of_the_next_set() {
     // The devnet only provides a directory and ports.
     let mut devnet = Devnet::start(1);
     devnet.stop();
-    let (folder, rpc, p2p) = (devnet.beside(""), devnet.spare_port(0), devnet.spare_port(1));
+    let folder = devnet.beside("");
+    let rpc = devnet.spare_port(0);
+    let p2p = devnet.spare_port(1);
     let accounts = std::env::var("QUORATE_ACCOUNTS").map_or(2_500, |text| text.parse().unwrap());
     let state =
         old_chain(&folder.join("old"), (1..accounts).map(account).chain([identity_key(50).public().into()]));
@@ -137,7 +140,8 @@ fn r49_a_change_that_only_the_dead_saw_needs_seals_of_the_next_set() {
 
     let config = format!("rpc_listen = \"127.0.0.1:{rpc}\"\np2p_listen = \"127.0.0.1:{p2p}\"\n");
     fs::write(folder.join("new/config.toml"), config).unwrap();
-    let (begun, _node) = (Instant::now(), Node::start(&folder.join("new")));
+    let begun = Instant::now();
+    let _node = Node::start(&folder.join("new"));
     let chain =
         Chain { genesis: Genesis::load(&folder.join("new/genesis.json")).unwrap(), nodes: vec![client(rpc)] };
     chain.wait_until_voting();

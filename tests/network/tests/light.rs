@@ -32,8 +32,11 @@ impl Theft {
     /// Removes validator 1 from a new devnet of four, and writes genuine proofs from before and after that
     /// change, and one forged with the old keys.
     pub(crate) fn on(devnet: &Devnet) -> Self {
-        let (chain, mut wallet) = (devnet.chain(), devnet.wallets().remove(0));
-        let (node, set, id) = (&chain.nodes[0], chain.genesis.validator_set(), chain.genesis.chain_id());
+        let chain = devnet.chain();
+        let mut wallet = devnet.wallets().remove(0);
+        let node = &chain.nodes[0];
+        let set = chain.genesis.validator_set();
+        let id = chain.genesis.chain_id();
         let key = |kind: KeyKind, index| {
             KeyFile::load(&kind.path(&devnet.home(index)), kind).unwrap().into_secret()
         };

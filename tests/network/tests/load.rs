@@ -44,11 +44,14 @@ impl Load {
     /// Runs `work` while every account pays without a pause, through each node in turn. Nodes may restart meanwhile. `work` gets
     /// a function that waits for so many more payments. Returns the latencies of all payments, in ascending order.
     pub(crate) fn during(&mut self, chain: &Chain, work: impl FnOnce(&dyn Fn(usize))) -> Vec<Duration> {
-        let (latencies, is_over) = (Mutex::new(Vec::new()), AtomicBool::new(false));
-        let (count, to) = (|| latencies.lock().unwrap().len(), self.senders[0].address());
+        let latencies = Mutex::new(Vec::new());
+        let is_over = AtomicBool::new(false);
+        let count = || latencies.lock().unwrap().len();
+        let to = self.senders[0].address();
         std::thread::scope(|scope| {
             for (number, wallet) in self.senders.iter_mut().enumerate() {
-                let (latencies, is_over) = (&latencies, &is_over);
+                let latencies = &latencies;
+                let is_over = &is_over;
                 scope.spawn(move || {
                     for turn in (number..).take_while(|_| !is_over.load(Ordering::Acquire)) {
                         let began = Instant::now();
@@ -78,14 +81,16 @@ impl Load {
         acknowledged: usize,
         kill: impl FnOnce(),
     ) -> Vec<CommittedView> {
-        let (done, killing) = (Mutex::new(Vec::new()), AtomicBool::new(false));
+        let done = Mutex::new(Vec::new());
+        let killing = AtomicBool::new(false);
         let count = || done.lock().unwrap().len();
         let addresses = self.addresses();
         std::thread::scope(|scope| {
             for (number, wallet) in self.senders.iter_mut().enumerate() {
                 let to = addresses[(number + 1) % addresses.len()];
                 let node = chain.nodes[number % chain.nodes.len()].clone();
-                let (done, killing) = (&done, &killing);
+                let done = &done;
+                let killing = &killing;
                 scope.spawn(move || send(wallet, to, &node, done, killing));
             }
             let waited = catch_unwind(AssertUnwindSafe(|| {

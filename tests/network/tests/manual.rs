@@ -105,8 +105,7 @@ mod blocking_client {
         let chain = node.status()?.chain_id;
         let nonce = node.account(sender)?.nonce;
 
-        let memo = Default::default();
-        let transfer = Instruction::Transfer { to, asset: AssetId::NATIVE, amount: Amount(5), memo };
+        let transfer = Instruction::Transfer { to, asset: AssetId::NATIVE, amount: Amount(5), memo: Default::default() };
         let body = TransactionBody::new(chain, sender, nonce, vec![transfer])?;
         let transaction = Transaction::sign(body, chain, &[key.secret()])?;
 
@@ -123,7 +122,8 @@ mod blocking_client {
     #[test]
     fn the_payment_arrives() {
         let devnet = super::Devnet::start(1);
-        let (chain, accounts) = (devnet.chain(), devnet.manifest().accounts);
+        let chain = devnet.chain();
+        let accounts = devnet.manifest().accounts;
         let to = accounts[1].address;
         let before = chain.sum_of_balances(0, &[to]);
         pay(&devnet.url(0), &accounts[0].key_file, &devnet.dir().join("genesis.json"), to).unwrap();

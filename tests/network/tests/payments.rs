@@ -24,8 +24,10 @@ fn native(node: &Client, account: AccountId) -> u128 {
 fn as_many_payments_are_made_as_are_reported_each_with_its_own_id() {
     let rounds = std::env::var("QUORATE_ROUNDS").map_or(2, |text| text.parse().unwrap());
     let devnet = Devnet::start(4);
-    let (chain, wallets) = (devnet.chain(), devnet.wallets());
-    let (key, receiver) = (devnet.manifest().accounts[0].key_file.clone(), wallets[1].address());
+    let chain = devnet.chain();
+    let wallets = devnet.wallets();
+    let key = devnet.manifest().accounts[0].key_file.clone();
+    let receiver = wallets[1].address();
     let mut ids = BTreeSet::new();
     for round in 0..rounds {
         let before = native(&chain.nodes[0], receiver);
@@ -63,7 +65,8 @@ fn a_reader_that_has_read_enough_makes_no_payment_fail() {
     let account = &devnet.manifest().accounts[0];
     let rpc = devnet.manifest().validators[0].rpc.clone();
     let to = devnet.wallets()[1].address().to_string();
-    let (key, rpc) = (account.key_file.to_str().unwrap(), rpc.as_str());
+    let key = account.key_file.to_str().unwrap();
+    let rpc = rpc.as_str();
     let mut paying = command();
     paying.args(["tx", "transfer", "--key", key, "--to", &to, "--amount", "5", "--rpc", rpc, "--wait"]);
     let mut child = paying.stdout(Stdio::piped()).stderr(Stdio::null()).spawn().unwrap();
@@ -81,9 +84,11 @@ fn a_reader_that_has_read_enough_makes_no_payment_fail() {
 #[test]
 fn amounts_are_typed_and_shown_with_their_unit() {
     let devnet = Devnet::start(1);
-    let (manifest, genesis) = (devnet.manifest(), devnet.dir().join("genesis.json"));
+    let manifest = devnet.manifest();
+    let genesis = devnet.dir().join("genesis.json");
     let [from, to] = [0, 1].map(|i| manifest.accounts[i].address.to_string());
-    let (key, rpc) = (manifest.accounts[0].key_file.to_str().unwrap(), manifest.validators[0].rpc.as_str());
+    let key = manifest.accounts[0].key_file.to_str().unwrap();
+    let rpc = manifest.validators[0].rpc.as_str();
     let signed = ["--key", key, "--rpc", rpc];
     let create =
         ["tx", "create-asset", "--symbol", "EUR", "--decimals", "2", "--supply", "1000.00", "--wait"];

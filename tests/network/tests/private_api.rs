@@ -67,7 +67,8 @@ impl Caller {
                 self.headers.iter().fold(request, |request, (name, value)| request.header(*name, value));
             let mut answer = request.send(body).unwrap();
             let caching = answer.headers().get("cache-control").map_or("", |value| value.to_str().unwrap());
-            let (status, caching) = (answer.status().as_u16(), caching.to_owned());
+            let status = answer.status().as_u16();
+            let caching = caching.to_owned();
             let response = Response { status, caching, body: answer.body_mut().read_json().unwrap() };
             let passing = ["busy", "behind", "timeout", "vault_catching_up", "too_few_copies"];
             (!passing.contains(&response.reason())).then_some(response)
@@ -178,7 +179,8 @@ impl Network {
     /// Checks, simulates, commits and traces a transaction step (one instruction). Returns the height of its
     /// block.
     fn commit(&mut self, step: &Value) -> u64 {
-        let (node, step) = (self.node(), serde_json::from_value::<Step>(step.clone()).unwrap());
+        let node = self.node();
+        let step = serde_json::from_value::<Step>(step.clone()).unwrap();
         self.wallet.ask_nonce(&node);
         let Wallet { chain, nonce, .. } = self.wallet;
         let body = TransactionBody::new(chain, self.wallet.address(), nonce, vec![step.instruction]).unwrap();
@@ -247,7 +249,8 @@ fn a_record_is_written_read_and_exported(network: &mut Network) -> Value {
 }
 
 fn tokens_name_collections_and_rights(network: &Network, commitment: &Value) {
-    let (get, put) = (network.record(commitment), network.put(&json!({ "a": "b" })));
+    let get = network.record(commitment);
+    let put = network.put(&json!({ "a": "b" }));
     let anonymous = Caller { headers: Vec::new(), ..network.callers[0].clone() };
     for caller in [&anonymous, &anonymous.with_token("guessed")] {
         assert_eq!(
@@ -256,13 +259,13 @@ fn tokens_name_collections_and_rights(network: &Network, commitment: &Value) {
         );
     }
     let collection = network.collection.as_str().unwrap();
-    let (reader, other) =
-        (network.token("reader", collection, "read"), network.token("other", &"ee".repeat(32), "read"));
+    let reader = network.token("reader", collection, "read");
+    let other = network.token("other", &"ee".repeat(32), "read");
     assert!(is_served(network.devnet.base_port, None), "private tokens leave the public API open");
     assert_eq!(reader.succeed("get", &get)["state"], "available");
     assert_eq!([reader.rest("put", &put).reason(), reader.rpc("erase", &get).reason()], ["forbidden"; 2]);
-    let (existing, absent) =
-        (other.rest("get", &get), other.rest("get", &network.record(&json!("ee".repeat(32)))));
+    let existing = other.rest("get", &get);
+    let absent = other.rest("get", &network.record(&json!("ee".repeat(32))));
     assert_eq!((existing.reason(), &existing.body), ("forbidden", &absent.body));
     let visible =
         |caller: &Caller| caller.succeed("status", &json!({}))["collections"].as_array().unwrap().len();
@@ -294,7 +297,8 @@ fn tokens_name_collections_and_rights(network: &Network, commitment: &Value) {
 }
 
 fn connections_must_be_confidential(network: &Network, commitment: &Value) {
-    let (seller, get) = (&network.callers[0], network.record(commitment));
+    let seller = &network.callers[0];
+    let get = network.record(commitment);
     let proxied = seller.with_header("x-forwarded-for", "192.0.2.1");
     assert_eq!(proxied.rest("get", &get).reason(), "tls_required");
     assert_eq!(proxied.with_header("x-forwarded-proto", "http").rpc("get", &get).reason(), "tls_required");
@@ -329,7 +333,8 @@ fn errors_repeat_no_contents(network: &Network) {
 }
 
 fn only_writers_send_large_requests(network: &Network) {
-    let (seller, buyer) = (&network.callers[0], &network.callers[1]);
+    let seller = &network.callers[0];
+    let buyer = &network.callers[1];
     // The seed, the counts and the name take 45 bytes.
     let largest = json!({ "a": "x".repeat(CONTENTS_BYTES_MAX - 45) });
     let put = seller.rpc("put", &network.put(&largest)).body;
@@ -337,7 +342,8 @@ fn only_writers_send_large_requests(network: &Network) {
     let larger = seller.rest("put", &network.put(&json!({ "a": "x".repeat(CONTENTS_BYTES_MAX - 44) })));
     assert_eq!((larger.status, larger.reason()), (413, "record_too_large"));
 
-    let (ordinary, private) = (1 << 20, 25 << 20);
+    let ordinary = 1 << 20;
+    let private = 25 << 20;
     assert!(!seller.rejects_length("/", private) && seller.rejects_length("/", private + 1));
     assert!(seller.rejects_length("/v1/transactions", ordinary + 1));
     let eraser = network.token("eraser", "all", "read,erase");
@@ -349,7 +355,8 @@ fn only_writers_send_large_requests(network: &Network) {
 }
 
 fn the_operator_sees_the_vault_but_not_its_contents(network: &Network) {
-    let (node, home) = (network.node(), network.home());
+    let node = network.node();
+    let home = network.home();
     let wanted = [
         "quorate_vault_ready 1",
         "quorate_vault_key_published 1",
@@ -387,13 +394,15 @@ fn the_audit_log_names_each_use(network: &Network, commitment: &Value) {
 }
 
 fn nothing_is_read_without_the_audit_log(network: &Network, commitment: &Value) {
-    let (seller, get) = (&network.callers[0], network.record(commitment));
+    let seller = &network.callers[0];
+    let get = network.record(commitment);
     let [directory, moved, link] = ["audit", "moved", "link"].map(|name| network.home().join(name));
     // Unlike permissions, a file in the directory's place also stops root.
     fs::rename(&directory, &moved).unwrap();
     fs::write(&directory, "").unwrap();
     let all = json!({ "collection": network.collection });
-    let (mut disclose, mut open) = (get.clone(), all.clone());
+    let mut disclose = get.clone();
+    let mut open = all.clone();
     disclose["fields"] = json!("all");
     (open["fields"], open["commitments"]) = (json!("all"), json!([commitment]));
     let reads = [("get", &get), ("list", &all), ("export", &all), ("disclose", &disclose), ("open", &open)];
@@ -414,7 +423,9 @@ fn nothing_is_read_without_the_audit_log(network: &Network, commitment: &Value) 
 /// Checks that adding an API token for the public methods makes the node require tokens, even after the token
 /// file is recreated. Returns a client with the only token that is left.
 fn a_public_permission_closes_the_api(network: &Network, commitment: &Value) -> Caller {
-    let (port, home, get) = (network.devnet.base_port, network.home(), network.record(commitment));
+    let port = network.devnet.base_port;
+    let home = network.home();
+    let get = network.record(commitment);
     let public = crate::reload::add_token(&home, "public");
     wait_until("tokens are required", || !is_served(port, None) && is_served(port, Some(&public)));
     let seller = &network.callers[0];
@@ -445,7 +456,8 @@ fn a_restarted_vault_serves_nothing_without_peers(network: &Network, caller: &Ca
 }
 
 fn bad_settings_stop_the_start(home: &Path, port: u16) {
-    let (config, key) = (fs::read_to_string(home.join("config.toml")).unwrap(), home.join("vault.key"));
+    let config = fs::read_to_string(home.join("config.toml")).unwrap();
+    let key = home.join("vault.key");
     let (node_settings, _) = config.split_once("[vault]").unwrap();
     let start = |setting: &str| {
         let vault = format!("[vault]\norganisation = '{}'\n{setting}\n", "ee".repeat(32));

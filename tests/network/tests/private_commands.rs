@@ -213,7 +213,8 @@ fn one_command_exports_all_collections(user: &User, outsider: &User, first: &str
     assert_eq!(exported["exports"].as_array().unwrap().len(), 2, "{exported}");
 
     // An existing file is kept, and does not stop the export of the other collection.
-    let (earlier, later) = (first.min(&second), first.max(&second));
+    let earlier = first.min(&second);
+    let later = first.max(&second);
     fs::remove_file(user.dir.join(format!("exports/{later}.age"))).unwrap();
     user.fails(export, &["not all collections", &format!("{earlier}: ")]);
     for id in [earlier, later] {
@@ -317,7 +318,8 @@ fn members_change_the_terms_and_their_vault_descriptors() {
 }
 
 fn descriptors_are_signed_offline_and_revoke_pending_steps(user: &User, collection: &str, chain: &str) {
-    let (old, address) = (user.fact("vault_key"), user.fact("vault_address"));
+    let old = user.fact("vault_key");
+    let address = user.fact("vault_address");
     let new = user.json("private key new --file second.key")["key"].as_str().unwrap().to_owned();
     assert_eq!(user.json("private key show --file second.key")["key"], new);
     user.ends_with(1, "private key new --file second.key");
@@ -348,7 +350,8 @@ fn descriptors_are_signed_offline_and_revoke_pending_steps(user: &User, collecti
 
 #[test]
 fn a_devnet_that_cannot_have_vaults_names_the_option_to_change() {
-    let (dir, (port, _reserved)) = (tempfile::tempdir().unwrap(), crate::devnet::reserve_ports());
+    let dir = tempfile::tempdir().unwrap();
+    let (port, _reserved) = crate::devnet::reserve_ports();
     let port = port.to_string();
     let start = ["devnet", "--private", "--dir", dir.path().to_str().unwrap(), "--base-port", &port];
     assert_says(&fail(&[&start[..], &["--validators", "2"]].concat()), &["at least 3 validators"]);

@@ -31,7 +31,8 @@ struct Supervisor {
 
 impl Supervisor {
     fn start(devnet: &Devnet, node: &Path, options: &[&str]) -> Self {
-        let (log, home) = (devnet.beside("supervisor.log"), path(devnet.home(3)));
+        let log = devnet.beside("supervisor.log");
+        let home = path(devnet.home(3));
         let mut command = command();
         command.args([
             "supervise",
@@ -91,9 +92,11 @@ fn devnet() -> (Devnet, String) {
 #[test]
 fn r54_a_node_that_will_not_stop_is_recovered_and_all_are_told() {
     let (devnet, vault) = devnet();
-    let (home, old) = (devnet.home(3), secret(&devnet.home(3)));
+    let home = devnet.home(3);
+    let old = secret(&devnet.home(3));
     // Its first process leaves another one behind, in a session of its own.
-    let (node, stray) = (devnet.beside("quorate"), path(devnet.beside("stray")));
+    let node = devnet.beside("quorate");
+    let stray = path(devnet.beside("stray"));
     let leaves = format!("[ -e {stray} ] || {{ setsid sleep 600 & echo $! >{stray}; }}");
     fs::write(&node, format!("#!/bin/sh\n{leaves}\nexec {} \"$@\"\n", path(program()))).unwrap();
     let supervisor = Supervisor::start(&devnet, &node, &["--identity", &vault]);
@@ -127,7 +130,8 @@ fn r54_a_node_that_will_not_stop_is_recovered_and_all_are_told() {
         &["recovery_unprotected{validator=\"3\",name=\"validator-3\"} 1", WARNING],
     );
     assert_says(&supervisor.said(), &[WARNING]);
-    let (last, dir) = (supervisor.node(), supervisor.dir.clone());
+    let last = supervisor.node();
+    let dir = supervisor.dir.clone();
     drop(supervisor);
     assert!(!is_alive(last));
     assert_says(&fail(&["supervise", "--dir", &dir, "--now"]), &["is not running"]);
@@ -155,7 +159,8 @@ os.execv("PROGRAM", ["quorate"] + sys.argv[1:])
 #[ignore = "needs a system that lets a process trace its parent"]
 fn r54_a_child_that_traces_the_node_does_not_block_the_recovery() {
     let (devnet, vault) = devnet();
-    let (node, tracer) = (devnet.beside("quorate"), path(devnet.beside("tracer")));
+    let node = devnet.beside("quorate");
+    let tracer = path(devnet.beside("tracer"));
     fs::write(&node, TRACED_NODE.replace("PROGRAM", &path(program())).replace("TRACER", &tracer)).unwrap();
     let supervisor = Supervisor::start(&devnet, &node, &["--identity", &vault]);
     devnet.wait_until_it_votes(3, 0);
@@ -169,7 +174,8 @@ fn r54_a_child_that_traces_the_node_does_not_block_the_recovery() {
 #[test]
 fn r54_the_node_has_its_own_session_and_changes_apply_only_once_they_are_accepted() {
     let (devnet, vault) = devnet();
-    let (node, port) = (devnet.beside("quorate"), devnet.base_port + 6);
+    let node = devnet.beside("quorate");
+    let port = devnet.base_port + 6;
     let script = format!("#!/bin/sh\nexec {} \"$@\"\n", path(program()));
     fs::write(&node, &script).unwrap();
     let supervisor = Supervisor::start(&devnet, &node, &["--identity", &vault]);
@@ -223,7 +229,8 @@ fn a_supervisor_that_its_node_rejects_reports_the_cause_and_the_steps_at_once() 
 #[test]
 fn r54_a_folder_that_was_emptied_comes_back_once_the_identity_key_is_plugged_in() {
     let (devnet, vault) = devnet();
-    let (disk, via) = (path(devnet.beside("disk.json")), &devnet.manifest().validators[0].rpc);
+    let disk = path(devnet.beside("disk.json"));
+    let via = &devnet.manifest().validators[0].rpc;
     let options = ["--identity", &disk, "--via", via];
     drop(Supervisor::start(&devnet, program(), &options));
     for index in 0..3 {
@@ -248,7 +255,8 @@ fn r54_a_remote_signer_gets_new_keys_and_stops_serving_the_earlier_node() {
     let (devnet, vault) = devnet();
     let [keys, copy, socket, down, identity] =
         ["signer", "copy", "signer.sock", "down", "reference.json"].map(|name| devnet.beside(name));
-    let (home, setting) = (devnet.home(3), format!("signer = {socket:?}"));
+    let home = devnet.home(3);
+    let setting = format!("signer = {socket:?}");
     fs::rename(&home, &keys).unwrap();
     devnet.furnish(&home, 3, &setting);
     fs::copy(member::card_path(&keys), member::card_path(&home)).unwrap();
@@ -285,7 +293,8 @@ fn r54_a_remote_signer_gets_new_keys_and_stops_serving_the_earlier_node() {
     supervisor.wait_until_it_says("proactive recovery is complete");
     wait_until("the copy is refused", || copied_node.output().contains("serves only the node"));
 
-    let (new, held) = (seat(), HotKeys::all(&keys).unwrap());
+    let new = seat();
+    let held = HotKeys::all(&keys).unwrap();
     assert!(new.consensus != old.consensus && new.network != old.network);
     assert_eq!(held.iter().map(|keys| keys.consensus().public()).collect::<Vec<_>>(), [new.consensus]);
     assert!(!home.join("keys").exists() && !supervisor.ask("--show").contains("key is on the node's host"));
@@ -299,8 +308,8 @@ fn a_port_that_is_taken_costs_no_ledger() {
     let _taken = wait_for("the port is free", || {
         std::net::TcpListener::bind(("127.0.0.1", devnet.base_port + 7)).ok()
     });
-    let (old, mut supervisor) =
-        (secret(&devnet.home(3)), Supervisor::start(&devnet, program(), &["--identity", &vault]));
+    let old = secret(&devnet.home(3));
+    let mut supervisor = Supervisor::start(&devnet, program(), &["--identity", &vault]);
     assert_eq!(wait_for("it gives up", || supervisor.child.try_wait().unwrap()).code(), Some(1));
     assert_says(&supervisor.said(), &["even after a restart from the clean copies"]);
     assert!(!supervisor.said().contains("recovery found a problem") && secret(&devnet.home(3)) == old);
@@ -358,7 +367,8 @@ fn r58_a_primary_that_is_stopped_hands_its_view_over() {
     let devnet = Devnet::start(4);
     devnet.pay();
     let before = devnet.node(1).status().unwrap();
-    let (primary, View(view)) = (usize::from(before.primary.0), before.view);
+    let primary = usize::from(before.primary.0);
+    let View(view) = before.view;
     devnet.signal(primary, Signal::TERM);
     wait_until("it has stopped", || !is_alive(devnet.manifest().validators[primary].pid));
     let log = fs::read_to_string(devnet.home(primary).join("node.log")).unwrap();

@@ -33,12 +33,14 @@ fn a_second_process_on_a_folder_and_a_folder_of_another_chain_are_refused() {
     let path = home.join("genesis.json");
     let ours = fs::read_to_string(&path).unwrap();
     let genesis = Genesis::from_json(&ours).unwrap();
-    let (cards, accounts) = (genesis.members().to_vec(), genesis.accounts()[..2].to_vec());
+    let cards = genesis.members().to_vec();
+    let accounts = genesis.accounts()[..2].to_vec();
     let other =
         Genesis::merge(cards, accounts, genesis.parameters().clone(), "other", genesis.timestamp_ms());
     let other = other.unwrap();
     fs::write(&path, other.to_json().unwrap()).unwrap();
-    let (found, expected) = (genesis.chain_id().to_string(), other.chain_id().to_string());
+    let found = genesis.chain_id().to_string();
+    let expected = other.chain_id().to_string();
     assert_says(&refused(&home), &["holds the chain", &found, &expected]);
     fs::write(&path, ours).unwrap();
 
@@ -49,7 +51,8 @@ fn a_second_process_on_a_folder_and_a_folder_of_another_chain_are_refused() {
         fs::set_permissions(&key, Permissions::from_mode(0o600)).unwrap();
     }
 
-    let (record, away) = (home.join("data/journal/votes/RECORD"), devnet.beside("RECORD"));
+    let record = home.join("data/journal/votes/RECORD");
+    let away = devnet.beside("RECORD");
     fs::rename(&record, &away).unwrap();
     assert_says(&refused(&home), &["vote log", "is missing", "must not vote"]);
     // The vote log of another key is rejected.
@@ -59,7 +62,8 @@ fn a_second_process_on_a_folder_and_a_folder_of_another_chain_are_refused() {
 
     // So is a journal of another kind, or with another node's votes.
     let segment = |node, kind| devnet.home(node).join(format!("data/journal/{kind}/0000000001.journal"));
-    let (blocks, votes) = (segment(0, "chain"), segment(0, "votes"));
+    let blocks = segment(0, "chain");
+    let votes = segment(0, "votes");
     let swap = |one: &Path, other: &Path| {
         fs::rename(one, &away).unwrap();
         fs::rename(other, one).unwrap();

@@ -31,7 +31,8 @@ fn open(port: u16, request: &str, token: &str, status: &str) -> BufReader<TcpStr
     let mut stream = TcpStream::connect(("127.0.0.1", port)).unwrap();
     stream.set_read_timeout(Some(DEADLINE)).unwrap();
     write!(stream, "{request}\r\nhost: localhost\r\nauthorization: Bearer {token}\r\n\r\n").unwrap();
-    let (mut stream, mut line) = (BufReader::new(stream), String::new());
+    let mut stream = BufReader::new(stream);
+    let mut line = String::new();
     stream.read_line(&mut line).unwrap();
     assert!(line.contains(status), "{line}");
     stream
@@ -44,8 +45,10 @@ pub(crate) fn wait_for_log(home: &Path, words: &str) {
 #[test]
 fn tokens_are_added_and_revoked_and_a_broken_file_suspends_them() {
     let devnet = Devnet::start(1);
-    let (home, port) = (devnet.home(0), devnet.base_port);
-    let (kept, revoked) = (add_token(&home, "kept"), add_token(&home, "revoked"));
+    let home = devnet.home(0);
+    let port = devnet.base_port;
+    let kept = add_token(&home, "kept");
+    let revoked = add_token(&home, "revoked");
     wait_until("tokens are required", || !is_served(port, None) && is_served(port, Some(&revoked)));
 
     let upgrade = "GET /websocket HTTP/1.1\r\nconnection: upgrade\r\nupgrade: websocket\r\n\
@@ -82,7 +85,8 @@ fn a_broken_token_file_degrades_the_health() {
 #[test]
 fn a_token_shows_its_last_use_and_is_refused_once_it_has_expired() {
     let devnet = Devnet::start(1);
-    let (home, port) = (devnet.home(0), devnet.base_port);
+    let home = devnet.home(0);
+    let port = devnet.base_port;
     add_token(&home, "unused");
     let token =
         succeed(&["token", "add", "app", "--read", "--expires", "4000-01-01", "--home", &path(&home)]);
@@ -106,7 +110,8 @@ fn a_token_shows_its_last_use_and_is_refused_once_it_has_expired() {
 
 /// Checks that the observer on the ports of index 1 gets earlier and later blocks, forwards a payment, and does not vote.
 fn check_observer_follows(devnet: &Devnet) {
-    let (mut chain, mut wallets) = (devnet.chain(), devnet.wallets());
+    let mut chain = devnet.chain();
+    let mut wallets = devnet.wallets();
     chain.nodes.push(devnet.node(1));
     chain.wait_for_agreement();
     let receiver = wallets[1].address();
@@ -120,8 +125,10 @@ fn check_observer_follows(devnet: &Devnet) {
 #[test]
 fn an_observer_is_admitted_and_removed_by_the_setting_and_by_a_file() {
     let devnet = Devnet::start(1);
-    let (home, observer) = (devnet.home(0), devnet.beside("observer"));
-    let (key, p2p) = (new_observer(&devnet, "observer"), devnet.spare_port(1));
+    let home = devnet.home(0);
+    let observer = devnet.beside("observer");
+    let key = new_observer(&devnet, "observer");
+    let p2p = devnet.spare_port(1);
     devnet.furnish(&observer, 1, "");
     devnet.pay();
     let _observer = Node::start(&observer);

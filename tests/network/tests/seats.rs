@@ -41,8 +41,8 @@ impl Devnet {
     /// Has a validator's organisation (member) approve a governance proposal, and returns the path of its
     /// approval file.
     pub(crate) fn approve(&self, member: u16, name: &str, what: &[&str]) -> String {
-        let (home, out) =
-            (path(self.home(member.into())), path(self.beside(&format!("{name}-{member}.yes"))));
+        let home = path(self.home(member.into()));
+        let out = path(self.beside(&format!("{name}-{member}.yes")));
         succeed(&self.validator(member, &[&["approve", "--home", &home, "--out", &out], what].concat()));
         out
     }
@@ -62,7 +62,8 @@ impl Devnet {
 
     /// Commits a payment through validator 0.
     pub(crate) fn pay(&self) {
-        let (chain, mut wallets) = (self.chain(), self.wallets());
+        let chain = self.chain();
+        let mut wallets = self.wallets();
         let to = wallets[1].address();
         wallets[0].ask_nonce(&chain.nodes[0]);
         chain.transfer(0, &mut wallets[0], to, 1);
@@ -76,7 +77,8 @@ impl Devnet {
 
     /// Writes the genesis document and a configuration into `home`, for a node on the ports of this index.
     pub(crate) fn furnish(&self, home: &Path, index: u16, more: &str) {
-        let (rpc, p2p) = (self.base_port + 2 * index, self.base_port + 2 * index + 1);
+        let rpc = self.base_port + 2 * index;
+        let p2p = self.base_port + 2 * index + 1;
         fs::create_dir_all(home).unwrap();
         fs::copy(self.dir().join("genesis.json"), home.join("genesis.json")).unwrap();
         let config = format!("rpc_listen = \"127.0.0.1:{rpc}\"\np2p_listen = \"127.0.0.1:{p2p}\"\n{more}\n");
@@ -130,7 +132,8 @@ fn r46_a_fifth_joins_two_leave_and_their_keys_are_erased() {
 #[test]
 fn r46_keys_are_renewed_while_another_validator_is_silent() {
     let devnet = Devnet::start(4);
-    let (home, old) = (devnet.home(3), secret(&devnet.home(3)));
+    let home = devnet.home(3);
+    let old = secret(&devnet.home(3));
     devnet.kill(2);
     let elsewhere = devnet.beside("elsewhere");
     devnet.furnish(&elsewhere, 4, "");
@@ -235,7 +238,8 @@ fn r50_who_was_behind_at_its_own_renewal_is_still_let_in() {
 #[test]
 fn r46b_a_newcomer_must_be_heard_and_refuses_another_chain_than_it_was_told() {
     let devnet = Devnet::start(4);
-    let (home, address) = (devnet.beside("bank-e"), format!("127.0.0.1:{}", devnet.spare_port(1)));
+    let home = devnet.beside("bank-e");
+    let address = format!("127.0.0.1:{}", devnet.spare_port(1));
     succeed(&["keys", "new", "--home", &path(&home), "--name", "bank-e", "--address", &address]);
     succeed(&devnet.change(0, &["renew", "--home", &path(devnet.home(0))]));
     let first = devnet.approve(0, "e", &[&path(home.join("card.json")), "--for", "validator-1"]);

@@ -28,14 +28,16 @@ fn run_with(program: &Path, devnet: &Devnet, line: &str) -> String {
 
 #[test]
 fn an_upgrade_stops_a_node_with_the_old_program_until_it_gets_the_new_one() {
-    let (old_program, new_program) = (example("key_value"), example("kv_for_tests"));
+    let old_program = example("key_value");
+    let new_program = example("kv_for_tests");
     let mut shell = Shell::start_with(&old_program, 4, "");
     let urls = (0..4).map(|index| shell.0.url(index));
     let client = Client::builder(urls).genesis_file(shell.0.beside("genesis")).build().unwrap();
     let root = client.account(signer_from_file(shell.0.beside("root")).unwrap());
     assert_eq!(call(&root, "put colour red"), "");
     shell.0.stop();
-    let (devnet, chain) = (&shell.0, shell.0.chain());
+    let devnet = &shell.0;
+    let chain = shell.0.chain();
     let mut upgraded = [0, 1, 2].map(|index| Node::start_release(&new_program, &devnet.home(index)));
     let outdated = Node::start_release(&old_program, &devnet.home(3));
     chain.wait_until_voting();
@@ -70,7 +72,8 @@ fn a_successor_chain_keeps_the_service_and_its_data() {
     assert_eq!(call(&shell.sdk().build().unwrap().account(signer.clone()), "put colour red"), "");
     shell.0.kill_all();
 
-    let (devnet, home) = (&shell.0, shell.0.beside("next"));
+    let devnet = &shell.0;
+    let home = shell.0.beside("next");
     devnet.furnish(&home, 0, "");
     fs::remove_file(home.join("genesis.json")).unwrap();
     for line in [

@@ -72,7 +72,8 @@ fn the_counter_works_with_the_commands_the_api_and_the_explorer() {
     let namespace = SERVICE;
     shell.proves("data", &format!("namespace={namespace} key={}", hex::encode("sum")), &[&hex::encode("40")]);
 
-    let (chain, url) = (shell.0.chain(), urls(&shell.0).remove(0));
+    let chain = shell.0.chain();
+    let url = urls(&shell.0).remove(0);
     let listed: Value = chain.nodes[0].call("list_data", &json!({ "namespace": namespace })).unwrap();
     assert_says(&listed.to_string(), &[&hex::encode("sum")]);
     let cases = BTreeMap::from([

@@ -16,7 +16,8 @@ fn r47_two_nodes_with_one_signer_sign_nothing_twice() {
     devnet.pay();
     devnet.kill(2);
     devnet.kill(3);
-    let (keys, socket) = (devnet.home(3), devnet.beside("signer.sock"));
+    let keys = devnet.home(3);
+    let socket = devnet.beside("signer.sock");
     let [one, other] = [("one", 3), ("other", 4)].map(|(name, ports)| {
         devnet.furnish(&devnet.beside(name), ports, &format!("signer = {socket:?}"));
         devnet.beside(name)

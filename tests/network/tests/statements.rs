@@ -189,7 +189,8 @@ fn a_statement_is_the_same_in_every_format_and_a_changed_proof_is_rejected() {
 #[test]
 fn a_statement_that_is_too_large_for_one_proof_is_proven_in_parts() {
     let devnet = Devnet::start_with(program(), 1, "--ethereum-port PORT");
-    let (chain, mut wallet) = (devnet.chain(), EthereumWallet::funded(&devnet, 0));
+    let chain = devnet.chain();
+    let mut wallet = EthereumWallet::funded(&devnet, 0);
     let payer = devnet.manifest().accounts[0].address.bech32m();
     let books = Books { devnet, payer, payee: wallet.account().bech32m() };
     // PUSH3 1,200,000 PUSH0 LOG0. A proof holds the receipts of eight calls.
@@ -245,7 +246,8 @@ fn a_statement_that_is_too_large_for_one_proof_is_proven_in_parts() {
 #[test]
 fn pruned_or_missing_history_is_reported_and_leaves_no_file() {
     let mut books = Books::start();
-    let (payee, first_payment) = (books.payee.clone(), books.payments()[0]);
+    let payee = books.payee.clone();
+    let first_payment = books.payments()[0];
     let original = fs::read_to_string(books.devnet.home(0).join("config.toml")).unwrap();
     let restart_with = |books: &mut Books, settings: &str| {
         books.devnet.stop();

@@ -47,7 +47,8 @@ impl Ashes {
             load.addresses().into_iter().chain(demo.iter().map(|wallet| wallet.address())).collect();
         let ashes = Self { devnet, told, accounts };
         for index in 0..4 {
-            let (rpc, p2p) = (ashes.port(index), ashes.port(index) + 1);
+            let rpc = ashes.port(index);
+            let p2p = ashes.port(index) + 1;
             succeed(&ashes.line(&format!(
                 "keys new --home @new-{index} --name heir-{index} --address 127.0.0.1:{p2p}"
             )));
@@ -145,7 +146,8 @@ impl Ashes {
 fn r49_two_of_four_burn_and_the_successor_has_every_payment() {
     for round in rounds() {
         let devnet = Devnet::start(4);
-        let (chain, home) = (devnet.chain(), path(devnet.home(0)));
+        let chain = devnet.chain();
+        let home = path(devnet.home(0));
         assert!(
             fail(&["validator", "seal", "--home", &home, "--out", &path(devnet.beside("early"))])
                 .contains("stop the node")
@@ -184,7 +186,8 @@ fn it_is_a_chain_like_any_other(ashes: &Ashes, nodes: &mut [Node]) {
             .unwrap()
             .contains("Transaction of the previous chain")
     );
-    let (account, rpc) = (ashes.accounts[0], ashes.port(0));
+    let account = ashes.accounts[0];
+    let rpc = ashes.port(0);
     fs::copy(ashes.devnet.beside("genesis.json"), ashes.devnet.beside("alone.json")).unwrap();
     succeed(
         &ashes.line(&format!("query account {account} --rpc http://127.0.0.1:{rpc} --genesis @alone.json")),
@@ -276,9 +279,8 @@ fn r49_a_folder_has_the_key_or_its_seal_wherever_sealing_is_interrupted() {
         fs::rename(path("a").join(part), path("signer").join(part)).unwrap();
     }
     assert!(fail(&ashes.line("validator seal --home @a --out @a.seal")).contains("--keys"));
-    let (key, seal) = (path("signer/keys/consensus.json"), |out| {
-        ashes.line(&format!("validator seal --home @a --keys @signer --out {out}"))
-    });
+    let key = path("signer/keys/consensus.json");
+    let seal = |out| ashes.line(&format!("validator seal --home @a --keys @signer --out {out}"));
     assert!(fail(&seal("@a/config.toml")).contains("already exists") && key.exists());
 
     fs::write(key.with_extension("sealing"), "of a try before the last votes").unwrap();

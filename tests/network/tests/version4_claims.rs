@@ -79,7 +79,8 @@ async fn claim_a_seized_hold(shell: &Shell, hold: Word, preimage: Word) -> Resul
     let key = signer_from_file(shell.0.beside("root"))?;
     let client = shell.sdk().allow_short_deadlines().build()?;
     let content = shell.sdk().allow_seized_holds().build()?;
-    let (me, options) = (client.account(key.clone()), SendOptions::default);
+    let me = client.account(key.clone());
+    let options = SendOptions::default;
     let claim = vec![Step::from(Operation::ClaimHold { hold, preimage })];
     let file = content.account(key.clone()).prepare(claim.clone(), options()).await?;
     let transaction = file.transaction().unwrap();

@@ -8,8 +8,10 @@ use std::fs;
 #[test]
 fn a_transaction_s_way_is_logged_once_that_is_asked_for() {
     let devnet = Devnet::start(4);
-    let (chain, mut wallets) = (devnet.chain(), devnet.wallets());
-    let (config, log) = (devnet.home(0).join("config.toml"), devnet.home(0).join("node.log"));
+    let chain = devnet.chain();
+    let mut wallets = devnet.wallets();
+    let config = devnet.home(0).join("config.toml");
+    let log = devnet.home(0).join("node.log");
     let old = fs::read_to_string(&config).unwrap();
     let lines = |part: &str| {
         let text = fs::read_to_string(&log).unwrap();

@@ -71,7 +71,8 @@ impl Api {
     pub(crate) fn batch(&mut self, request: &[u8]) -> Value {
         self.calls.push("batch".to_owned());
         let transactions: Vec<Transaction> = decode(request).unwrap();
-        let (mut taken, mut refused) = (0, Vec::new());
+        let mut taken = 0;
+        let mut refused = Vec::new();
         for (index, transaction) in transactions.iter().enumerate() {
             match self.submit(transaction) {
                 Ok(_) => taken += 1,
@@ -222,7 +223,8 @@ impl Api {
     fn node_status(&mut self) -> Value {
         let is_switched =
             std::mem::replace(&mut self.has_named_chain, true) && self.script == Script::SwitchesChain;
-        let (chain, hash) = (if is_switched { OTHER_CHAIN } else { self.chain }, Digest([0; 32]));
+        let chain = if is_switched { OTHER_CHAIN } else { self.chain };
+        let hash = Digest([0; 32]);
         json!({
             "chain_id": chain, "name": "scripted", "version": "0", "build": "0", "height": self.height(),
             "block_hash": hash, "result_hash": hash, "state_root": hash, "timestamp_ms": 1, "epoch": 0, "view": 0,

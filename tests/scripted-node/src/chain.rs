@@ -47,7 +47,8 @@ impl Block {
             status: ReceiptStatus::Success,
             events: List::default(),
         };
-        let (ids, receipts) = ([transaction.id().0], [receipt.hash()]);
+        let ids = [transaction.id().0];
+        let receipts = [receipt.hash()];
         let header = Header {
             version: 2,
             height,

@@ -44,8 +44,10 @@ fn genesis() -> GenesisState {
 }
 
 fn instruction(ledger: &Ledger, random: &mut Random, changes_seats: bool) -> Instruction {
-    let (tip, namespace) = (ledger.tip(), sender().public().into());
-    let (seats, key) = (tip.validators.quorum().n() as u16, Bytes::new(vec![random.below(6) as u8]).unwrap());
+    let tip = ledger.tip();
+    let namespace = sender().public().into();
+    let seats = tip.validators.quorum().n() as u16;
+    let key = Bytes::new(vec![random.below(6) as u8]).unwrap();
     match random.below(30) {
         0 if changes_seats && seats < 8 => {
             change_seat(CHAIN, &tip.validators, None, Some((seats, seats)), tip.timestamp_ms)
@@ -71,7 +73,8 @@ impl Chain {
     /// genesis keys alone can sign the whole chain.
     #[must_use]
     pub fn new(seed: u64, changes_seats: bool) -> Self {
-        let (genesis, mut random) = (Arc::new(genesis()), Random::new(seed));
+        let genesis = Arc::new(genesis());
+        let mut random = Random::new(seed);
         let options = LedgerOptions { background: false, retain_states: 1_000, ..LedgerOptions::default() };
         let opened = options.open_with(
             Arc::new(MemDisk::new(0)),

@@ -33,7 +33,8 @@ impl Lie {
     pub fn told_by(self, mut honest: Source<'_>) -> Source<'_> {
         Box::new(move |ask| {
             let mut answer = honest(ask)?;
-            let (offer, length) = (decode::<Offer>(&honest(Ask::Offer)?).ok()?, answer.len());
+            let offer = decode::<Offer>(&honest(Ask::Offer)?).ok()?;
+            let length = answer.len();
             match (self, ask) {
                 (Self::Offer, Ask::Offer) => {
                     let mut bases = offer.bases.into_inner();

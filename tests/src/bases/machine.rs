@@ -41,7 +41,8 @@ impl<'a> Machine<'a> {
     /// Creates a stopped machine with an empty disk.
     #[must_use]
     pub fn new(chain: &'a Chain, retain_blocks: Option<u64>) -> Self {
-        let (disk, mut upkeep) = (MemDisk::new(1), UpkeepOptions::default());
+        let disk = MemDisk::new(1);
+        let mut upkeep = UpkeepOptions::default();
         (upkeep.retain_blocks, upkeep.reserve_bytes) = (retain_blocks, 8 * 1024);
         (upkeep.distance_bytes, upkeep.range_bytes, upkeep.sort_bytes) = (12 * 1024, 1024, 1024);
         let segments = Options { segment_bytes: 8 * 1024, record_bytes_max: 7 * 1024 };
@@ -60,7 +61,8 @@ impl<'a> Machine<'a> {
         if self.running.is_some() {
             return Ok(());
         }
-        let (disk, store) = (Arc::new(self.disk.clone()), Box::new(self.store.clone()));
+        let disk = Arc::new(self.disk.clone());
+        let store = Box::new(self.store.clone());
         let mut opened = self.ledger.open_with(disk, Path::new(JOURNAL), store, &self.chain.genesis)?;
         opened.ledger.set_compact_journal(true)?;
         let tip = opened.ledger.tip().height;
@@ -86,7 +88,8 @@ impl<'a> Machine<'a> {
 
     /// Opens the stopped machine's ledger with a different index level, and closes it again.
     pub fn reindex(&self, index: IndexLevel) {
-        let (disk, store) = (Arc::new(self.disk.clone()), Box::new(self.store.clone()));
+        let disk = Arc::new(self.disk.clone());
+        let store = Box::new(self.store.clone());
         LedgerOptions { index, ..self.ledger.clone() }
             .open_with(disk, Path::new(JOURNAL), store, &self.chain.genesis)
             .unwrap();
@@ -170,8 +173,11 @@ impl<'a> Machine<'a> {
             _ => {}
         }
         loop {
-            let (before, bases) = (reader.first_block(), reader.shelf().status().bases);
-            let (stepped, first, tip) = (upkeep.step(pace), reader.first_block(), reader.tip().height);
+            let before = reader.first_block();
+            let bases = reader.shelf().status().bases;
+            let stepped = upkeep.step(pace);
+            let first = reader.first_block();
+            let tip = reader.tip().height;
             if first > before {
                 let good = bases
                     .iter()
@@ -209,7 +215,8 @@ impl<'a> Machine<'a> {
     /// Asserts that all retained data matches the reference chain, and that reading pruned data causes no
     /// error.
     pub fn check(&self) {
-        let (reader, truth) = (self.reader().unwrap(), &self.chain.reader);
+        let reader = self.reader().unwrap();
+        let truth = &self.chain.reader;
         let tip = reader.tip();
         for height in 1..=tip.height.0 {
             let block = self.chain.block(height);
@@ -248,7 +255,8 @@ impl<'a> Machine<'a> {
     pub fn verify(&mut self) {
         let tip = self.height();
         self.stop(PowerLoss::Keep);
-        let (disk, store) = (Arc::new(self.disk.clone()), Box::new(self.store.clone()));
+        let disk = Arc::new(self.disk.clone());
+        let store = Box::new(self.store.clone());
         let options = VerifyOptions { from: Some(Height(tip.saturating_sub(2))), ..VerifyOptions::default() };
         let options = options.with_executor(Arc::new(NativeExecutor));
         let verified = options

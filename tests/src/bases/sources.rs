@@ -34,11 +34,15 @@ pub fn transfer(
         .iter_mut()
         .enumerate()
         .filter_map(|(peer, source)| Some((peer, decode(&source(Ask::Offer)?).ok()?)));
-    let (offers, began, mut ms) = (offers.collect(), Instant::now(), 0);
+    let offers = offers.collect();
+    let began = Instant::now();
+    let mut ms = 0;
     let at = |ms| began + Duration::from_millis(ms);
     for choice in choose(shelf, need, &offers, 2, |_| true) {
-        let (leaps, mut transfer) = (choice.leaps, Transfer::new(shelf, choice, trust, 0));
-        let (mut under_way, mut free) = (BTreeMap::new(), vec![0; sources.len()]);
+        let leaps = choice.leaps;
+        let mut transfer = Transfer::new(shelf, choice, trust, 0);
+        let mut under_way = BTreeMap::new();
+        let mut free = vec![0; sources.len()];
         loop {
             while let Some((peer, ask)) = transfer.next(at(ms)) {
                 let answer = sources[peer](ask);

@@ -63,7 +63,8 @@ impl<'a> World<'a> {
     }
 
     fn strike(&mut self, one: &mut Machine<'a>) {
-        let (blow, blocks) = (self.random.below(7), self.random.between(1, 12));
+        let blow = self.random.below(7);
+        let blocks = self.random.between(1, 12);
         self.advance(if blow == 0 { 35 } else { blocks });
         match blow {
             0 => self.count("long absences"),
@@ -101,7 +102,9 @@ impl<'a> World<'a> {
     /// Makes the disk acknowledge the write of the next state snapshot without storing it correctly.
     fn lie_on_disk(&mut self, one: &mut Machine<'a>) {
         one.commit_up_to(self.height).unwrap();
-        let (disk, known, mut has_lied) = (one.disk.clone(), one.files(".base"), false);
+        let disk = one.disk.clone();
+        let known = one.files(".base");
+        let mut has_lied = false;
         let _ = one.keep_up(&mut || {
             for path in disk.list(Path::new(BASES)).unwrap().iter().map(|name| Path::new(BASES).join(name)) {
                 // The snapshot's header is written last.
@@ -228,21 +231,24 @@ impl<'a> World<'a> {
     /// Downloads a state snapshot while the chain grows. The sources are the three other machines, of which
     /// one may be Byzantine and one may crash, and attackers with stolen keys.
     fn take(&mut self, shelf: &Shelf, need: Need, is_hard: bool) -> Result<bool, LedgerError> {
-        let (trust, thief) = (self.chain.pin(self.height), self.thief);
+        let trust = self.chain.pin(self.height);
+        let thief = self.thief;
         let mut sources: Vec<Source<'_>> = self.machines.iter().map(Machine::source).collect();
         let liar = self.random.below(3) as usize;
         if is_hard {
             let lie = Lie::ALL[self.random.below(6) as usize].told_by(sources.remove(liar));
             sources.insert(liar, lie);
         }
-        let (crashes, mut left, mut honest) =
-            (is_hard && self.random.chance(30), self.random.below(12), sources.remove(2));
+        let crashes = is_hard && self.random.chance(30);
+        let mut left = self.random.below(12);
+        let mut honest = sources.remove(2);
         let later = if is_hard && matches!(need, Need::Behind(_) | Need::Stuck(_)) {
             self.random.below(10)
         } else {
             0
         };
-        let (later, machines) = (Chain::HEIGHT.min(self.height + later), &mut self.machines);
+        let later = Chain::HEIGHT.min(self.height + later);
+        let machines = &mut self.machines;
         sources.push(Box::new(move |ask| {
             left = left.saturating_sub(1);
             if left == 0 && later > machines[0].height() {

@@ -108,7 +108,8 @@ impl Images {
     #[must_use]
     pub fn describe(&self, number: u64) -> String {
         let (told, point) = self.place(number);
-        let (story, points) = (number % STORIES, told.points);
+        let story = number % STORIES;
+        let points = told.points;
         format!("image {number}: story {story}, cut at operation {point} of {points}")
     }
 
@@ -258,7 +259,8 @@ impl Run<'_> {
                 return by_power(&error);
             }
         };
-        let (ledger, story) = (&mut opened.ledger, &self.told.story);
+        let ledger = &mut opened.ledger;
+        let story = &self.told.story;
         let from = ledger.tip().height;
         for step in story.steps.iter().filter(|step| step.height() > from) {
             match story.tell(ledger, step) {
@@ -301,7 +303,8 @@ impl Run<'_> {
     }
 
     fn check(&self, opened: &Opened, when: &str) -> Result<(), String> {
-        let (tip, least) = (opened.ledger.tip().height, self.acknowledged.height);
+        let tip = opened.ledger.tip().height;
+        let least = self.acknowledged.height;
         if tip < least {
             return Err(format!("{when}: height {tip}, acknowledged was {least}"));
         }

@@ -120,7 +120,8 @@ impl Truth {
     /// # Errors
     /// Returns the first query that fails or gives a wrong value.
     pub fn check(&self, ledger: &Ledger) -> Result<(), Trouble> {
-        let (reader, tip) = (ledger.reader(), ledger.tip());
+        let reader = ledger.reader();
+        let tip = ledger.tip();
         let Some(moment) = self.moment(tip.height) else {
             return Err(Trouble::Wrong(format!("a tip at height {}, above the last", tip.height)));
         };

@@ -39,7 +39,8 @@ impl Story {
     /// ledger.
     pub fn write(plan: Plan) -> Result<Self, Failure> {
         let genesis = genesis()?;
-        let (disk, store) = (Arc::new(MemDisk::new(plan.seed)), Box::new(MemoryStore::default()));
+        let disk = Arc::new(MemDisk::new(plan.seed));
+        let store = Box::new(MemoryStore::default());
         let opened = without_threads().open_with(disk, Path::new("/reference"), store, &genesis)?;
         let story = Self { genesis, steps: Vec::new(), truth: Truth::new(&opened)? };
         let mut writer = Writer {
@@ -69,7 +70,8 @@ impl Writer {
         let tip = self.ledger.tip().clone();
         let count = (1 + self.random.below(BURST_MAX)).min(plan.heights - tip.height.0);
         let mut blocks: Vec<(Block, BlockResult)> = Vec::new();
-        let (mut parent, mut result) = (tip.block, tip.result);
+        let mut parent = tip.block;
+        let mut result = tip.result;
         for _ in 0..count {
             let height = Height(tip.height.0 + 1 + blocks.len() as u64);
             let block = self.block(height, (parent, &result), plan)?;
@@ -193,7 +195,6 @@ impl Writer {
     fn instruction(&mut self, number: u8, parent: BlockHash) -> Result<Instruction, Failure> {
         let asset = if self.random.chance(70) { AssetId::NATIVE } else { COUPON };
         let to = self.anyone();
-        let memo = Bytes::default();
         let amount = match self.random.below(100) {
             0..15 => return self.data(number),
             15..20 => return Ok(self.supply(number)),
@@ -203,13 +204,14 @@ impl Writer {
             27..35 => Amount(1_000_000),
             _ => Amount(u128::from(1 + self.random.below(40))),
         };
-        Ok(Instruction::Transfer { to, asset, amount, memo })
+        Ok(Instruction::Transfer { to, asset, amount, memo: Bytes::default() })
     }
 
     /// Returns an instruction that writes or deletes a data entry. Deleting an absent entry makes the
     /// transaction fail.
     fn data(&mut self, number: u8) -> Result<Instruction, Failure> {
-        let (namespace, key) = (sender(number), data_key(self.random.below(DATA_KEYS))?);
+        let namespace = sender(number);
+        let key = data_key(self.random.below(DATA_KEYS))?;
         if self.random.chance(20) {
             return Ok(Instruction::DeleteData { namespace, key });
         }

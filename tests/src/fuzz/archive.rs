@@ -59,7 +59,8 @@ static HONEST: LazyLock<Honest> = LazyLock::new(|| {
         };
         let block = Block { header, transactions: List::default() };
         let executed = opened.ledger.execute(&block).expect("it follows");
-        let (hash, result) = (block.hash(), executed.hash());
+        let hash = block.hash();
+        let result = executed.hash();
         let vote =
             CommitVote { epoch: tip.epoch, view: View(0), height: Height(number), block: hash, result };
         let certificate = commit_certificate(CHAIN, vote, &[0, 1, 2]);

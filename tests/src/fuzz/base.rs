@@ -39,7 +39,8 @@ fn take(source: Source<'_>) -> Option<Machine<'static>> {
 pub(super) fn seeds() -> Vec<Vec<u8>> {
     let mut first = BTreeMap::new();
     take(Box::new(|ask| {
-        let (kind, answer) = (encode(&ask)[0], SOURCE.answer(ask));
+        let kind = encode(&ask)[0];
+        let answer = SOURCE.answer(ask);
         first.entry(kind).or_insert_with(|| [&[kind], &answer[..]].concat());
         Some(answer)
     }))

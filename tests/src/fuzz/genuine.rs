@@ -124,7 +124,9 @@ fn view_change(change: &ViewChange, context: &EpochContext) -> bool {
     let shows_prepared = match (&change.prepared, said.prepared) {
         (None, None) => true,
         (Some(p), Some(claim)) => {
-            let (view, height, block) = (claim.view, claim.height, claim.block);
+            let view = claim.view;
+            let height = claim.height;
+            let block = claim.block;
             p.vote == PrepareVote { epoch: said.epoch, view, height, block } && prepared(p)
         }
         _ => false,
@@ -139,7 +141,8 @@ fn view_change(change: &ViewChange, context: &EpochContext) -> bool {
 /// certificate, and block. A commit certificate wins a tie with a prepared one.
 fn highest_key(changes: &[SignedViewChange]) -> (Option<View>, Height, bool, quorate_types::BlockHash) {
     let of = |change: &SignedViewChange| {
-        let (c, p) = (change.payload.committed, change.payload.prepared);
+        let c = change.payload.committed;
+        let p = change.payload.prepared;
         let p = p.map(|p| (Some(p.view), p.height, false, p.block));
         [Some((c.view, c.height, true, c.block)), p].into_iter().flatten().max()
     };
@@ -186,7 +189,8 @@ fn new_view(new_view: &NewView, context: &EpochContext) -> bool {
 }
 
 fn newest(newest: &Newest, context: &EpochContext) -> bool {
-    let (asker, seen) = (newest.asker, &newest.seen);
+    let asker = newest.asker;
+    let seen = &newest.seen;
     let epoch = context.epoch;
     let by_asker = |signer: ValidatorIndex, of: Epoch| signer == asker && of == epoch;
     seen.proposal.as_ref().is_none_or(|s| by_asker(s.signer, s.payload.epoch) && one(Domain::Proposal, s))
@@ -212,7 +216,8 @@ fn pair<T: BorshSerialize + PartialEq, S: PartialEq>(
     (first, second): (&Signed<T>, &Signed<T>),
     slot: impl Fn(&T) -> (Epoch, S),
 ) -> bool {
-    let (a, b) = (slot(&first.payload), slot(&second.payload));
+    let a = slot(&first.payload);
+    let b = slot(&second.payload);
     a.0 == context().epoch
         && a == b
         && first.signer == second.signer

@@ -171,7 +171,8 @@ fn on_accounts(script: &mut Script<'_>) -> Instruction {
 }
 
 fn on_assets(script: &mut Script<'_>) -> Instruction {
-    let (of, to) = (asset(script), person(script));
+    let of = asset(script);
+    let to = person(script);
     match script.below(8) {
         0 => {
             let bits = script.byte();
@@ -195,7 +196,8 @@ fn on_assets(script: &mut Script<'_>) -> Instruction {
 }
 
 fn on_data(script: &mut Script<'_>) -> Instruction {
-    let (namespace, key) = (person(script), name(script));
+    let namespace = person(script);
+    let key = name(script);
     match script.below(6) {
         0 => Instruction::DeleteData { namespace, key },
         1 => Instruction::TransferData { namespace, key, to: person(script) },
@@ -281,7 +283,9 @@ pub fn instructions(data: &[u8]) {
 /// Runs the fuzz target [`instructions`], and returns the names of the events that its transactions emitted.
 pub fn instruction_events(data: &[u8]) -> BTreeSet<&'static str> {
     let mut script = Script::new(data);
-    let (mut parameters, mut state, mut events) = (parameters(), genesis(), BTreeSet::new());
+    let mut parameters = parameters();
+    let mut state = genesis();
+    let mut events = BTreeSet::new();
     let is_mostly_private = data.first() == Some(&MOSTLY_PRIVATE);
     if is_mostly_private {
         let port = Organisation::new(Text::new("port").unwrap());

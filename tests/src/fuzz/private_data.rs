@@ -109,7 +109,8 @@ fn vault_signatures(script: &mut Script<'_>, statement: &impl VaultStatement) ->
 pub(super) fn step(script: &mut Script<'_>, state: &impl StateReader, actor: AccountId) -> Instruction {
     let collection = first_terms().id();
     let version = state.collection_entry(collection).unwrap().map_or(0, |entry| entry.terms.version);
-    let (written_by, digest) = (organisation(script.below(2)), Digest([script.byte() % 4; 32]));
+    let written_by = organisation(script.below(2));
+    let digest = Digest([script.byte() % 4; 32]);
     let named = commitment(collection, written_by, digest);
     let other = if deviates(script) { named } else { state.collection_head(collection).unwrap().last };
     let lacks_vaults = (0..2).find(|index| state.vaults_entry(organisation(*index)).unwrap().is_none());
@@ -128,7 +129,8 @@ pub(super) fn step(script: &mut Script<'_>, state: &impl StateReader, actor: Acc
             Instruction::ErasePrivate { collection, commitment: other, signatures }
         }
         _ => {
-            let (replaces, until_ms) = ((script.byte() >= 160).then_some(other), deadline(script));
+            let replaces = (script.byte() >= 160).then_some(other);
+            let until_ms = deadline(script);
             let claim = StorageClaim { collection, version, commitment: named, actor, replaces, until_ms };
             let receipts = vault_signatures(script, &claim);
             Instruction::PutPrivate { collection, written_by, digest, replaces, until_ms, receipts }
@@ -213,11 +215,15 @@ pub(super) fn contents_seeds() -> Vec<Vec<u8>> {
 
 /// Returns one private data instruction of each kind, for the fuzz seeds.
 pub(super) fn seed_instructions() -> Vec<Instruction> {
-    let (collection, script) = (first_terms().id(), &mut Script::new(&[]));
-    let (written_by, digest, until_ms) = (organisation(0), Digest([1; 32]), TimestampMs(9));
+    let collection = first_terms().id();
+    let script = &mut Script::new(&[]);
+    let written_by = organisation(0);
+    let digest = Digest([1; 32]);
+    let until_ms = TimestampMs(9);
     let commitment = commitment(collection, written_by, digest);
     let signatures = vault_signatures(script, &ErasureConsent { collection, version: 1, commitment });
-    let (descriptor, receipts) = (descriptor(0, 1), signatures.clone());
+    let descriptor = descriptor(0, 1);
+    let receipts = signatures.clone();
     vec![
         Instruction::RequirePrivate { collection, commitment },
         Instruction::SetVaults { signature: descriptor.sign(CHAIN, &IDENTITIES[0]), descriptor },

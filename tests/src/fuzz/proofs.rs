@@ -62,7 +62,8 @@ fn signatures<T: borsh::BorshSerialize>(
 ) -> (Option<Signatures>, bool) {
     let count = script.below(6);
     let mut list = Vec::new();
-    let (mut genuine, mut last) = (count >= 3, None);
+    let mut genuine = count >= 3;
+    let mut last = None;
     for place in 0..count {
         let choice = script.byte();
         // Usually take the next validator, so that valid certificates are common.
@@ -169,7 +170,8 @@ fn accepts_only_the_chain(proof: &CertifiedHeader) {
 /// Changes, cuts out or doubles a few bytes.
 fn change(mut bytes: Vec<u8>, script: &mut Script<'_>) -> Vec<u8> {
     while !script.is_empty() && !bytes.is_empty() {
-        let (how, at) = (script.byte(), script.below(bytes.len().max(257)) % bytes.len());
+        let how = script.byte();
+        let at = script.below(bytes.len().max(257)) % bytes.len();
         match how % 8 {
             0 => drop(bytes.remove(at)),
             1 => bytes.insert(at, how),
@@ -213,7 +215,8 @@ pub fn state_proof(data: &[u8]) {
     // Some keys that are there, and some that are not.
     let key =
         |script: &mut Script<'_>| KeyHash::of(&(script.below(2 * usize::from(KEYS)) as u16).to_le_bytes());
-    let (proven, asked) = (key(&mut script), key(&mut script));
+    let proven = key(&mut script);
+    let asked = key(&mut script);
     let root = state.tree.root();
     let proof = state.tree.prove(state, &proven).expect("a tree in memory");
     assert_eq!(proof.verify(&root, &proven).ok(), Some(state.pairs.get(&proven).copied()));
@@ -233,7 +236,8 @@ pub fn list_proof(data: &[u8]) {
     let mut script = Script::new(data);
     let count = 1 + script.below(40);
     let items: Vec<_> = (0..count).map(|i| *blake3::hash(&[i as u8]).as_bytes()).collect();
-    let (root, index) = (merkle::root(&items), script.below(count));
+    let root = merkle::root(&items);
+    let index = script.below(count);
     let proof = merkle::prove(&items, index).expect("an index of the list");
     assert!(proof.verify(root, &items[index]));
     let changed = change(encode(&proof), &mut script);

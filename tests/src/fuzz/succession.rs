@@ -31,7 +31,8 @@ struct Genuine {
 }
 
 static GENUINE: LazyLock<Genuine> = LazyLock::new(|| {
-    let (key, go_on) = (identity_key(9), &mut |_, _, _| ControlFlow::Continue(()));
+    let key = identity_key(9);
+    let go_on = &mut |_, _, _| ControlFlow::Continue(());
     let accounts = vec![GenesisAccount::member(key.public().into(), Amount(5))];
     let state = Genesis::merge(vec![card(0, 0)], accounts, Parameters::default(), "old", TimestampMs(1))
         .unwrap()
@@ -42,9 +43,12 @@ static GENUINE: LazyLock<Genuine> = LazyLock::new(|| {
         Box::new(MemoryStore::default()),
         &state,
     );
-    let (chain, mut ledger) = (state.chain, opened.unwrap().ledger);
+    let chain = state.chain;
+    let mut ledger = opened.unwrap().ledger;
     let tip = ledger.tip().clone();
-    let (height, block, result) = (tip.height, tip.block, tip.result.hash());
+    let height = tip.height;
+    let block = tip.block;
+    let result = tip.result.hash();
     let context = EpochContext {
         chain,
         epoch: tip.epoch,
@@ -72,7 +76,8 @@ static GENUINE: LazyLock<Genuine> = LazyLock::new(|| {
         seals_needed: 1,
         liars: 0,
     };
-    let (key, record) = (consensus_key(0), DurableState::default());
+    let key = consensus_key(0);
+    let record = DurableState::default();
     let sign = |claims: &_| key.sign(Domain::ViewChange, chain, claims);
     let word = LastWord::sign(&context, Some(&committed.certificate), &record, key.public(), sign);
     let seal = Seal {
@@ -80,7 +85,9 @@ static GENUINE: LazyLock<Genuine> = LazyLock::new(|| {
         words: List::new(vec![word.unwrap()]).unwrap(),
         blocks: List::new(vec![SealedBlock::new(block).unwrap()]).unwrap(),
     };
-    let (mut state, mut history, mut file) = (Vec::new(), Vec::new(), tempfile::tempfile().unwrap());
+    let mut state = Vec::new();
+    let mut history = Vec::new();
+    let mut file = tempfile::tempfile().unwrap();
     Inheritance::new(&predecessor, end.entries).unwrap().write(&mut state).unwrap();
     write_history(&ledger.reader(), &[], &file, go_on).unwrap();
     file.read_to_end(&mut history).unwrap();

@@ -129,7 +129,8 @@ impl Checker {
 
     /// Records a block as certified, together with its ancestors, which its certificate also proves (R22).
     fn certify(&mut self, height: Height, block: BlockHash) {
-        let (mut height, mut block) = (height, block);
+        let mut height = height;
+        let mut block = block;
         while height > Height::ZERO {
             let known = *self.certified.entry(height).or_insert(block);
             let fork = Violation::Fork(height, known, block);

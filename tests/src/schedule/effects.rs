@@ -276,7 +276,8 @@ impl Stage {
 
     /// Verifies a consensus message and passes it to a validator, as the network layer would.
     pub(super) fn hear(&mut self, seat: usize, from: usize, message: Message) {
-        let (unverified, context) = (self.slips(Slip::Unverified), &self.actor(seat).context);
+        let unverified = self.slips(Slip::Unverified);
+        let context = &self.actor(seat).context;
         let verified = if unverified && message.epoch() == context.epoch {
             Ok(Verified::vouched(message))
         } else {

@@ -63,14 +63,17 @@ impl Stage {
 
     /// A Prepare of a Byzantine validator.
     pub fn forge_prepare(&mut self, seat: usize, view: u64, block: &SealedBlock) -> Message {
-        let (epoch, height) = (block.header().epoch, block.height());
+        let epoch = block.header().epoch;
+        let height = block.height();
         let vote = PrepareVote { epoch, view: View(view), height, block: block.hash() };
         self.forge(seat, Unsigned::Prepare(vote))
     }
 
     /// A Commit of a Byzantine validator, with the correct execution result.
     pub fn forge_commit(&mut self, seat: usize, view: u64, block: &SealedBlock) -> Message {
-        let (epoch, height, result) = (block.header().epoch, block.height(), self.result_of(block.hash()));
+        let epoch = block.header().epoch;
+        let height = block.height();
+        let result = self.result_of(block.hash());
         let vote = CommitVote { epoch, view: View(view), height, block: block.hash(), result };
         self.forge(seat, Unsigned::Commit(vote))
     }
@@ -83,8 +86,8 @@ impl Stage {
     /// Makes a Byzantine primary lead the validators `with` to prepare its block, and signs its own Commit.
     /// The Commits that those validators may then sign complete a commit certificate.
     pub fn forge_round(&mut self, primary: usize, view: u64, block: &SealedBlock, with: &[usize]) {
-        let (proposal, prepare) =
-            (self.forge_proposal(primary, view, block), self.forge_prepare(primary, view, block));
+        let proposal = self.forge_proposal(primary, view, block);
+        let prepare = self.forge_prepare(primary, view, block);
         self.tell(with, primary, &proposal);
         self.tell(with, primary, &prepare);
         self.run(&of(&[Kind::Prepare]).view(view).among(with));
@@ -93,7 +96,8 @@ impl Stage {
 
     /// Signs a Byzantine validator's request (`Ask`) for a change to the view `target`.
     pub fn forge_ask(&mut self, seat: usize, target: u64, sequence: u64) -> Message {
-        let (epoch, counter) = (self.context().epoch, AskCounter { start: 1, sequence });
+        let epoch = self.context().epoch;
+        let counter = AskCounter { start: 1, sequence };
         self.forge(seat, Unsigned::Ask(Ask { epoch, target: View(target), counter }))
     }
 
@@ -102,7 +106,9 @@ impl Stage {
     pub fn forge_status(&mut self, seat: usize, view: u64, like: usize) -> Message {
         let tip = self.replica(like).tip().clone();
         let epoch = self.epoch(like);
-        let (view, tip, tip_block) = (View(view), tip.height, tip.block);
+        let view = View(view);
+        let tip_block = tip.block;
+        let tip = tip.height;
         self.forge(seat, Unsigned::Status(Status { epoch, view, tip, tip_block, prepared: tip }))
     }
 

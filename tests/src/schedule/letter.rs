@@ -115,7 +115,8 @@ impl Letter {
 
     pub(super) fn describe(&self) -> String {
         let number = |name: &str, n: Option<u64>| n.map_or_else(String::new, |n| format!(" {name}{n}"));
-        let (view, height) = (number("v", self.view()), number("h", self.height()));
+        let view = number("v", self.view());
+        let height = number("h", self.height());
         format!("{} → {}  {:?}{view}{height}", self.from, self.to, self.kind())
     }
 }

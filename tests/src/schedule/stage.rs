@@ -116,7 +116,8 @@ impl Stage {
 
     /// Runs like [`Self::flow`], but stops as soon as `done` returns true. Returns whether it did.
     pub fn flow_until(&mut self, ms: u64, which: &Which, done: impl Fn(&Self) -> bool) -> bool {
-        let (seats, end_ms) = (self.honest(), self.elapsed_ms + ms);
+        let seats = self.honest();
+        let end_ms = self.elapsed_ms + ms;
         for _ in 0..EVENTS_MAX {
             self.repeat();
             let now_ms = self.elapsed_ms;

@@ -87,7 +87,8 @@ impl World {
 
     /// Checks that an honest primary does not begin a block within the interval, unless its driver has reported a full one.
     pub(super) fn check_spacing(&mut self, node: usize, effect: &Effect) -> Result<(), Violation> {
-        let (interval_ms, one) = (self.interval_ms(node), &self.nodes[node]);
+        let interval_ms = self.interval_ms(node);
+        let one = &self.nodes[node];
         let (Some(intervals), Some(process), Standing::Honest) =
             (&mut self.intervals, &one.process, one.standing)
         else {

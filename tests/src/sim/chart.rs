@@ -59,7 +59,8 @@ impl Chart {
         }
         match mark {
             Mark::Arrow(from, to) => {
-                let (left, right) = (from.min(to) * LANE_WIDTH, from.max(to) * LANE_WIDTH);
+                let left = from.min(to) * LANE_WIDTH;
+                let right = from.max(to) * LANE_WIDTH;
                 for cell in &mut cells[left..=right] {
                     *cell = if *cell == ' ' { '─' } else { '┼' };
                 }

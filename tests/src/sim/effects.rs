@@ -224,7 +224,8 @@ impl World {
         certificate: CommitCertificate,
         path: Vec<Header>,
     ) -> Result<(), Violation> {
-        let (height, hash) = (block.height(), block.hash());
+        let height = block.height();
+        let hash = block.hash();
         self.hash(&[node as u64, height.0], &hash.0);
         self.note(Mark::Commit(node), || format!("commits h{height} {}", short(hash)));
         let certified = path.first().map_or(certificate.result_hash, |child| child.parent_result);

@@ -267,13 +267,16 @@ impl World {
 
     /// Starts a fault that lasts for some time. It is counted only when it affects a node.
     fn condition(&mut self, fault: &Fault) {
-        let (kind, now_ms, all) = (fault.kind(), self.now_ms, all_nodes(self.nodes.len()));
+        let kind = fault.kind();
+        let now_ms = self.now_ms;
+        let all = all_nodes(self.nodes.len());
         match *fault {
             Fault::Partition { side, one_way, for_ms } => {
                 self.weather.cut((side, all & !side), !one_way, now_ms + for_ms, kind);
             }
             Fault::Isolate { node, hears, heard, for_ms } => {
-                let (one, both) = (1 << node, !heard && !hears);
+                let one = 1 << node;
+                let both = !heard && !hears;
                 let cut = if heard { (all, one) } else { (one, all) };
                 self.weather.cut(cut, both, now_ms + for_ms, kind);
             }

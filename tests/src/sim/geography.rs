@@ -104,7 +104,8 @@ impl World {
             bytes = 32 * some.len() as u64
                 + some.iter().filter(is_new).count() as u64 * geography.transaction_bytes;
         }
-        let (now_us, uplink) = (1_000 * self.now_ms, &mut self.uplinks[from]);
+        let now_us = 1_000 * self.now_ms;
+        let uplink = &mut self.uplinks[from];
         let takes_us = (1_000 * (bytes + OVERHEAD_BYTES)).checked_div(geography.bytes_per_ms).unwrap_or(0);
         uplink.all_us = uplink.all_us.max(now_us) + takes_us;
         if !is_bulk {
@@ -240,7 +241,8 @@ fn quiet() -> Plan {
 /// Returns a fault plan under which a good primary must keep its view. Up to f backups demand a new view, and
 /// the rest of those f are distant. For a moment, all links to the primary are slow too.
 fn good_primary(random: &mut Random, n: usize, f: usize) -> Plan {
-    let (liars, at_ms) = (random.between(0, f as u64) as usize, random.between(5_000, 100_000));
+    let liars = random.between(0, f as u64) as usize;
+    let at_ms = random.between(5_000, 100_000);
     let slow = |node| (at_ms, Fault::SlowLink { nodes: [0, node], delay_ms: 100, for_ms: 8_000 });
     Plan {
         faults: (1..n).map(slow).collect(),

@@ -113,7 +113,8 @@ fn any(random: &mut Random, n: usize) -> Nodes {
 /// the next view without it. It rejoins for the following view change without having seen any commit.
 fn left_behind(plan: &mut Plan, random: &mut Random, n: usize) {
     let behind = random.below(n as u64) as usize;
-    let (one, others) = (1 << behind, all_nodes(n) & !(1 << behind));
+    let one = 1 << behind;
+    let others = all_nodes(n) & !(1 << behind);
     let mut view = random.below(2);
     let depth = random.between(0, DEPTH_MAX);
     plan.gap(view, PREPARE, others, depth);
@@ -157,7 +158,8 @@ fn silenced_alone(plan: &mut Plan, random: &mut Random, n: usize) {
     for before in 0..view {
         fails_at(plan, random, n, before, 2);
     }
-    let (one, other) = (1 << alone, 1 << random.below(n as u64));
+    let one = 1 << alone;
+    let other = 1 << random.below(n as u64);
     plan.gap(view, ASK, all_nodes(n) & !one, 0);
     plan.gap(view, TRANSACTIONS, all_nodes(n), 0).from = one;
     plan.gap(view + 1, VIEW_CHANGE, all_nodes(n), 0).from = one;
@@ -168,7 +170,8 @@ fn silenced_alone(plan: &mut Plan, random: &mut Random, n: usize) {
 /// Plans for the next primary to reach only one other replica, which moves on to the following view. The
 /// primary then stops permanently, and the remaining replicas ask for different views.
 fn splits(plan: &mut Plan, random: &mut Random, n: usize) {
-    let (all, view) = (all_nodes(n), random.below(2));
+    let all = all_nodes(n);
+    let view = random.below(2);
     for before in 0..view {
         fails_at(plan, random, n, before, 2);
     }
@@ -183,14 +186,16 @@ fn splits(plan: &mut Plan, random: &mut Random, n: usize) {
     plan.gap(view + 1, NEW_VIEW, all, 0);
     let late = plan.gap(view + 1, VIEW_CHANGE, rest & !(1 << stops), 0);
     (late.from, late.late_ms) = (rest, Some(random.between(20, 300)));
-    let (view, sent) = (view + 2, random.chance(50));
+    let view = view + 2;
+    let sent = random.chance(50);
     plan.traps.push(Trap { node: stops, view, kind: VIEW_CHANGE, sent, all: false, down_ms: None });
 }
 
 /// Plans for a view's Commits to reach nobody, and for all nodes to lose power before or during the next
 /// view.
 fn all_restart(plan: &mut Plan, random: &mut Random, n: usize) {
-    let (all, view) = (all_nodes(n), random.below(2));
+    let all = all_nodes(n);
+    let view = random.below(2);
     for before in 0..view {
         fails_at(plan, random, n, before, 2);
     }
@@ -201,7 +206,8 @@ fn all_restart(plan: &mut Plan, random: &mut Random, n: usize) {
         plan.gap(next, BODY, 1 << (next as usize % n), 0).late_ms = Some(600);
         plan.gap(view, PROPOSAL, 1 << (next as usize % n), random.below(3));
     }
-    let (node, sent) = (random.below(n as u64) as usize, random.chance(70));
+    let node = random.below(n as u64) as usize;
+    let sent = random.chance(70);
     let down_ms = Some(random.between(5, 100));
     plan.traps.push(Trap { node, view: next, kind, sent, all: true, down_ms });
 }
@@ -258,7 +264,8 @@ fn dies(plan: &mut Plan, random: &mut Random, n: usize, f: usize) {
     let first = random.below(n as u64) as usize;
     for node in (first..first + f).map(|node| node % n) {
         let kind = [PREPARE, COMMIT, PROPOSAL, VIEW_CHANGE][random.below(4) as usize];
-        let (view, sent) = (random.below(3), random.chance(70));
+        let view = random.below(3);
+        let sent = random.chance(70);
         plan.traps.push(Trap { node, view, kind, sent, all: false, down_ms: None });
     }
 }
@@ -268,13 +275,17 @@ fn dies(plan: &mut Plan, random: &mut Random, n: usize, f: usize) {
 fn restarts(plan: &mut Plan, random: &mut Random, n: usize) {
     for _ in 0..random.below(4) {
         let kind = [PREPARE, COMMIT, VIEW_CHANGE, VIEW_CHANGE][random.below(4) as usize];
-        let (node, view) = (random.below(n as u64) as usize, random.below(VIEWS));
-        let (sent, down_ms) = (random.chance(80), Some(random.between(5, 200)));
+        let node = random.below(n as u64) as usize;
+        let view = random.below(VIEWS);
+        let sent = random.chance(80);
+        let down_ms = Some(random.between(5, 200));
         plan.traps.push(Trap { node, view, kind, sent, all: random.chance(10), down_ms });
     }
     for _ in 0..random.below(4) {
-        let (at, node) = (random.between(50, plan.heal_ms), random.below(n as u64) as usize);
-        let (for_ms, down_ms) = (random.between(200, 2_000), random.between(5, 200));
+        let at = random.between(50, plan.heal_ms);
+        let node = random.below(n as u64) as usize;
+        let for_ms = random.between(200, 2_000);
+        let down_ms = random.between(5, 200);
         let fault = match random.below(6) {
             0 => Fault::PowerLoss { down_ms },
             1 => Fault::SlowDisk { node, sync_ms: random.between(20, 600), for_ms },
@@ -292,7 +303,8 @@ fn restarts(plan: &mut Plan, random: &mut Random, n: usize) {
 fn surroundings(plan: &mut Plan, random: &mut Random, n: usize) {
     match random.below(20) {
         0 | 1 => {
-            let (height, rotated) = (random.between(2, 5), Some(random.below(n as u64) as usize));
+            let height = random.between(2, 5);
+            let rotated = Some(random.below(n as u64) as usize);
             plan.changes.push(SetChangePlan { height, rotated, ..SetChangePlan::default() });
         }
         2 | 3 => {
@@ -302,7 +314,8 @@ fn surroundings(plan: &mut Plan, random: &mut Random, n: usize) {
             plan.liar = None;
             plan.traps.retain(|trap| trap.down_ms.is_some());
             let node = (slowest + random.between(1, n as u64 - 1) as usize) % n;
-            let (view, kind) = (random.below(3), COMMIT);
+            let view = random.below(3);
+            let kind = COMMIT;
             plan.traps.push(Trap { node, view, kind, sent: true, all: false, down_ms: None });
         }
         4 => plan.latency_ms = random.between(200, 800),

@@ -21,8 +21,10 @@ pub struct Find {
 /// bug.
 #[must_use]
 pub fn hunt(mutation: Mutation, seeds: u64, threads: usize) -> Option<Find> {
-    let (settings, scenario) = (guided::settings(mutation), mutation.scenario());
-    let (next, found) = (AtomicU64::new(1), Mutex::new(None::<Find>));
+    let settings = guided::settings(mutation);
+    let scenario = mutation.scenario();
+    let next = AtomicU64::new(1);
+    let found = Mutex::new(None::<Find>);
     let best = AtomicU64::new(seeds + 1);
     std::thread::scope(|scope| {
         for _ in 0..threads.max(1) {
@@ -63,8 +65,12 @@ pub fn table_row(mutation: Mutation, found: Option<&Find>, (seeds, seconds): (u6
     let seeds = found.map_or_else(|| format!("not in {seeds}"), |find| find.seed.to_string());
     let says = found.and_then(|find| find.violation.lines().next()).unwrap_or_default();
     let says: String = says.chars().take(SAYS_MAX).collect();
-    let (name, rule, by, n) = (mutation.name(), mutation.rule(), mutation.made_by(), mutation.replicas());
+    let name = mutation.name();
+    let rule = mutation.rule();
+    let by = mutation.made_by();
+    let n = mutation.replicas();
     let schedule = mutation.schedule().map(|number| number.to_string()).unwrap_or_default();
-    let (says, scenario) = (says.trim_end(), mutation.scenario().name);
+    let says = says.trim_end();
+    let scenario = mutation.scenario().name;
     format!("| `{name}` | {rule} | {by} | {n} | {seeds} | {says} | {schedule} | {scenario} | {seconds:.1} |")
 }

@@ -119,7 +119,8 @@ impl World {
     /// Completes an executor job and returns the resulting input for the core. The inner error is a disk
     /// error.
     fn finish(&mut self, node: usize, job: Job) -> Result<Result<Option<Input>, LedgerError>, Violation> {
-        let (verify, clock) = (self.settings.verify, self.clock_for_changes(node));
+        let verify = self.settings.verify;
+        let clock = self.clock_for_changes(node);
         let is_lazy =
             self.slips(Slip::OpensUnsynced) && self.nodes[node].replica().is_some_and(Replica::is_opening);
         let Some(executor) = self.executor(node) else { return Ok(Ok(None)) };
@@ -139,7 +140,8 @@ impl World {
             }
             Job::Execute(block) => executor.execute(&block).map(|executed| {
                 let executed = executed?;
-                let (result, ends_epoch) = (executed.hash(), executed.ends_epoch);
+                let result = executed.hash();
+                let ends_epoch = executed.ends_epoch;
                 Some(Input::Executed { block: block.hash(), result, ends_epoch })
             }),
             Job::Batch(parent, height) => {

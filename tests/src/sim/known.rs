@@ -104,7 +104,8 @@ pub(super) fn stalled_clocks(random: &mut Random, n: usize, f: usize) -> Plan {
 /// Plans repeated crashes at vote log writes. A replica that replays its log must not sign anything new.
 pub(super) fn replays(random: &mut Random, n: usize, _: usize) -> Plan {
     let one = |i: u64, random: &mut Random| {
-        let (node, synced) = (random.below(n as u64) as usize, random.chance(50));
+        let node = random.below(n as u64) as usize;
+        let synced = random.chance(50);
         (150 * i, Fault::CrashAtPersist { node, synced, down_ms: random.between(5, 120) })
     };
     Plan { faults: (1..48).map(|i| one(i, random)).collect(), heal_ms: 8_000, ..Plan::default() }

@@ -266,7 +266,8 @@ impl SimNode {
 
     /// Describes the node's state, for diagnosing a stall.
     pub(super) fn describe(&self) -> String {
-        let (index, standing) = (self.index, self.standing);
+        let index = self.index;
+        let standing = self.standing;
         let Some(Process { replica, executor, .. }) = &self.process else {
             return format!("{index}: down, {standing:?}");
         };

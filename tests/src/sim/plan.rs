@@ -171,7 +171,8 @@ impl Plan {
         let mut height = 0;
         for left in (0..count).rev() {
             height = random.between(height + 2, LAST_CHANGE_MAX - 3 * left);
-            let (kind, place) = (random.below(4), random.below(seated.len() as u64) as usize);
+            let kind = random.below(4);
+            let place = random.below(seated.len() as u64) as usize;
             let mut change = SetChangePlan { height, ..SetChangePlan::default() };
             match kind {
                 0 => change.rotated = Some(seated[place]),

@@ -145,7 +145,8 @@ fn full_disks(random: &mut Random, n: usize, _: usize) -> Plan {
 
 fn failing_disks(random: &mut Random, n: usize, _: usize) -> Plan {
     let failing = |i: u64, random: &mut Random| {
-        let (node, down_ms) = (random.below(n as u64) as usize, random.between(10, 400));
+        let node = random.below(n as u64) as usize;
+        let down_ms = random.between(10, 400);
         let cut = Fault::PowerCut { node, operation: random.between(1, 12), down_ms };
         let fault = if random.chance(50) { Fault::FailedSync { node, down_ms } } else { cut };
         (250 * i, fault)

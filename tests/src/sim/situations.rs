@@ -32,7 +32,8 @@ pub(super) fn draw(random: &Random, n: usize) -> Option<Plan> {
 /// Plans for one block to reach nobody while later blocks of the same window reach everybody. The primary
 /// then stops permanently, so the block is lost.
 fn hole(plan: &mut Plan, random: &mut Random, n: usize) {
-    let (view, depth) = (random.below(2), random.between(1, DEPTH_MAX));
+    let view = random.below(2);
+    let depth = random.between(1, DEPTH_MAX);
     if view > 0 {
         let before = random.below(DEPTH_MAX);
         plan.gap(0, PROPOSAL, all_nodes(n), before);
@@ -40,7 +41,8 @@ fn hole(plan: &mut Plan, random: &mut Random, n: usize) {
     // The first matching gap applies, and this one lets the blocks above the missing one pass.
     plan.gap(view, PROPOSAL, all_nodes(n), depth + 1).late_ms = Some(random.between(1, 50));
     plan.gap(view, PROPOSAL, all_nodes(n), depth);
-    let (node, sent) = (view as usize % n, random.chance(50));
+    let node = view as usize % n;
+    let sent = random.chance(50);
     plan.traps.push(Trap { node, view: view + 1, kind: VIEW_CHANGE, sent, all: false, down_ms: None });
 }
 
@@ -48,7 +50,8 @@ fn hole(plan: &mut Plan, random: &mut Random, n: usize) {
 /// same blocks again in the next view. A single replica receives only the lowest commit of that next view,
 /// and the following view change omits a replica that is further ahead.
 fn late_commits(plan: &mut Plan, random: &mut Random, n: usize) {
-    let (all, view) = (all_nodes(n), random.below(2));
+    let all = all_nodes(n);
+    let view = random.below(2);
     if view > 0 {
         let before = random.below(DEPTH_MAX);
         plan.gap(0, PROPOSAL, all, before);

@@ -46,7 +46,8 @@ impl Submissions {
 
     /// Returns the time by which a transaction and all earlier ones of its account had been submitted.
     fn ready_at(&self, transaction: &Transaction) -> Option<u64> {
-        let (account, nonce) = (transaction.body().account, transaction.body().nonce);
+        let account = transaction.body().account;
+        let nonce = transaction.body().nonce;
         self.0.range((account, Nonce(0))..=(account, nonce)).map(|(_, at)| *at).max()
     }
 }

@@ -115,7 +115,8 @@ impl Weather {
             return [Some(delay_ms), None];
         };
         let percent = lossy.what;
-        let (lost, doubled) = (random.chance(percent), random.chance(percent));
+        let lost = random.chance(percent);
+        let doubled = random.chance(percent);
         if lost || doubled {
             lossy.feel(&mut self.felt);
         }

@@ -403,10 +403,12 @@ impl World {
         let stand = |replica: &quorate_consensus::Replica| {
             ((replica.epoch(), replica.view()), replica.phase(), replica.timeout_ms())
         };
-        let (before, tip) = (stand(replica), replica.tip().height);
+        let before = stand(replica);
+        let tip = replica.tip().height;
         self.monitor.input(node, &input);
         let effects = replica.step(now, input);
-        let (after, commits) = (stand(replica), replica.tip().height > tip);
+        let after = stand(replica);
+        let commits = replica.tip().height > tip;
         let (term, phase, timeout_ms) = after;
         self.outcome.view = self.outcome.view.max(term.1.0);
         let anchor = (term > before.0).then(|| replica.anchor());

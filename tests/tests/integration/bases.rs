@@ -38,7 +38,8 @@ fn leap(machine: &Machine<'_>, sources: &mut [Source<'_>]) -> Result<Option<(boo
 /// Runs a range of seeds, and returns the first that fails with its failure message.
 fn play(seeds: Range<u64>, tally: &mut Tally) -> Option<(u64, String)> {
     (seeds.start - seeds.start % SEEDS_A_CHAIN..seeds.end).step_by(SEEDS_A_CHAIN as usize).find_map(|first| {
-        let (chain, forged) = (Chain::new(first, true), Chain::new(!first, false));
+        let chain = Chain::new(first, true);
+        let forged = Chain::new(!first, false);
         let mut thief = Machine::new(&forged, None);
         thief.advance(40 + first % 70).unwrap();
         (first.max(seeds.start)..seeds.end.min(first + SEEDS_A_CHAIN)).find_map(|seed| {
@@ -141,7 +142,8 @@ fn power_is_lost_at_each_write_of_transfer_and_rebuild() {
 /// it.
 #[test]
 fn a_ledger_with_nothing_else_goes_on_from_a_base_above_its_journal() {
-    let (source, mut machine) = (at(100, Some(1)), at(40, Some(1)));
+    let source = at(100, Some(1));
+    let mut machine = at(40, Some(1));
     machine.damage_store(false);
     machine.files(".base").iter().for_each(|base| machine.rot(base, 100));
     let taken =
@@ -153,7 +155,9 @@ fn a_ledger_with_nothing_else_goes_on_from_a_base_above_its_journal() {
 
 #[test]
 fn all_have_the_same_files_however_they_came_by_them() {
-    let (late, mut steady, mut new) = (at(110, None), at(0, Some(1)), at(0, Some(1)));
+    let late = at(110, None);
+    let mut steady = at(0, Some(1));
+    let mut new = at(0, Some(1));
     steady.upkeep.sort_bytes = 1 << 20;
     for height in 1..=110 {
         steady.stop(PowerLoss::Keep);
@@ -183,7 +187,8 @@ fn r56_blocks_and_what_leads_to_them_go_as_far_as_the_operator_says() {
         machine.reader().unwrap().audit(&mut |_| go_on()).unwrap();
         (121 - machine.shelf().first().0, machine)
     };
-    let ((all, archive), (fewest, pruned)) = (kept(None, None), kept(Some(1), None));
+    let (all, archive) = kept(None, None);
+    let (fewest, pruned) = kept(Some(1), None);
     assert_eq!((all, fewest), (120, 121 - heights(&pruned)[0]));
     assert!(2 * pruned.files(".journal").len() < archive.files(".journal").len());
     assert!(pruned.stored(Table::Blocks) as u64 <= fewest && pruned.indexed() < archive.indexed());
@@ -204,10 +209,12 @@ fn a_pruned_ledger_gets_indexes_that_it_did_not_have() {
 
 #[test]
 fn short_of_space_the_older_base_goes_first_and_never_the_last() {
-    let (before, after) = (heights(&at(50, None)), heights(&at(59, None)));
+    let before = heights(&at(50, None));
+    let after = heights(&at(59, None));
     let mut outcomes = Vec::new();
     for free in (0..50_000).step_by(2_000) {
-        let (mut machine, mut fewest) = (at(50, None), 2);
+        let mut machine = at(50, None);
+        let mut fewest = 2;
         machine.commit_up_to(59).unwrap();
         machine.fill_disk(free);
         let reader = machine.reader().unwrap();
@@ -239,7 +246,8 @@ fn r57_a_liar_among_three_is_named_and_nobody_waits_for_it() {
 
 #[test]
 fn only_what_is_missing_or_damaged_comes_from_peers() {
-    let (source, ranges) = (at(110, Some(1)), &Cell::new(0));
+    let source = at(110, Some(1));
+    let ranges = &Cell::new(0);
     let sending = |most| -> [Source<'_>; 1] {
         let mut honest = source.source();
         ranges.set(0);
@@ -278,12 +286,14 @@ fn without_peers_a_damaged_base_is_made_again_from_the_one_before() {
 
 #[test]
 fn r57_stolen_keys_of_an_old_epoch_invent_no_state() {
-    let (forged, pin) = (Chain::new(2, false), CHAIN.pin(110));
+    let forged = Chain::new(2, false);
+    let pin = CHAIN.pin(110);
     assert!(pin.epoch > Epoch::ZERO);
     for (chain, is_taken) in [(&forged, false), (&*CHAIN, true)] {
         let mut old = Machine::new(chain, None);
         old.advance(15).unwrap();
-        let (mut own, shelf) = (old.source(), at(0, None).shelf());
+        let mut own = old.source();
+        let shelf = at(0, None).shelf();
         let source = |ask| {
             if matches!(ask, Ask::Opening(_) | Ask::Headers(_)) {
                 Some(CHAIN.reader.answer(ask))
@@ -309,7 +319,8 @@ fn neither_one_peer_nor_a_short_way_makes_a_node_give_up_its_blocks() {
 
 #[test]
 fn so_many_asks_are_under_way_however_many_offer() {
-    let (shelf, offer) = (at(0, None).shelf(), at(20, None).source()(Ask::Offer).unwrap());
+    let shelf = at(0, None).shelf();
+    let offer = at(20, None).source()(Ask::Offer).unwrap();
     let offers = (0..40).map(|peer| (peer, decode(&offer).unwrap())).collect();
     let mut transfer = Transfer::new(
         &shelf,
@@ -327,7 +338,8 @@ fn so_many_asks_are_under_way_however_many_offer() {
 fn the_parts_of_a_proof_are_requested_together_and_verified_in_order() {
     let machine = at(110, Some(1));
     for (mut source, is_honest) in [(machine.source(), true), (Lie::Table.told_by(machine.source()), false)] {
-        let (shelf, now) = (at(0, None).shelf(), Instant::now());
+        let shelf = at(0, None).shelf();
+        let now = Instant::now();
         let offers = BTreeMap::from([(0_usize, decode(&source(Ask::Offer).unwrap()).unwrap())]);
         let choice = choose(&shelf, Need::Stuck(Height(0)), &offers, 2, |_| true).remove(0);
         let height = choice.id.height;

@@ -23,7 +23,9 @@ fn run(seed: u64, mutation: Option<Mutation>) -> Outcome {
 #[test]
 fn a_share_of_all() {
     let (scenario, all) = scenario();
-    let (mut shown, mut runs, mut all_views) = (BTreeMap::new(), 0, 0);
+    let mut shown = BTreeMap::new();
+    let mut runs = 0;
+    let mut all_views = 0;
     for seed in (0..all.plans).step_by(EVERY) {
         let outcome = run(seed, None);
         assert_eq!(outcome.violation, None, "seed {seed} of {}", scenario.name);

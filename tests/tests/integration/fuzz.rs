@@ -215,10 +215,14 @@ fn write_corpus() {
 fn campaign() {
     let number = |name, default| std::env::var(name).map_or(default, |text| text.parse().unwrap());
     let name = std::env::var("QUORATE_FUZZ").unwrap_or_else(|_| "replica_step".to_owned());
-    let (runs, seed) = (number("QUORATE_FUZZ_RUNS", 1_000_000), number("QUORATE_FUZZ_SEED", 1));
+    let runs = number("QUORATE_FUZZ_RUNS", 1_000_000);
+    let seed = number("QUORATE_FUZZ_SEED", 1);
     let target = TARGETS.iter().find(|(other, _)| *other == name).expect("a target").1;
-    let (mut pool, mut random, mut seen) = (corpus(&name), Random::new(seed), Novelty::default());
-    let (begun, mut told) = (Instant::now(), Duration::ZERO);
+    let mut pool = corpus(&name);
+    let mut random = Random::new(seed);
+    let mut seen = Novelty::default();
+    let begun = Instant::now();
+    let mut told = Duration::ZERO;
     for number in 1..=runs {
         // Prefer the most recently found inputs.
         let back = random.below(1 + random.clone().below(pool.len() as u64)) as usize;

@@ -92,7 +92,8 @@ const OUTSIDE_THE_MODEL: [&str; 4] =
 #[test]
 fn the_model_exposes_those_that_break_safety() {
     for Row { mutation, breach, .. } in rows() {
-        let (name, location) = (mutation.name(), mutation.made_by());
+        let name = mutation.name();
+        let location = mutation.made_by();
         // The checker first notices `prepare-without-parent` as a stall, but that bug can also fork.
         let breaks_safety = !["L", "R60"].contains(&&*breach) || name == "prepare-without-parent";
         if !breaks_safety || !["core", "driver"].contains(&location) || OUTSIDE_THE_MODEL.contains(&name) {
@@ -102,7 +103,8 @@ fn the_model_exposes_those_that_break_safety() {
         if name.ends_with("-long-chains") {
             continue;
         }
-        let (settings, scenario) = (guided::settings(mutation), mutation.scenario());
+        let settings = guided::settings(mutation);
+        let scenario = mutation.scenario();
         let found = (1..=SOON).find_map(|seed| Some((seed, deviation(seed, settings, scenario)?)));
         let (seed, text) = found.unwrap_or_else(|| panic!("the model permits {SOON} runs with {name}"));
         let without = deviation(seed, Settings { mutation: None, ..settings }, scenario);

@@ -175,10 +175,13 @@ impl Machine {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let address = listener.local_addr().unwrap();
         let (events, inbox) = channel();
-        let (stopped, streams) = (Arc::new(AtomicBool::new(false)), Arc::new(Mutex::new(Vec::new())));
+        let stopped = Arc::new(AtomicBool::new(false));
+        let streams = Arc::new(Mutex::new(Vec::new()));
         addresses.lock().unwrap().insert(seat, address);
         let accepting = {
-            let (stopped, streams, events) = (stopped.clone(), Arc::clone(&streams), events.clone());
+            let stopped = stopped.clone();
+            let streams = Arc::clone(&streams);
+            let events = events.clone();
             let settings = settings.clone();
             std::thread::spawn(move || {
                 while let Ok((stream, _)) = listener.accept() {
@@ -186,14 +189,16 @@ impl Machine {
                         return;
                     }
                     streams.lock().unwrap().push(stream.try_clone().unwrap());
-                    let (events, settings) = (events.clone(), settings.clone());
+                    let events = events.clone();
+                    let settings = settings.clone();
                     std::thread::spawn(move || receive(stream, &settings, &events));
                 }
             })
         };
         let others = (0..N).filter(|other| *other != seat);
         let outboxes = others.map(|other| (other, spawn_sender(seat, other, addresses))).collect();
-        let (settings, folder) = (settings.clone(), Folder(folder.to_owned()));
+        let settings = settings.clone();
+        let folder = Folder(folder.to_owned());
         let hosting = std::thread::spawn(move || host(seat, settings, folder, &inbox, &outboxes));
         Self { events, address, stopped, streams, threads: vec![accepting, hosting] }
     }
@@ -318,7 +323,8 @@ fn is_cut(mut stream: TcpStream) -> bool {
 /// Checks that a replica (host) of the key-value service disconnects impostors and invalid traffic. `seat` is
 /// the index of a host that is down.
 fn intrude(machine: &Machine, seat: u16) {
-    let (me, key) = (ValidatorIndex(seat), consensus_key(seat));
+    let me = ValidatorIndex(seat);
+    let key = consensus_key(seat);
     let stranger = SecretKey::from_seed(&[99; 32]);
     // A key outside the validator set is rejected, and so is a false claim to be another validator.
     assert!(is_cut(connect(machine.address, me, &stranger).unwrap()));
@@ -330,7 +336,8 @@ fn intrude(machine: &Machine, seat: u16) {
         [vec![1], encode(&message)].concat()
     };
     // A host of the network that sends garbage, or votes that others have not signed, is cut off.
-    let (forged, of_no_seat) = (vote((seat + 1) % N, &key), vote(N, &stranger));
+    let forged = vote((seat + 1) % N, &key);
+    let of_no_seat = vote(N, &stranger);
     for bytes in [b"garbage".to_vec(), Vec::new(), forged, of_no_seat] {
         let mut stream = connect(machine.address, me, &key).unwrap();
         write_frame(&mut stream, &bytes).unwrap();

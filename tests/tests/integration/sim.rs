@@ -8,7 +8,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// Runs a range of seeds, and checks that they violate no rule and that their faults really took effect.
 fn sound(replicas: usize, window: u64, seeds: std::ops::Range<u64>) {
-    let (mut views, mut epochs) = (0, 0);
+    let mut views = 0;
+    let mut epochs = 0;
     let count = seeds.end - seeds.start;
     for seed in seeds {
         let settings = Settings { verify: seed.is_multiple_of(16), ..Settings::new(replicas, window) };
@@ -73,7 +74,8 @@ fn plans_have_faults_of_every_kind() {
 fn the_same_seed_gives_the_same_trace() {
     for seed in [3, 16] {
         let settings = Settings { verify: seed == 16, ..Settings::new(4, 4) };
-        let (first, traced) = (run(seed, settings), run(seed, Settings { trace: true, ..settings }));
+        let first = run(seed, settings);
+        let traced = run(seed, Settings { trace: true, ..settings });
         assert_eq!(first.trace_hash, traced.trace_hash);
         assert!(first.trace.is_empty() && traced.trace.len() > 1000);
         assert_ne!(first.trace_hash, run(seed + 1, settings).trace_hash);
@@ -166,7 +168,8 @@ fn clocks_an_hour_apart_and_one_silent() {
 #[test]
 fn old_disks_of_f_validators() {
     let faults = all_of("old-disks", 7, 8);
-    let (old, noticed) = (faults.get("old disk"), faults.get("old disk noticed"));
+    let old = faults.get("old disk");
+    let noticed = faults.get("old disk noticed");
     assert!(old >= Some(&8) && noticed >= Some(&8), "{faults:?}");
 }
 

@@ -24,7 +24,8 @@ fn set_status(address: Address, status: AccountStatus) -> Instruction {
 
 #[test]
 fn a_native_account_receives_from_contracts_once_it_is_linked() {
-    let (mut world, address) = (World::new(), account_address(id(2)));
+    let mut world = World::new();
+    let address = account_address(id(2));
     assert_eq!(outcome(&world.send(1, Some(address), 5, &[])), Err(Reverted));
     assert_eq!(world.step(1, link(id(7))), Err(UnknownAccount));
     assert_eq!(world.step(1, link(wallet(1).account())), Err(NotPermitted));
@@ -44,7 +45,8 @@ fn a_native_account_receives_from_contracts_once_it_is_linked() {
 
 #[test]
 fn only_its_own_key_acts_for_a_wallet() {
-    let (mut world, account) = (World::new(), wallet(1).account());
+    let mut world = World::new();
+    let account = wallet(1).account();
     let keys = List::new(vec![AccountKey { key: key(5).public(), weight: 2 }]).unwrap();
     let set_keys = Instruction::SetAccountKeys { account, keys: keys.clone(), threshold: 2 };
     assert_eq!(world.step(ADMIN, set_keys), Err(NotPermitted));
@@ -102,7 +104,8 @@ fn freezing_stops_a_proxy_but_not_the_users_of_an_implementation() {
 #[test]
 fn value_for_an_address_that_cannot_receive_reverts_the_call_or_is_burned() {
     let mut world = World::with(ContractMode::Open, Parameters { open: false, ..Parameters::default() });
-    let (closed, unknown) = (wallet(6), wallet(7));
+    let closed = wallet(6);
+    let unknown = wallet(7);
     let register =
         Instruction::RegisterAccount { account: closed.account(), organisation: None, roles: Roles::MEMBER };
     assert_eq!(
@@ -159,7 +162,8 @@ fn no_account_shares_the_address_of_a_native_account() {
 
 #[test]
 fn a_contract_cannot_take_an_account_out_of_a_frozen_organisation() {
-    let (mut world, organisation) = (World::new(), OrganisationId(key(7).public().0));
+    let mut world = World::new();
+    let organisation = OrganisationId(key(7).public().0);
     let account = Address(revm::primitives::Address::from(wallet(1).0).create(0).0.0).account();
     let steps = vec![
         Instruction::RegisterOrganisation { organisation, name: codec::Text::new("Bank").unwrap() },

@@ -67,7 +67,8 @@ fn an_asset_is_a_token_with_the_same_balances_once_its_issuer_links_it() {
 fn a_frozen_holder_neither_sends_nor_receives() {
     let mut world = World::new();
     let token = Token::new(&mut world, "EUR");
-    let (empty, holder) = (world.deploy(&puppet()), wallet(2));
+    let empty = world.deploy(&puppet());
+    let holder = wallet(2);
     assert_eq!(send(&mut world, 2, token, &approve(wallet(1), 50)), Ok(()));
     world.steps(ISSUER, [holder, empty].map(|address| token.freeze(address.account(), true)).into());
     assert_eq!(send(&mut world, 2, token, &transfer(wallet(1), 1)), error("HolderFrozen", holder));
@@ -86,7 +87,8 @@ fn a_frozen_holder_neither_sends_nor_receives() {
 #[test]
 fn an_allowance_is_useless_while_its_owner_cannot_transact() {
     let mut world = World::new();
-    let (token, contract) = (Token::new(&mut world, "EUR"), world.deploy(&puppet()));
+    let token = Token::new(&mut world, "EUR");
+    let contract = world.deploy(&puppet());
     let script = [Action::Call.with(token.address, 0, &approve(wallet(1), 9)), Action::Stop.alone()].concat();
     world.send(2, Some(contract), 0, &script);
     for input in [approve(wallet(1), 9), transfer(contract, 9)] {
@@ -111,8 +113,11 @@ fn an_allowance_is_useless_while_its_owner_cannot_transact() {
 #[test]
 fn only_an_address_that_can_hold_the_asset_receives_it() {
     for (mut world, is_open) in [(World::new(), true), (permissioned(), false)] {
-        let (token, closed, unknown) = (Token::new(&mut world, "EUR"), wallet(6), wallet(7));
-        let (account, status) = (closed.account(), AccountStatus::Closed);
+        let token = Token::new(&mut world, "EUR");
+        let closed = wallet(6);
+        let unknown = wallet(7);
+        let account = closed.account();
+        let status = AccountStatus::Closed;
         let register = Instruction::RegisterAccount { account, organisation: None, roles: Roles::MEMBER };
         world.steps(ADMIN, vec![register, Instruction::SetAccountStatus { account, status }]);
         for to in [closed, token.address, account_address(id(2)), Address::default()] {
@@ -132,7 +137,8 @@ fn only_an_address_that_can_hold_the_asset_receives_it() {
 #[test]
 fn a_constructor_receives_sends_and_approves_on_a_permissioned_chain() {
     let mut world = permissioned();
-    let (token, helper) = (Token::new(&mut world, "EUR"), world.deploy(&puppet()));
+    let token = Token::new(&mut world, "EUR");
+    let helper = world.deploy(&puppet());
     assert_eq!(world.step(ISSUER, token.pay(helper.account(), 10)), Ok(()));
     let about_caller = |input: Vec<u8>| {
         let script = [Action::CallAboutCaller.with(token.address, 0, &input), Action::Stop.alone()];
@@ -180,7 +186,8 @@ fn a_faulty_engine_can_neither_create_units_nor_move_frozen_ones() {
     let mut world = World::new();
     let token = Token::new(&mut world, "EUR");
     let check = |world: &World, slots: &[(AssetSlot, u128)]| {
-        let (mut change, mut effects) = (AccountChange::default(), Effects::default());
+        let mut change = AccountChange::default();
+        let mut effects = Effects::default();
         change.address = token.address;
         change.slots = slots.iter().map(|(slot, value)| (slot.word(), (*value).into())).collect();
         effects.accounts.push(change);

@@ -51,7 +51,8 @@ fn ending() -> impl Strategy<Value = Vec<u8>> {
 /// Generates a piece of EVM bytecode that leaves the stack empty, and makes its result visible in storage or
 /// in a log.
 fn statement() -> impl Strategy<Value = Vec<u8>> {
-    let (slot, value) = (|| 0..4u128, || prop_oneof![Just(0), 0..4u128, Just(5_000)]);
+    let slot = || 0..4u128;
+    let value = || prop_oneof![Just(0), 0..4u128, Just(5_000)];
     let calls = prop::sample::select(vec![CALL, CALL, CALLCODE, DELEGATECALL, STATICCALL]);
     let queries = prop::sample::select(vec![BALANCE, EXTCODESIZE, EXTCODEHASH]);
     prop_oneof![
@@ -111,10 +112,8 @@ struct Sent {
 
 fn sent() -> impl Strategy<Value = Sent> {
     let action = prop_oneof![5 => target().prop_map(|to| (Some(to), Vec::new())), 1 => init_code().prop_map(|init| (None, init))];
-    let (value, gas) = (
-        prop_oneof![9 => 0..20u128, 1 => Just(5_000)],
-        prop_oneof![3 => Just(GAS_LIMIT), 1 => 20_000..120_000u64],
-    );
+    let value = prop_oneof![9 => 0..20u128, 1 => Just(5_000)];
+    let gas = prop_oneof![3 => Just(GAS_LIMIT), 1 => 20_000..120_000u64];
     (1..=2u8, action, value, gas).prop_map(|(seed, (to, input), value, gas)| Sent {
         seed,
         to,
@@ -180,12 +179,11 @@ fn compare_state(reference: &mut InMemoryDB, world: &World) {
         .filter_map(|key| if let StateKey::Account(id) = key { id.wallet_address() } else { None });
     let addresses: BTreeSet<_> =
         reference.cache.accounts.keys().map(|address| Address(address.0.0)).chain(ours).collect();
-    let (mut held, mut slots) = (0, BTreeMap::new());
+    let mut held = 0;
+    let mut slots = BTreeMap::new();
     for address in addresses.into_iter().filter(|address| !preinstalled(address) && !address.is_reserved()) {
-        let (found, info) = (
-            evm_account(world, address).unwrap(),
-            reference.basic(address.0.into()).unwrap().unwrap_or_default(),
-        );
+        let found = evm_account(world, address).unwrap();
+        let info = reference.basic(address.0.into()).unwrap().unwrap_or_default();
         let code_hash = found.code_hash.map_or(KECCAK_EMPTY, |hash| hash.0.into());
         assert_eq!(
             (U256::from(found.balance.0), found.nonce, code_hash),

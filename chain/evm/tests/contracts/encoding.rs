@@ -32,7 +32,10 @@ fn byte<const MAX: usize>() -> Bytes<MAX> {
 #[test]
 fn instructions_and_witnesses() {
     let approvals = List::new(vec![decision::Approval::default()]).unwrap();
-    let (r, s, authenticator_data, client_data) = (WORD, Word(ID), byte(), byte());
+    let r = WORD;
+    let s = Word(ID);
+    let authenticator_data = byte();
+    let client_data = byte();
     golden! {
         Instruction::RequireTimeBefore { time_ms: TimestampMs(7) } => [68], SEVEN;
         Instruction::RequireTimeFrom { time_ms: TimestampMs(7) } => [69], SEVEN;

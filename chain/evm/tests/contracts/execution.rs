@@ -33,9 +33,11 @@ fn contracts_see_the_block_without_fees() {
     let older = Word(world.parent.block.0);
     let probe = world
         .deploy(&reads.zip(0..).flat_map(|(read, slot)| [read, store(slot)].concat()).collect::<Vec<_>>());
-    let (parent, seconds) = (world.parent, u128::from(world.next_time().0 / 1_000));
+    let parent = world.parent;
+    let seconds = u128::from(world.next_time().0 / 1_000);
     assert_eq!(world.step(2, call_step(probe, 0, &[])), Ok(()));
-    let (sender, zero) = (account_address(id(2)).into(), Word::ZERO);
+    let sender = account_address(id(2)).into();
+    let zero = Word::ZERO;
     let expected = [
         1_003.into(),
         seconds.into(),

@@ -42,7 +42,9 @@ impl Generator {
     }
 
     fn token_call(&mut self) -> Vec<u8> {
-        let (one, other, amount) = (self.holder().0, self.holder().0, self.amount());
+        let one = self.holder().0;
+        let other = self.holder().0;
+        let amount = self.amount();
         match self.below(4) {
             0 => approve(one, amount),
             1 => transfer_from(one, other, amount),
@@ -55,7 +57,8 @@ impl Generator {
         let mut script = Vec::new();
         for _ in 0..=self.below(3) {
             self.operations += 1;
-            let (token, puppet) = (self.tokens[self.below(2)].address, self.puppets[self.below(3)]);
+            let token = self.tokens[self.below(2)].address;
+            let puppet = self.puppets[self.below(3)];
             let action = [Call, Call, Call, CallAboutCaller, DelegateCall, StaticCall][self.below(6)];
             let value = u128::from(self.below(8) == 0);
             script.extend(match self.below(if depth < 4 { 8 } else { 5 }) {
@@ -83,7 +86,8 @@ impl Generator {
     }
 
     fn issuer_step(&mut self) -> Instruction {
-        let (token, holder) = (self.tokens[self.below(2)], self.holder().1);
+        let token = self.tokens[self.below(2)];
+        let holder = self.holder().1;
         let amount = 1 + self.below(500) as u128;
         if self.below(2) == 0 {
             let (to, input) = self.call();
@@ -141,7 +145,8 @@ impl Books {
     }
 
     fn follow_call(&mut self, logs: &[Log], changes: &[BalanceChange]) {
-        let (before, topic) = (self.balances.clone(), Word::keccak(b"Transfer(address,address,uint256)"));
+        let before = self.balances.clone();
+        let topic = Word::keccak(b"Transfer(address,address,uint256)");
         // A contract that delegates to the token's code logs under its own address.
         for log in logs.iter().filter(|log| log.address.is_asset() && log.topics[0] == topic) {
             let [from, to] = [1, 2].map(|index| Some(Address::from_word(log.topics[index])));
@@ -206,7 +211,8 @@ impl Books {
 /// made.
 fn run(seed: u64) -> (u64, u64) {
     let parameters = Parameters { open: seed.is_multiple_of(2), ..Parameters::default() };
-    let (mut world, mut books) = (World::with(ContractMode::Open, parameters), Books::default());
+    let mut world = World::with(ContractMode::Open, parameters);
+    let mut books = Books::default();
     let tokens = ["EUR", "BOND"].map(|symbol| Token::unlinked(&mut world, symbol));
     let puppets = [(); 3].map(|()| world.deploy(&puppet()));
     let native = [id(ISSUER), id(2)];
@@ -238,7 +244,9 @@ fn run(seed: u64) -> (u64, u64) {
 #[test]
 fn native_balances_token_balances_and_logs_always_agree() {
     let wanted = std::env::var("QUORATE_EVM_OPERATIONS").map_or(5_000, |count| count.parse().unwrap());
-    let (mut operations, mut transfers, mut seeds) = (0, 0, 0);
+    let mut operations = 0;
+    let mut transfers = 0;
+    let mut seeds = 0;
     while operations < wanted {
         let (more, moved) =
             std::panic::catch_unwind(|| run(seeds)).unwrap_or_else(|_| panic!("seed {seeds} failed"));

@@ -22,7 +22,8 @@ fn spent(world: &World) -> u64 {
 #[test]
 fn the_gas_limit_is_reserved_and_the_spent_gas_is_charged() {
     let mut world = World::new();
-    let (burner, setter) = (world.deploy(&[INVALID]), world.deploy(&SETTER));
+    let burner = world.deploy(&[INVALID]);
+    let setter = world.deploy(&SETTER);
     let charged = |world: &mut World, to, gas, input: &[u8]| {
         world.commit(vec![world.ethereum(1, Some(to), 0, gas, input)]);
         spent(world) - 65
@@ -121,7 +122,8 @@ fn a_call_may_load_one_byte_of_distinct_code_per_gas_and_one_largest_contract() 
         address
     });
     let code = large.map(|address| [&[PUSH20][..], &address.0, &[EXTCODESIZE, POP]].concat()).concat();
-    let (loader, needed) = (world.deploy(&code), (2 * CODE_BYTES_MAX + code.len()) as u64);
+    let loader = world.deploy(&code);
+    let needed = (2 * CODE_BYTES_MAX + code.len()) as u64;
     let mut run = |gas| world.commit(vec![world.ethereum(1, Some(loader), 0, gas, &[])]).remove(0);
     assert!(matches!(*run(needed).events, [Event::ContractRan { gas_used: ..32_000, .. }]));
     let receipt = run(needed - 1);
@@ -138,13 +140,17 @@ fn a_call_reads_each_code_once_although_the_cache_cannot_hold_it_all() {
             self.0.get(key)
         }
     }
-    let (mut world, codes, first) = (World::new(), 600, 1 << 16);
+    let mut world = World::new();
+    let codes = 600;
+    let first = 1 << 16;
     let sizes =
         [push(first + 2 * codes), vec![JUMPDEST, PUSH1, 1, SWAP1, SUB, DUP1, EXTCODESIZE, PUSH1, 33, JUMPI]];
     let loader = world.deploy(&sizes.concat());
     for number in first..first + 2 * codes {
-        let (address, code) = (Address::from_word(number.into()), (number % codes).to_be_bytes().to_vec());
-        let (hash, account) = (Word::keccak(&code), Account::new(None, Roles::NONE));
+        let address = Address::from_word(number.into());
+        let code = (number % codes).to_be_bytes().to_vec();
+        let hash = Word::keccak(&code);
+        let account = Account::new(None, Roles::NONE);
         world.entries.insert(StateKey::Account(address.account()), StateValue::Account(account));
         world.entries.insert(StateKey::Contract(address), StateValue::Contract(hash));
         world.entries.insert(StateKey::Code(hash), StateValue::Code(Bytes::new(code).unwrap()));

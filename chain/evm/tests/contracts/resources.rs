@@ -39,7 +39,8 @@ fn the_bls_precompiles_need_no_thread_and_a_small_stack() {
         let precompile =
             |number: u128, input: &[u8]| output(&world, Address::from_word(number.into()), input);
         let field = [vec![0; 17], vec![0x5a; 47]].concat();
-        let (g1, g2) = (precompile(0x10, &field), precompile(0x11, &field.repeat(2)));
+        let g1 = precompile(0x10, &field);
+        let g2 = precompile(0x11, &field.repeat(2));
         for (multiply, point) in [(0x0c, &g1), (0x0e, &g2)] {
             let term = |point: &[u8], scalar: usize| [point, &Word::from(scalar as u128).0].concat();
             let infinity = term(&vec![0; point.len()], 5);

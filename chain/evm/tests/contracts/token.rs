@@ -37,9 +37,10 @@ pub(crate) struct Token {
 impl Token {
     /// Creates a native asset without an ERC-20 address, whose issuer holds a million units.
     pub(crate) fn unlinked(world: &mut World, symbol: &str) -> Self {
-        let (symbol, rules) =
-            (Text::new(symbol).unwrap(), AssetRules { mint: true, burn: true, freeze: true });
-        let (asset, roles) = (asset_id(id(ISSUER), &symbol), Roles::ISSUER | Roles::MEMBER);
+        let symbol = Text::new(symbol).unwrap();
+        let rules = AssetRules { mint: true, burn: true, freeze: true };
+        let asset = asset_id(id(ISSUER), &symbol);
+        let roles = Roles::ISSUER | Roles::MEMBER;
         assert_eq!(world.step(ADMIN, Instruction::SetAccountRoles { account: id(ISSUER), roles }), Ok(()));
         let create = Instruction::CreateAsset {
             symbol,

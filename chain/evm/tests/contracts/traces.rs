@@ -11,7 +11,8 @@ use serde_json::{Value, json};
 #[test]
 fn a_transaction_is_traced_on_the_state_that_earlier_ones_left() {
     let mut world = World::new();
-    let (token, contract) = (Token::new(&mut world, "EUR"), world.deploy(&puppet()));
+    let token = Token::new(&mut world, "EUR");
+    let contract = world.deploy(&puppet());
     let script = [
         Action::Call.with(token.address, 0, &transfer(wallet(2), 5)),
         Action::DelegateCall.with(contract, 0, &Action::Halt.alone()),

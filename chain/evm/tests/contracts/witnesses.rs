@@ -19,8 +19,8 @@ fn passkey(flags: u8, data_bytes: usize, client_data: &str) -> KeyWitness {
     let data = vec![flags; data_bytes];
     let (r, s) =
         p256().sign(signing_digest(&[&data[..], &signing_digest(client_data.as_bytes()).0].concat()));
-    let (authenticator_data, client_data) =
-        (Bytes::new(data).unwrap(), Bytes::new(client_data.into()).unwrap());
+    let authenticator_data = Bytes::new(data).unwrap();
+    let client_data = Bytes::new(client_data.into()).unwrap();
     KeyWitness::Passkey { key: p256().public(), r, s, authenticator_data, client_data }
 }
 
@@ -72,7 +72,8 @@ fn keys_of_all_kinds_sign_for_one_account() {
 
 #[test]
 fn a_passkey_needs_user_verification_its_challenge_and_bounded_data() {
-    let (message, data) = (b"message", client_data(b"message"));
+    let message = b"message";
+    let data = client_data(b"message");
     assert!(
         passkey(5, AUTHENTICATOR_DATA_BYTES_MAX, &format!("{data:CLIENT_DATA_BYTES_MAX$}")).verify(message)
     );
@@ -100,7 +101,8 @@ fn an_ethereum_transaction_has_one_wrapper() {
         Transaction::from_bytes(&[&encode(&body), witnesses].concat())
             .map(|found| found.verify_signatures(CHAIN))
     };
-    let (kind_5, step) = ([1, 0, 0, 0, 5], wrapper.body().instructions[0].instruction.clone());
+    let kind_5 = [1, 0, 0, 0, 5];
+    let step = wrapper.body().instructions[0].instruction.clone();
     let steps = |steps: Vec<Step>| {
         move |body: &mut TransactionBody| body.instructions = List::new(steps.clone()).unwrap()
     };

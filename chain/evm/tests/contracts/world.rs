@@ -91,7 +91,8 @@ impl World {
         let mut entries =
             GenesisState::new(CHAIN, timestamp_ms, validator_set(4), parameters, accounts).entries;
         entries.insert(StateKey::Rules, StateValue::Rules(RulesEntry { version, decided: timestamp_ms }));
-        let (block, result) = (CHAIN.genesis_block(), ResultHash([5; 32]));
+        let block = CHAIN.genesis_block();
+        let result = ResultHash([5; 32]);
         let parent = Parent { height: Height(0), block, timestamp_ms, result, epoch: Epoch(0) };
         Self { entries, parent, executor: EvmExecutor::default() }
     }
@@ -130,7 +131,8 @@ impl World {
 
     /// Returns the environment for a call outside a block.
     pub(crate) fn environment(&self) -> Environment {
-        let (contracts, parameters) = (self.contracts_entry().unwrap(), self.parameters().unwrap());
+        let contracts = self.contracts_entry().unwrap();
+        let parameters = self.parameters().unwrap();
         Environment::new(&contracts, &parameters, self.parent.height, self.next_time(), self.parent.result)
             .under(self.rules_entry().unwrap().version, self)
             .unwrap()
@@ -173,7 +175,8 @@ impl World {
         transactions: Vec<Transaction>,
         trusts_signatures: bool,
     ) -> Vec<Receipt> {
-        let (block, parameters) = (self.block(transactions), self.parameters().unwrap());
+        let block = self.block(transactions);
+        let parameters = self.parameters().unwrap();
         validate_block(self, &parameters, CHAIN, &self.parent, &block, |_| trusts_signatures).unwrap();
         let executed = execute_block_with(&self.executor, self, &parameters, &block).unwrap();
         for (key, value) in executed.changes {

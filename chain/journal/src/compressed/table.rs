@@ -133,7 +133,8 @@ impl FrameTable {
         }
         let mut table = Self::default();
         for row in bytes.as_chunks::<ROW_BYTES>().0.iter().map(|row| u64_at(row, 0)) {
-            let (bytes, stored_bytes) = (row & u64::from(u32::MAX), row >> 32);
+            let bytes = row & u64::from(u32::MAX);
+            let stored_bytes = row >> 32;
             if stored_bytes == 0 || stored_bytes > bytes || bytes > FRAME_BYTES_MAX {
                 return None;
             }

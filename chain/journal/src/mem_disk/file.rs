@@ -29,7 +29,8 @@ impl FileState {
         into[..count].fill(0);
         for (number, sector) in self.sectors.range(offset / SECTOR_BYTES..end.div_ceil(SECTOR_BYTES)) {
             let start = number * SECTOR_BYTES;
-            let (first, last) = (start.max(offset), end.min(start + SECTOR_BYTES));
+            let first = start.max(offset);
+            let last = end.min(start + SECTOR_BYTES);
             let part = &sector[(first - start) as usize..(last - start) as usize];
             into[(first - offset) as usize..(last - offset) as usize].copy_from_slice(part);
         }

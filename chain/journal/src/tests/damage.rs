@@ -140,7 +140,8 @@ fn a_journal_of_another_owner_is_refused_and_left_as_it_is() {
         drop(journal);
         // A torn tail that the right owner's opening would erase.
         disk.damage(&segment(1), 2048, &[0; 512]).unwrap();
-        let (before, operations) = (disk.contents(&segment(1)).unwrap(), disk.operations());
+        let before = disk.contents(&segment(1)).unwrap();
+        let operations = disk.operations();
         let refused = Journal::open(Arc::new(disk.clone()), Path::new(DIR), other, SMALL).unwrap_err();
         assert!(
             matches!(&refused, Error::Foreign { path, found, expected }

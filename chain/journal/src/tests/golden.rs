@@ -92,8 +92,8 @@ fn position_and_file_names() {
 
 #[test]
 fn golden_bytes_of_a_record_with_slack() {
-    let (record, mut bytes) =
-        (RecordHeader { length: 5, sequence: 18, synced: 16, kind: 9, slack: 0x810 }, Vec::new());
+    let record = RecordHeader { length: 5, sequence: 18, synced: 16, kind: 9, slack: 0x810 };
+    let mut bytes = Vec::new();
     record.encode(&[7; 32], b"hello", &mut bytes);
     assert_eq!(hex::encode(&bytes[24..28]), "09020100");
     assert_eq!((&bytes[48..53], &bytes[53..]), (&b"hello"[..], &[0; 3 + 0x810][..]));

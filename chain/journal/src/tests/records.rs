@@ -151,7 +151,8 @@ fn payloads_over_the_bound_and_impossible_options_are_refused() {
 
 #[test]
 fn a_record_that_is_longer_than_a_segment_starts_a_larger_one() {
-    let (disk, options) = (MemDisk::new(1), Options { record_bytes_max: 20_000, ..SMALL });
+    let disk = MemDisk::new(1);
+    let options = Options { record_bytes_max: 20_000, ..SMALL };
     let sizes = [10_000, 100, 2_000, 20_000];
     let (mut journal, _) = open_with(&disk, options).unwrap();
     let positions: Vec<_> =

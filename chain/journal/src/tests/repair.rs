@@ -89,9 +89,11 @@ fn a_segment_that_shrinks_in_an_open_journal_loses_only_the_records_after_the_cu
     // Segment 1 is closed, and segment 5 is being written. Each cut is in the segment's second record.
     for (first, kept_bytes) in [(0, 0), (0, 100), (40, 0), (40, 100)] {
         let (disk, records) = written();
-        let (intact, lost) = (&records[first], records[first + 1].position);
+        let intact = &records[first];
+        let lost = records[first + 1].position;
         let mut journal = open_damaged(&disk).unwrap();
-        let (path, cut) = (segment(lost.segment), lost.offset + kept_bytes);
+        let path = segment(lost.segment);
+        let cut = lost.offset + kept_bytes;
         disk.truncate(&path, cut);
         assert!(journal.reader().check_segment(lost.segment).unwrap_err().is_damage());
 
@@ -113,7 +115,8 @@ fn misplace(disk: &MemDisk, records: &[Entry], random: &mut impl FnMut(u64) -> u
     let number = closed(random);
     let first = &records[(number * 10 - 10 + random(10)) as usize];
     let record_bytes = crate::format::record_bytes(first.payload.len() as u64);
-    let (from, bytes) = (first.position.offset, (1 + random(3)) * record_bytes);
+    let from = first.position.offset;
+    let bytes = (1 + random(3)) * record_bytes;
     let bytes = bytes.min(SMALL.segment_bytes - from);
     let moved = disk.contents(&segment(number)).unwrap()[from as usize..][..bytes as usize].to_vec();
     disk.damage(&segment(number), from, &vec![0; moved.len()]).unwrap();

@@ -20,7 +20,8 @@ fn filled(disk: &MemDisk) -> Vec<Entry> {
 fn looked_through(disk: &MemDisk) -> (Vec<Entry>, Vec<Error>) {
     let operations = disk.operations();
     let survey = Survey::open(Arc::new(disk.clone()), Path::new(DIR), OWNER).unwrap();
-    let (mut entries, mut damage) = (Vec::new(), Vec::new());
+    let mut entries = Vec::new();
+    let mut damage = Vec::new();
     for found in survey {
         match found {
             Found::Record(entry) => entries.push(entry),

@@ -193,7 +193,8 @@ impl RunFile {
             path.insert(header.depth, (number, into.to_vec()));
             Ok(header)
         };
-        let (mut page, mut absent) = (PageReader::default(), Vec::new());
+        let mut page = PageReader::default();
+        let mut absent = Vec::new();
         for key in keys {
             self.descend(key, &mut page, &mut read)?;
             if !self.seek_exactly(key, &mut page)? {

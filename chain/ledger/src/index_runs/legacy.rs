@@ -113,7 +113,8 @@ pub(crate) fn migrate(store: &dyn Store) -> Result<(), StoreError> {
 /// Fails if the store is damaged or cannot be written.
 #[cfg(any(test, debug_assertions))]
 pub fn move_runs_to_table(store: &dyn Store) -> Result<(), StoreError> {
-    let (directory, manifest) = (RunDirectory::of(store)?, store.manifest());
+    let directory = RunDirectory::of(store)?;
+    let manifest = store.manifest();
     for run in manifest.stored() {
         let mut entries = Vec::new();
         RunFile::open(&directory, *run)?.walk(&mut |key, value| {

@@ -426,7 +426,8 @@ fn a_postponed_merge_is_logged_once() {
 #[test]
 fn a_manifest_with_a_gap_is_refused() {
     let rig = several();
-    let (height, whole) = (Height(rig.tip), rig.store.manifest());
+    let height = Height(rig.tip);
+    let whole = rig.store.manifest();
     whole.check(IndexLevel::Full, height).unwrap();
     assert!(whole.check(IndexLevel::Tx, height).is_err(), "an index too much");
     assert!(whole.check(IndexLevel::Full, height.next()).is_err());

@@ -78,7 +78,8 @@ pub(super) fn resolve(references: &[Reference], body: &[u8]) -> Option<Changes> 
 
 impl Reference {
     fn new(key: &StateKey, value: &StateValue, offset: usize, bytes: usize) -> Option<Self> {
-        let (offset, bytes) = (offset.try_into().ok()?, bytes.try_into().ok()?);
+        let offset = offset.try_into().ok()?;
+        let bytes = bytes.try_into().ok()?;
         Some(Self { key: key.clone(), value: with_bytes(value, &[])?, offset, bytes })
     }
 }

@@ -100,7 +100,8 @@ impl Encoder<'_> {
         references: &[Reference],
         others: &[Position],
     ) -> Result<Vec<Record>, LedgerError> {
-        let (Missing { height, place, .. }, Outcome { executed, result }) = (self.missing, self.outcome);
+        let Missing { height, place, .. } = self.missing;
+        let Outcome { executed, result } = self.outcome;
         let commit = CommitRef {
             height: *height,
             block: place.hash,
@@ -123,7 +124,8 @@ impl Encoder<'_> {
 
     /// Returns where all records but the last lay, given that they were appended directly before the commit.
     fn positions_of_changes(&self, records: &[Record]) -> Vec<Position> {
-        let (mut positions, mut at) = (Vec::new(), self.missing.place.commit);
+        let mut positions = Vec::new();
+        let mut at = self.missing.place.commit;
         for (.., payload) in records.iter().rev().skip(1) {
             let bytes = (RECORD_HEADER_BYTES + payload.len() as u64).next_multiple_of(8);
             at = match at.offset.checked_sub(bytes).filter(|offset| *offset >= SEGMENT_HEADER_BYTES) {

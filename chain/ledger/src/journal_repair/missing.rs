@@ -53,7 +53,8 @@ pub(super) fn blocks(
     segment: &mut SegmentRepair,
     pace: Pace<'_>,
 ) -> Result<Vec<Missing>, LedgerError> {
-    let (tip, mut missing) = (shared.tip().height, Vec::new());
+    let tip = shared.tip().height;
+    let mut missing = Vec::new();
     // A commit's changes lie between the previous commit and itself, but a body can be stored at any earlier time.
     let mut may_have_changes = true;
     for height in (first_committed_from(shared, number, tip)?.0..=tip.0).map(Height) {
@@ -62,7 +63,8 @@ pub(super) fn blocks(
         }
         rest(pace)?;
         let Some(place) = shared.block_place(height)? else { continue };
-        let (lacks_body, mut lacks_commit) = (segment.require(place.body), segment.require(place.commit));
+        let lacks_body = segment.require(place.body);
+        let mut lacks_commit = segment.require(place.commit);
         let mut commit = None;
         if may_have_changes && !lacks_commit {
             let found = match read_commit_of(&shared.journal, place.hash, place.commit) {
@@ -102,7 +104,8 @@ pub(super) fn lowest_usable_state(shared: &Shared, number: u64) -> Result<Height
 
 /// Returns the first kept block whose commit is in segment `number` or later, or else the height above `tip`.
 fn first_committed_from(shared: &Shared, number: u64, tip: Height) -> Result<Height, LedgerError> {
-    let (mut low, mut high) = (shared.shelf.first(), tip.next());
+    let mut low = shared.shelf.first();
+    let mut high = tip.next();
     while low < high {
         let middle = Height(low.0.midpoint(high.0));
         match shared.block_place(middle)? {

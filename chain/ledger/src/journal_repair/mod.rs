@@ -227,7 +227,8 @@ impl JournalRepair {
         states: Option<&mut PastStates<'_>>,
         pace: Pace<'_>,
     ) -> Result<(), Obstacle> {
-        let (height, mut asked) = (missing.height, 0);
+        let height = missing.height;
+        let mut asked = 0;
         let mut copy = downloads.next(missing, &mut asked, pace)?.ok_or(Obstacle::Unavailable(height))?;
         if missing.lacks_body {
             segment.supply(missing.place.body, BODY, &encode(&copy.block))?;
@@ -259,7 +260,8 @@ impl JournalRepair {
     /// Fails if a file cannot be read or deleted, or if `pace` cancels.
     pub fn set_aside_blocks(&mut self, pace: Pace<'_>) -> Result<Vec<UnverifiedBlock>, LedgerError> {
         self.genesis.take_if(|_| self.shared.shelf.is_pruned());
-        let (tip, durable) = (self.reader.tip().height, self.reader.durable_height());
+        let tip = self.reader.tip().height;
+        let durable = self.reader.durable_height();
         let set_aside =
             self.set_aside.take().map_or_else(|| SetAside::read(&self.repairer, tip, pace), Ok)?;
         let set_aside = self.set_aside.insert(set_aside);

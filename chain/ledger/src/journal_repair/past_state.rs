@@ -71,7 +71,9 @@ impl<'a> PastStates<'a> {
         certified: ResultHash,
         pace: Pace<'_>,
     ) -> Result<Outcome, Obstacle> {
-        let (shared, reader, height) = (self.shared, self.reader, block.header.height);
+        let shared = self.shared;
+        let reader = self.reader;
+        let height = block.header.height;
         let state = self.state_below(height, pace)?;
         // After damage in an earlier block, the state stays usable, so that it is not restored again for each block.
         let state = self.state.insert(state);

@@ -94,7 +94,8 @@ impl Segment {
 impl SetAside {
     /// Reads all segments that were set aside, to learn their heights. `tip` is the ledger's height.
     pub(super) fn read(repairer: &Repairer, tip: Height, pace: Pace<'_>) -> Result<Self, LedgerError> {
-        let (mut segments, mut last_commit) = (Vec::new(), Height::ZERO);
+        let mut segments = Vec::new();
+        let mut last_commit = Height::ZERO;
         let mut last_time = TimestampMs(0);
         for file in repairer.aside_segments()? {
             let Offsets { bodies, commits, last_time: time } = Offsets::read(&file, pace)?;

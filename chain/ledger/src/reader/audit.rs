@@ -56,8 +56,8 @@ impl Reader {
         let tip = self.tip();
         let light = self.audit_epochs(&tip, progress)?;
         self.audit_snapshots(&light)?;
-        let (next, threads) =
-            (AtomicU64::new(0), thread::available_parallelism().map_or(1, NonZero::get).min(THREADS));
+        let next = AtomicU64::new(0);
+        let threads = thread::available_parallelism().map_or(1, NonZero::get).min(THREADS);
         thread::scope(|scope| {
             let help = || self.audit_state(&next, &mut |_| ControlFlow::Continue(()));
             let helpers: Vec<_> =
@@ -78,7 +78,8 @@ impl Reader {
     /// # Errors
     /// Fails like [`Self::audit`].
     pub fn audit_certificates(&self, pace: Pace<'_>) -> Result<(), LedgerError> {
-        let (tip, progress) = (self.tip(), &mut |_| pace());
+        let tip = self.tip();
+        let progress = &mut |_| pace();
         let light = self.audit_epochs(&tip, progress)?;
         (self.first_block().0..=tip.height.0).try_for_each(|height| {
             tell(progress, 0)?;
@@ -130,7 +131,8 @@ impl Reader {
     /// that epoch.
     fn audit_snapshots(&self, light: &LightClient) -> Result<(), LedgerError> {
         for snapshot in self.shelf().good().iter().filter(|snapshot| snapshot.id.epoch <= light.epoch()) {
-            let (height, note) = (snapshot.id.height, &snapshot.note);
+            let height = snapshot.id.height;
+            let note = &snapshot.note;
             verify(light, &note.certified)?;
             let follow =
                 note.headers().zip(note.earlier.iter()).all(|(child, parent)| child.parent == parent.hash());
@@ -162,7 +164,8 @@ impl Reader {
         light: &LightClient,
         progress: Progress<'_>,
     ) -> Result<(), LedgerError> {
-        let (first, mut named) = (self.first_block().0, (tip.block, tip.result.hash()));
+        let first = self.first_block().0;
+        let mut named = (tip.block, tip.result.hash());
         if let Some(last) = self.certified(tip.height)? {
             verify(light, &last)?;
             require(

@@ -39,7 +39,9 @@ impl CommittedBlock {
     pub fn transaction(&self, index: u32) -> Option<TransactionRecord> {
         let at = index as usize;
         let (transaction, receipt) = self.block.transactions.get(at).zip(self.receipts.get(at))?;
-        let (height, transaction, receipt) = (self.block.header.height, transaction.clone(), receipt.clone());
+        let height = self.block.header.height;
+        let transaction = transaction.clone();
+        let receipt = receipt.clone();
         Some(TransactionRecord { height, index, transaction, receipt })
     }
 
@@ -58,7 +60,8 @@ impl CommittedBlock {
     /// result.
     #[must_use]
     pub fn prove_transaction(&self, index: u32) -> Option<TransactionProof> {
-        let (at, record) = (index as usize, self.transaction(index)?);
+        let at = index as usize;
+        let record = self.transaction(index)?;
         let ids: Vec<_> = self.block.transactions.iter().map(|transaction| transaction.id().0).collect();
         let receipts: Vec<_> = self.receipts.iter().map(Receipt::hash).collect();
         Some(TransactionProof {
@@ -94,7 +97,8 @@ impl RecentBlocks {
     /// Adds the newest block, and evicts the oldest ones that exceed the limits.
     pub(super) fn remember(&self, block: &Arc<CommittedBlock>) {
         let newest = (Arc::clone(block), weight(block));
-        let (mut blocks, mut bytes) = (self.0.lock(), 0);
+        let mut blocks = self.0.lock();
+        let mut bytes = 0;
         blocks.push_back(newest);
         let latest = blocks.iter().rev().take(CACHED_BLOCKS_MAX).take_while(|(_, of_one)| {
             bytes += of_one;

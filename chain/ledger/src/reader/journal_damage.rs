@@ -15,7 +15,8 @@ impl Reader {
     #[must_use]
     pub fn journal_damage(&self) -> JournalDamage {
         let reported = self.shared.repair.lock().clone();
-        let (segments, tip) = (self.shared.journal.damaged_segments(), self.tip().height);
+        let segments = self.shared.journal.damaged_segments();
+        let tip = self.tip().height;
         let obstacle = reported.obstacle.filter(|(segment, _)| segments.contains(segment));
         let last = reported.set_aside_up_to.max(reported.stored_up_to);
         JournalDamage {

@@ -186,7 +186,8 @@ impl Reader {
             return Ok(None);
         }
         // The last epoch that starts at or below the height.
-        let (mut epoch, mut above) = (Epoch::ZERO, tip.epoch.next());
+        let mut epoch = Epoch::ZERO;
+        let mut above = tip.epoch.next();
         while epoch.next() < above {
             let middle = Epoch(epoch.0.midpoint(above.0));
             match self.shared.epoch_start(middle)? {
@@ -294,7 +295,8 @@ impl Reader {
             Some((height, 0)) => (height.previous(), u32::MAX),
             Some((height, index)) => (height, index - 1),
         };
-        let (first, last) = (history_key(account, Height::ZERO, 0), history_key(account, last.0, last.1));
+        let first = history_key(account, Height::ZERO, 0);
+        let last = history_key(account, last.0, last.1);
         let mut places = BTreeSet::new();
         {
             let inner = self.shared.inner();

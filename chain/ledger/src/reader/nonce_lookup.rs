@@ -34,7 +34,8 @@ impl Reader {
     pub fn sent(&self, account: AccountId, nonce: Nonce) -> Result<Option<TransactionRecord>, LedgerError> {
         // The transaction lies between `low` and `high`, exclusive. Start at the top, because recent ones are
         // requested most.
-        let (mut low, mut high) = (Height::ZERO, self.tip().height.next());
+        let mut low = Height::ZERO;
+        let mut high = self.tip().height.next();
         let mut below = high;
         while low.next() < high {
             match self.look(account, nonce, low.next()..below)? {
@@ -50,7 +51,8 @@ impl Reader {
 
     /// Searches a range of heights from its end. No two steps of a search read the same block.
     fn look(&self, account: AccountId, nonce: Nonce, range: Range<Height>) -> Result<Look, LedgerError> {
-        let (mut passed, mut below) = (0, range.end);
+        let mut passed = 0;
+        let mut below = range.end;
         loop {
             let page = self.history(account, Some((below, 0)), PAGE)?;
             let mut heights: Vec<_> =
@@ -62,7 +64,8 @@ impl Reader {
                 let own = block.block.transactions.iter().map(|one| one.body()).zip(0u32..);
                 let mut own = own.filter(|(body, _)| body.account == account).peekable();
                 if own.peek().is_some() {
-                    let (mut found, mut latest) = (None, Nonce::ZERO);
+                    let mut found = None;
+                    let mut latest = Nonce::ZERO;
                     for (body, index) in own {
                         latest = latest.max(body.nonce);
                         found = found.or((body.nonce == nonce).then_some(index));

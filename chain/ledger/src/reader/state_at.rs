@@ -150,11 +150,13 @@ impl StateReader for StateAt {
 /// updates, and the balances that later blocks removed.
 impl Holdings for StateAt {
     fn held(&self, id: AccountId) -> Result<BTreeSet<AssetId>, StateError> {
-        let (first, last) = ([id.0, [0; 32]].concat(), [id.0, [0xff; 32]].concat());
+        let first = [id.0, [0; 32]].concat();
+        let last = [id.0, [0xff; 32]].concat();
         let asset = |key: &[u8]| key.get(32..).and_then(|asset| asset.try_into().ok()).map(AssetId);
         let mut assets = BTreeSet::new();
         {
-            let (first, last) = ((Table::Holdings, first.clone()), (Table::Holdings, last.clone()));
+            let first = (Table::Holdings, first.clone());
+            let last = (Table::Holdings, last.clone());
             let inner = self.shared.inner();
             for batch in inner.batches() {
                 assets.extend(batch.index_range(&first, &last).filter_map(|((_, key), _)| asset(key)));

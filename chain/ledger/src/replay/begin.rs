@@ -121,7 +121,8 @@ fn load(
         working.advance(row.length.into());
         Ok(pairs)
     };
-    let (rows, mut failed) = (snapshot.judge(file.table())?, None);
+    let rows = snapshot.judge(file.table())?;
+    let mut failed = None;
     let ranges = rows.iter().map_while(|row| load(row).map_err(|error| failed = Some(error)).ok());
     let tree = Tree::build(ranges.fuse().flatten()).map_err(StateError::from)?;
     failed.map_or(Ok(tree), Err)
@@ -137,11 +138,13 @@ fn index(
     watch: Watch<'_>,
 ) -> Result<Option<Applied>, LedgerError> {
     let mut applied = Applied { height: shelf.first().previous(), scan_from: journal.first(), index };
-    let (mut batch, mut body_above) = (Batch::new(applied, Tree::EMPTY, 0), None);
+    let mut batch = Batch::new(applied, Tree::EMPTY, 0);
+    let mut body_above = None;
     let mut entries = journal.scan(journal.first());
     while applied.height < snapshot.id.height {
         let Some(entry) = entries.next().transpose()? else { return Ok(None) };
-        let (position, next) = (entry.position, applied.height.next());
+        let position = entry.position;
+        let next = applied.height.next();
         if entry.kind == journal_records::BODY
             && front::<Header>(&entry.payload, position)?.height > snapshot.id.height
         {

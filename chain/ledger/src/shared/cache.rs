@@ -59,8 +59,15 @@ struct Slot<V> {
 
 impl<V: Keyed> Cache<V> {
     pub(crate) fn new(bytes_max: usize) -> Self {
-        let (places, hashes) = (HashTable::new(), DefaultHashBuilder::default());
-        Self { places, hashes, slots: Slots::new(), hand: 0, bytes: 0, bytes_max }
+        let places = HashTable::new();
+        Self {
+            places,
+            hashes: DefaultHashBuilder::default(),
+            slots: Slots::new(),
+            hand: 0,
+            bytes: 0,
+            bytes_max,
+        }
     }
 
     fn place(&self, hash: u64, key: &V::Key) -> Option<usize> {
@@ -77,7 +84,8 @@ impl<V: Keyed> Cache<V> {
 
     /// Inserts a value of size `bytes`, replacing any value with the same key.
     pub(crate) fn insert(&mut self, value: V, bytes: usize) {
-        let (hash, bytes) = (self.hashes.hash_one(value.key()), bytes + V::OVERHEAD_BYTES);
+        let hash = self.hashes.hash_one(value.key());
+        let bytes = bytes + V::OVERHEAD_BYTES;
         if let Some(at) = self.place(hash, value.key()) {
             self.put(at, Slot { hash, value, bytes, used: true });
         } else if bytes <= self.bytes_max {

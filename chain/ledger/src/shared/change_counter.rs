@@ -42,7 +42,8 @@ mod tests {
 
     #[test]
     fn so_many_heights_are_known() {
-        let (mut changed, last) = (ChangedBytes::default(), HEIGHTS_MAX as u64 + 5);
+        let mut changed = ChangedBytes::default();
+        let last = HEIGHTS_MAX as u64 + 5;
         (5..=last).for_each(|height| changed.push(Height(height), 2 * height));
         let known = [4, 5, 6, last, last + 1].map(|height| changed.at(Height(height)));
         assert_eq!(known, [None, None, Some(12), Some(2 * last), None]);

@@ -70,7 +70,8 @@ fn tree_bytes(keys: u64, changes: usize) -> usize {
 pub(super) fn whole_tree_bytes(keys: u64) -> u64 {
     // Keys are hashes, so the nodes of a level split at about the same time: while their mean size goes from three quarters to
     // five quarters of a full leaf.
-    let (first, span) = (LEAF_KEYS_MAX as u64 * 3 / 4, LEAF_KEYS_MAX as u64 / 2);
+    let first = LEAF_KEYS_MAX as u64 * 3 / 4;
+    let span = LEAF_KEYS_MAX as u64 / 2;
     let widths = std::iter::successors(Some(1u64), |width| width.checked_mul(16));
     let levels = widths.take_while(|width| keys / width >= first);
     levels.map(|width| ((keys - width * first) / span).min(width)).sum::<u64>() * INNER_NODE_BYTES as u64
@@ -154,7 +155,8 @@ impl History {
         first: &KeyHash,
         last: &KeyHash,
     ) -> impl Iterator<Item = &Before> {
-        let (first, last) = (*first, *last);
+        let first = *first;
+        let last = *last;
         self.above(height).rev().flat_map(move |past| past.range(&first, &last))
     }
 

@@ -137,7 +137,8 @@ impl Shared {
         options: LedgerOptions,
     ) -> Self {
         let tip = Arc::new(tip);
-        let (value_bytes, leaf_bytes) = (options.value_cache_bytes(), options.leaf_cache_bytes());
+        let value_bytes = options.value_cache_bytes();
+        let leaf_bytes = options.leaf_cache_bytes();
         let inner = Inner {
             history: History::new(Arc::clone(&tip), tree, options.states()),
             changed: ChangedBytes::default(),
@@ -329,7 +330,8 @@ impl Shared {
     /// Makes a commit visible to readers atomically.
     pub(super) fn publish(&self, new: Publication<'_>) {
         let Publication { commit, runs, version, tree, before, tip, applied, journal_bytes } = new;
-        let (tip, changed) = (Arc::new(tip), changed_bytes(version.changes()));
+        let tip = Arc::new(tip);
+        let changed = changed_bytes(version.changes());
         let mut inner = self.inner();
         let inner = &mut *inner;
         inner.unsynced += 1;
@@ -337,7 +339,8 @@ impl Shared {
         inner.changed.push(tip.height, changed);
         let batch = inner.active.get_or_insert_with(|| Batch::new(applied, tree.clone(), journal_bytes));
         (batch.applied, batch.tree, batch.journal_bytes) = (applied, tree.clone(), journal_bytes);
-        let (mut old_bytes, mut removed) = (0, Vec::new());
+        let mut old_bytes = 0;
+        let mut removed = Vec::new();
         batch.set(version.changes(), version.places().iter().copied());
         for ((_, entry), (_, old)) in version.hashed().zip(&before) {
             inner.values.insert(entry.clone(), weight(entry));

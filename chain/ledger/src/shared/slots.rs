@@ -63,7 +63,8 @@ mod tests {
 
     #[test]
     fn it_behaves_like_a_vector_and_releases_empty_chunks() {
-        let (mut slots, mut model) = (Slots::new(), Vec::from_iter(0..3 * CHUNK_ITEMS + 1));
+        let mut slots = Slots::new();
+        let mut model = Vec::from_iter(0..3 * CHUNK_ITEMS + 1);
         for item in &model {
             slots.push(*item);
         }

@@ -174,7 +174,8 @@ impl Upkeep {
     /// # Errors
     /// Fails on an I/O error that is not damage, such as a resource shortage.
     pub fn scrub(&mut self) -> Result<bool, LedgerError> {
-        let (shelf, (height, next)) = (&self.shared.shelf, std::mem::take(&mut self.scrubbed));
+        let shelf = &self.shared.shelf;
+        let (height, next) = std::mem::take(&mut self.scrubbed);
         let Some(snapshot) = shelf.good().into_iter().find(|snapshot| snapshot.id.height >= height) else {
             return Ok(false);
         };

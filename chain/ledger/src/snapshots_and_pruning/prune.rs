@@ -30,14 +30,16 @@ pub(super) struct Pruning {
 
 impl Pruning {
     pub(super) fn new(ledger: &Ledger) -> Self {
-        let (journal, write_behind) = (ledger.journal.pruner(), Arc::clone(&ledger.write_behind));
+        let journal = ledger.journal.pruner();
+        let write_behind = Arc::clone(&ledger.write_behind);
         Self { journal, write_behind, highest: BTreeMap::new(), seen: Height::ZERO, swept: Height(1) }
     }
 }
 
 impl Upkeep {
     pub(super) fn prune(&mut self, older: Option<&Snapshot>, pace: Pace<'_>) -> Result<(), LedgerError> {
-        let (shelf, older) = (&self.shared.shelf, older.filter(|_| !self.options.is_archive()));
+        let shelf = &self.shared.shelf;
+        let older = older.filter(|_| !self.options.is_archive());
         let applied = self.shared.store.applied().filter(|_| older.is_some() || shelf.is_pruned());
         let Some(applied) = applied else { return Ok(()) };
         for height in (self.pruning.seen.next().max(shelf.first()).0..=applied.height.0).map(Height) {
@@ -50,7 +52,8 @@ impl Upkeep {
         if let Some(older) = older {
             self.raise_first_block(older.id.height, applied.height)?;
         }
-        let (first, pruning) = (shelf.first(), &mut self.pruning);
+        let first = shelf.first();
+        let pruning = &mut self.pruning;
         pruning.highest.retain(|_, highest| *highest >= first);
         // The checkpoint's journal position precedes the bodies of all later blocks, committed or not.
         let body = pruning.highest.keys().next().map(|segment| Position::start_of(*segment));
@@ -72,7 +75,8 @@ impl Upkeep {
     /// Returns the first block to keep, which is raised no further than `limit`. It rises only to a height
     /// that frees a journal segment, or to the older of the two kept state snapshots.
     pub(super) fn first_to_keep(&self, older: Height, limit: Height) -> Result<Height, LedgerError> {
-        let (tip, mut first) = (self.reader.tip(), self.reader.first_block());
+        let tip = self.reader.tip();
+        let mut first = self.reader.first_block();
         let counted = Height(tip.height.next().0.saturating_sub(self.options.retain_blocks.unwrap_or(0)));
         let steps: BTreeSet<_> =
             self.pruning.highest.values().map(|last| last.next()).chain([older]).collect();

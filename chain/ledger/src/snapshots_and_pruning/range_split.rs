@@ -23,7 +23,8 @@ pub(super) struct RangeSplitter {
 
 impl RangeSplitter {
     pub(super) fn new(file: File, bytes_max: usize) -> Self {
-        let (open, bytes_max) = (vec![Prefix::ROOT], bytes_max.min(RANGE_BYTES_MAX) as u64);
+        let open = vec![Prefix::ROOT];
+        let bytes_max = bytes_max.min(RANGE_BYTES_MAX) as u64;
         Self {
             file,
             rows: Vec::new(),
@@ -69,7 +70,8 @@ impl RangeSplitter {
         } else if below > 0 {
             let (pairs, entries): (Vec<_>, Vec<_>) =
                 self.held.drain(..below).map(|(item, _)| (item.pair, item.bytes)).unzip();
-            let (offset, bytes) = (self.written, entries.concat());
+            let offset = self.written;
+            let bytes = entries.concat();
             self.file.write(offset, &bytes)?;
             self.rows.push(Row {
                 prefix,
@@ -112,10 +114,11 @@ mod tests {
         for item in &items {
             splitter.push(item.clone()).unwrap();
         }
-        let (rows, root) =
-            (splitter.finish().unwrap().1, Tree::build(items.iter().map(|item| item.pair)).unwrap().root());
+        let rows = splitter.finish().unwrap().1;
+        let root = Tree::build(items.iter().map(|item| item.pair)).unwrap().root();
         let check = |rows: &[Row]| {
-            let (bytes, ranges) = (rows.iter().map(|row| u64::from(row.length)).sum(), rows.len() as u32);
+            let bytes = rows.iter().map(|row| u64::from(row.length)).sum();
+            let ranges = rows.len() as u32;
             let id = BaseId {
                 height: Height(1),
                 epoch: Epoch(0),

@@ -41,8 +41,10 @@ impl Upkeep {
     /// Creates the state snapshot at the height at which it became due, starting from the snapshot `before`
     /// or from genesis.
     pub(super) fn make(&self, before: Option<&Snapshot>, pace: Pace<'_>) -> Result<(), LedgerError> {
-        let (shelf, Stretch { last: height, changed, .. }) = (&self.shared.shelf, self.counted);
-        let (note, ends) = (self.note(height)?, self.ends(height)?);
+        let shelf = &self.shared.shelf;
+        let Stretch { last: height, changed, .. } = self.counted;
+        let note = self.note(height)?;
+        let ends = self.ends(height)?;
         let working =
             shelf.begin(Task::Making, height, changed + before.map_or(0, |snapshot| snapshot.id.bytes));
         let mut sorted = self.sort(&working, pace)?;

@@ -23,7 +23,8 @@ impl Upkeep {
         self.shared.shelf.trim(durable)?;
         let mut good = self.shared.shelf.good();
         good.retain(|snapshot| snapshot.id.height <= durable);
-        let (newer, older) = (good.pop(), good.pop());
+        let newer = good.pop();
+        let older = good.pop();
         self.prune(older.as_deref(), pace)?;
         self.genesis.take_if(|_| self.shared.shelf.is_pruned());
         let (after, bytes) = match (&newer, &self.genesis) {

@@ -52,7 +52,9 @@ impl Sorter {
     }
 
     fn spill(&mut self, pace: Pace<'_>) -> Result<(), LedgerError> {
-        let (mut run, mut chunk, mut bytes) = (Run::default(), Vec::new(), 0);
+        let mut run = Run::default();
+        let mut chunk = Vec::new();
+        let mut bytes = 0;
         while let Some(change) = self.held.pop_first() {
             bytes += weight(change.1.as_ref());
             chunk.push(change);

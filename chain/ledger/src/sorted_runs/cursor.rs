@@ -105,7 +105,8 @@ impl<'a, P: Pages> ReverseCursor<'a, P> {
     pub fn seek(run: &'a P, key: &[u8]) -> Result<Self, P::Error> {
         let mut page = PageReader::default();
         let number = run.find(key, &mut page)?;
-        let (keys, entries) = (Vec::with_capacity(16 * 1024), Vec::with_capacity(512));
+        let keys = Vec::with_capacity(16 * 1024);
+        let entries = Vec::with_capacity(512);
         let mut cursor = Self { run, number, page, keys, entries };
         cursor.decode(Some(key))?;
         cursor.leave_exhausted_page()?;

@@ -180,7 +180,8 @@ impl PageReader {
             if entry.shared > equal {
                 continue;
             }
-            let (rest, wanted) = (&self.content[entry.rest], &key[entry.shared..]);
+            let rest = &self.content[entry.rest];
+            let wanted = &key[entry.shared..];
             let common = common_length(rest, wanted);
             if rest.get(common) >= wanted.get(common) {
                 self.key = [&key[..entry.shared], rest].concat();

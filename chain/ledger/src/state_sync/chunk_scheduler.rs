@@ -284,7 +284,8 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
             self.blame(peer, "the peer offers a different state snapshot for this height".into());
         }
         self.shelf.blame(self.blamed);
-        let (header, height) = (chunk_writer.header().clone(), self.choice.id.height);
+        let header = chunk_writer.header().clone();
+        let height = self.choice.id.height;
         chunk_writer.finish(false, pace)?;
         if !self.choice.leaps {
             return Ok(Ok(()));

@@ -39,7 +39,8 @@ impl<'a> ChunkWriter<'a> {
             shelf.remove(id.height)?;
         }
         shelf.sweep(Some(id.height))?;
-        let (there, bytes) = (shelf.directory.open(Kind::Snapshot, id.height.0)?, file_bytes(&id));
+        let there = shelf.directory.open(Kind::Snapshot, id.height.0)?;
+        let bytes = file_bytes(&id);
         let had = there.as_ref().map_or(Ok(0), |file| file.len())?;
         let needed = bytes.saturating_sub(had).saturating_add(reserve_bytes.saturating_mul(2));
         if had < bytes && shelf.directory.free_bytes()? < needed {
@@ -50,7 +51,8 @@ impl<'a> ChunkWriter<'a> {
         let file = there.map_or_else(|| shelf.directory.create(Kind::Snapshot, id.height.0, bytes), Ok)?;
         let mut file =
             SnapshotFile { file, chain: shelf.chain(), id, root: note.certified.result.state_root };
-        let (mut missing, mut lacking) = (BTreeSet::new(), 0);
+        let mut missing = BTreeSet::new();
+        let mut lacking = 0;
         for (index, row) in (0..).zip(&rows) {
             if is_new || file.items(row).is_err() {
                 missing.insert(index);

@@ -58,7 +58,8 @@ impl SnapshotVerifier {
 
     /// Returns the next request to send, or `None` once the state snapshot's table of chunks is verified.
     pub(crate) fn wants(&self) -> Option<Ask> {
-        let (height, rows) = (self.id.height, self.rows.len() as u32);
+        let height = self.id.height;
+        let rows = self.rows.len() as u32;
         match (&self.note, self.trust, &self.trusted) {
             (None, ..) if self.light.epoch() < self.id.epoch => Some(Ask::Ends(self.light.epoch())),
             (None, ..) => Some(Ask::Note(height)),

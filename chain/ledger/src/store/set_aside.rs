@@ -122,9 +122,10 @@ mod tests {
             std::fs::create_dir(copy).unwrap();
             std::fs::File::create(copy.join("db")).unwrap().set_len(bytes).unwrap();
         }
-        let (journal_disk, directory) = (MemDisk::new(0), Path::new("/journal"));
-        let (owner, options) =
-            (Owner::Chain(ChainId([7; 32])), Options { segment_bytes: 512 * 1024, record_bytes_max: 1024 });
+        let journal_disk = MemDisk::new(0);
+        let directory = Path::new("/journal");
+        let owner = Owner::Chain(ChainId([7; 32]));
+        let options = Options { segment_bytes: 512 * 1024, record_bytes_max: 1024 };
         let (mut journal, _) =
             Journal::open(Arc::new(journal_disk.clone()), directory, owner, options).unwrap();
         let reader = journal.reader();

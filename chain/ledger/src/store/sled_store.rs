@@ -390,7 +390,8 @@ impl Drop for SledStore {
         let flushed = self.database().map(|database| guarded(|| database.flush().map_err(failed)));
         let flushed = flushed.map(|flushed| flushed.and_then(|_| self.raise_floor()));
         self.waker.stop();
-        let (tables, database) = (std::mem::take(&mut self.tables), self.database.take());
+        let tables = std::mem::take(&mut self.tables);
+        let database = self.database.take();
         let closed = guarded::<_, StoreError>(|| {
             drop((tables, database));
             Ok(())

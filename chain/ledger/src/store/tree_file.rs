@@ -76,7 +76,8 @@ impl TreeFile {
         }
         let applied = Applied::deserialize_reader(&mut from)?;
         let tree = Tree::load(&mut from)?;
-        let (sum, mut found) = (from.hasher.finalize(), [0; 32]);
+        let sum = from.hasher.finalize();
+        let mut found = [0; 32];
         from.inner.read_exact(&mut found)?;
         let ended = from.inner.read(&mut [0])? == 0;
         if sum == found && ended { Ok(Self { applied, tree }) } else { Err(damaged()) }

@@ -74,7 +74,8 @@ mod tests {
     /// Builds blocks of 0 to 11 index rows, and one map with the same rows. An account's keys share its id as
     /// a prefix, and ascend by height.
     fn both() -> (Entered, BTreeMap<RunKey, RunValue>) {
-        let (mut entered, mut all) = (Entered::default(), BTreeMap::new());
+        let mut entered = Entered::default();
+        let mut all = BTreeMap::new();
         for height in 0..30u8 {
             let row = |at: u8| {
                 let key = match at % 2 {
@@ -113,7 +114,8 @@ mod tests {
         let mut expected: Vec<Row> = all.into_iter().collect();
         expected.sort_by_key(|(row, _)| (row.index, row.key.to_vec()));
         for slice in [1, 7, expected.len(), usize::MAX] {
-            let (mut taken, mut written) = (Taken::default(), Vec::new());
+            let mut taken = Taken::default();
+            let mut written = Vec::new();
             for _ in 0..=expected.len() / slice + 1 {
                 written.extend(entered.rest(&mut taken).take(slice).cloned());
             }

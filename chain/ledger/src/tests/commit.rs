@@ -5,7 +5,8 @@ use super::*;
 /// Executes a chain of three blocks without committing them.
 fn three(ledger: &mut Ledger) -> [(Block, BlockResult); 3] {
     let tip = ledger.tip().clone();
-    let (mut parent, mut result) = (tip.block, tip.result);
+    let mut parent = tip.block;
+    let mut result = tip.result;
     [1, 2, 3].map(|height| {
         let block = block(height, parent, &result);
         result = ledger.execute(&block).unwrap().result;
@@ -108,7 +109,8 @@ fn another_result_than_the_own_one_is_told_apart() {
 #[test]
 fn r47b_only_the_last_settled_block_may_be_lost_and_the_store_is_never_ahead() {
     for synced in [false, true] {
-        let (disk, store) = (MemDisk::new(70), MemoryStore::default());
+        let disk = MemDisk::new(70);
+        let store = MemoryStore::default();
         let Opened { mut ledger, reader, .. } = memory(&disk, &store).unwrap();
         for height in 1..=5 {
             let next = block(height, ledger.tip().block, &ledger.tip().result.clone());
@@ -134,10 +136,12 @@ fn r47b_only_the_last_settled_block_may_be_lost_and_the_store_is_never_ahead() {
 
 #[test]
 fn fetched_blocks_share_syncs_and_the_store_never_holds_what_the_journal_loses() {
-    let (disk, store) = (MemDisk::new(90), MemoryStore::default());
+    let disk = MemDisk::new(90);
+    let store = MemoryStore::default();
     let mut opened = memory(&disk, &store).unwrap();
     for height in 1..=70 {
-        let (tip, ledger) = (opened.reader.tip(), &mut opened.ledger);
+        let tip = opened.reader.tip();
+        let ledger = &mut opened.ledger;
         let next = block(height, tip.block, &tip.result);
         let result = ledger.execute(&next).unwrap().result;
         ledger.settle_fetched(next.hash(), List::default(), certify(&next, &result)).unwrap();

@@ -51,7 +51,8 @@ fn compacting(mut opened: Opened) -> Ledger {
 }
 
 fn in_memory(disk: &MemDisk, segments: Options) -> Opened {
-    let (disk, store) = (Arc::new(disk.clone()), Box::new(MemoryStore::default()));
+    let disk = Arc::new(disk.clone());
+    let store = Box::new(MemoryStore::default());
     LedgerOptions { segments, ..manual() }.open_with(disk, Path::new("/journal"), store, &genesis()).unwrap()
 }
 
@@ -111,7 +112,8 @@ fn long_values_are_stored_once_and_every_reader_of_changes_finds_them() {
 
 #[test]
 fn a_long_commit_has_references_unless_they_would_overfill_its_last_record() {
-    let (disk, segments) = (MemDisk::new(1), Options { record_bytes_max: 8 * 1024, ..SMALL });
+    let disk = MemDisk::new(1);
+    let segments = Options { record_bytes_max: 8 * 1024, ..SMALL };
     let mut ledger = compacting(in_memory(&disk, segments));
     let mut found = Vec::new();
     for senders in [5, 15] {
@@ -134,7 +136,9 @@ fn a_long_commit_has_references_unless_they_would_overfill_its_last_record() {
 #[test]
 fn deployed_code_is_referenced_unless_the_constructor_altered_it() {
     let ledger = in_memory(&MemDisk::new(1), SMALL).ledger;
-    let (address, hash, code) = (Address([1; 20]), Word([2; 32]), random::<CODE_BYTES_MAX>(1, 2_000));
+    let address = Address([1; 20]);
+    let hash = Word([2; 32]);
+    let code = random::<CODE_BYTES_MAX>(1, 2_000);
     let input = Bytes::new([&[0x60; 40][..], &code, &[0; 32]].concat()).unwrap();
     let deploy =
         signed(&ledger, 1, vec![Instruction::CallContract { address, value: Amount(0), gas: 1, input }]);
@@ -168,14 +172,17 @@ fn nothing_is_compacted_while_compaction_is_off() {
 
 #[test]
 fn the_thread_compresses_old_and_new_segments_and_the_tools_read_them() {
-    let (data, restored) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
-    let (data, progress) = (data.path(), &mut |_, _, _| go_on());
+    let data = tempfile::tempdir().unwrap();
+    let restored = tempfile::tempdir().unwrap();
+    let data = data.path();
+    let progress = &mut |_, _, _| go_on();
     close_a_segment(&mut on_disk(data).ledger);
     let mut ledger = compacting(
         LedgerOptions { segments: SMALL, ..LedgerOptions::default() }.open(data, &genesis()).unwrap(),
     );
     close_a_segment(&mut ledger);
-    let (reader, tip) = (ledger.reader(), ledger.tip().height);
+    let reader = ledger.reader();
+    let tip = ledger.tip().height;
     let mut backup = Vec::new();
     let mut is_compressed = false;
     while !is_compressed {

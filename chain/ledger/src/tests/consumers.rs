@@ -130,7 +130,8 @@ fn one_damaged_copy_loses_no_consumer_and_two_do_not_prevent_opening() {
 #[test]
 fn the_directory_appears_with_the_first_consumer_and_survives_tools_and_a_replaced_ledger() {
     let home = tempfile::tempdir().unwrap();
-    let (data, genesis) = (home.path().join("data"), genesis());
+    let data = home.path().join("data");
+    let genesis = genesis();
     let go_on = &mut |_, _, _| ControlFlow::Continue(());
     let opened = with_blocks(manual().open(&data, &genesis).unwrap(), 3);
     opened.reader.consumers().flush().unwrap();

@@ -7,7 +7,8 @@ use crate::fixture::without_threads;
 
 #[test]
 fn opening_takes_the_kept_tree_and_reads_the_state_when_it_does_not_fit() {
-    let (disk, store) = (MemDisk::new(56), MemoryStore::default());
+    let disk = MemDisk::new(56);
+    let store = MemoryStore::default();
     let mut opened = memory(&disk, &store).unwrap();
     assert!(!opened.report.from_kept_tree);
     committed_to(&mut opened.ledger, 30);
@@ -43,7 +44,8 @@ fn opening_takes_the_kept_tree_and_reads_the_state_when_it_does_not_fit() {
 /// A saved Merkle tree of another state is rejected by its root, even with a valid checksum.
 #[test]
 fn a_kept_tree_of_another_state_is_not_believed() {
-    let (disk, store) = (MemDisk::new(57), MemoryStore::default());
+    let disk = MemDisk::new(57);
+    let store = MemoryStore::default();
     let mut opened = memory(&disk, &store).unwrap();
     committed_to(&mut opened.ledger, 10);
     let old = opened.ledger.version.tree().clone();
@@ -60,7 +62,8 @@ fn a_kept_tree_of_another_state_is_not_believed() {
 
 #[test]
 fn damage_found_while_running_stops_the_ledger_and_the_next_opening_mends_it() {
-    let (disk, store) = (MemDisk::new(58), MemoryStore::default());
+    let disk = MemDisk::new(58);
+    let store = MemoryStore::default();
     let mut opened = with(&disk, &store, LedgerOptions { cache_bytes: 0, ..manual() }).unwrap();
     committed_to(&mut opened.ledger, 8);
     opened.ledger.checkpoint().unwrap();
@@ -106,7 +109,8 @@ fn scrubbed(ledger: &Ledger) -> Result<(), LedgerError> {
 
 #[test]
 fn a_scrub_comes_to_its_end_beside_commits_and_says_how_far_it_is() {
-    let (disk, store) = (MemDisk::new(62), MemoryStore::default());
+    let disk = MemDisk::new(62);
+    let store = MemoryStore::default();
     let mut opened = memory(&disk, &store).unwrap();
     committed_to(&mut opened.ledger, 10);
     assert_eq!(opened.reader.scrub(), ScrubStatus::default());
@@ -135,10 +139,12 @@ fn a_scrub_finds_damage_wherever_it_is() {
     let holding = StateValue::Balance(Holding { amount: Amount(5), frozen: false });
     genesis.entries.insert(StateKey::Balance(id(50), AssetId([9; 32])), holding);
     for (number, harm) in harms.into_iter().enumerate() {
-        let (disk, store) = (MemDisk::new(63), MemoryStore::default());
+        let disk = MemDisk::new(63);
+        let store = MemoryStore::default();
         let segments = Options { segment_bytes: 512 * 1024, record_bytes_max: 500 * 1024 };
         let open = || {
-            let (disk, store) = (Arc::new(disk.clone()), Box::new(store.clone()));
+            let disk = Arc::new(disk.clone());
+            let store = Box::new(store.clone());
             LedgerOptions { segments, ..manual() }
                 .open_with(disk, Path::new("/journal"), store, &genesis)
                 .unwrap()
@@ -163,7 +169,8 @@ fn a_scrub_finds_damage_wherever_it_is() {
 #[test]
 fn a_scrub_reads_every_index_file() {
     for index in [Index::Transactions, Index::History] {
-        let (disk, store) = (MemDisk::new(67), MemoryStore::default());
+        let disk = MemDisk::new(67);
+        let store = MemoryStore::default();
         let mut opened = memory(&disk, &store).unwrap();
         // The index needs more than its root page, which is never read again.
         committed_to(&mut opened.ledger, 100);
@@ -267,7 +274,8 @@ fn rot_in_the_files_of_sled_is_found_by_opening_or_scrub_and_mended() {
 #[test]
 fn what_a_store_lost_is_never_not_found() {
     type Read = fn(&Opened) -> Result<(), LedgerError>;
-    let (disk, store) = (MemDisk::new(64), MemoryStore::default());
+    let disk = MemDisk::new(64);
+    let store = MemoryStore::default();
     let mut opened = memory(&disk, &store).unwrap();
     committed_to(&mut opened.ledger, 80);
     opened.ledger.checkpoint().unwrap();
@@ -300,7 +308,8 @@ fn what_a_store_lost_is_never_not_found() {
 
 #[test]
 fn a_full_disk_under_the_index_files_is_no_damage() {
-    let (disk, store) = (MemDisk::new(70), MemoryStore::default());
+    let disk = MemDisk::new(70);
+    let store = MemoryStore::default();
     let mut opened = memory(&disk, &store).unwrap();
     committed_to(&mut opened.ledger, 8);
     store.disk.fail_writes_after(Some(0));
@@ -337,7 +346,8 @@ fn an_account_holds_what_it_says() {
 /// A stale value with a valid checksum, as in a page that lost its last changes, is detected.
 #[test]
 fn an_older_value_is_not_taken_for_the_state() {
-    let (disk, store) = (MemDisk::new(66), MemoryStore::default());
+    let disk = MemDisk::new(66);
+    let store = MemoryStore::default();
     let mut opened = memory(&disk, &store).unwrap();
     committed_to(&mut opened.ledger, 5);
     opened.ledger.checkpoint().unwrap();
@@ -359,7 +369,8 @@ fn an_older_value_is_not_taken_for_the_state() {
 fn runs_are_whole_after_every_crash_and_change_of_the_index() {
     use IndexLevel::{Full, None, Tx};
     for seed in 0..40u64 {
-        let (disk, store) = (MemDisk::new(seed), MemoryStore::default());
+        let disk = MemDisk::new(seed);
+        let store = MemoryStore::default();
         let mut height = 0;
         for (life, index) in [Full, Full, Tx, Full, None, None, Tx, Full].into_iter().enumerate() {
             let mut opened = with(&disk, &store, LedgerOptions { index, ..manual() }).unwrap();

@@ -93,7 +93,8 @@ fn r46b_a_change_that_fails_makes_its_block_invalid() {
 
 #[test]
 fn r46b_a_consensus_key_is_seated_once() {
-    let (disk, store) = (MemDisk::new(42), MemoryStore::default());
+    let disk = MemDisk::new(42);
+    let store = MemoryStore::default();
     let mut opened = memory(&disk, &store).unwrap();
     commit_change(&mut opened.ledger, None, Some((4, 4))).unwrap();
     assert_eq!(*opened.ledger.tip().validators, validator_set(5));
@@ -118,7 +119,8 @@ fn epochs(reader: &Reader) -> Vec<String> {
 
 #[test]
 fn epochs_are_read_back_after_any_loss_of_the_store() {
-    let (disk, store) = (MemDisk::new(44), MemoryStore::default());
+    let disk = MemDisk::new(44);
+    let store = MemoryStore::default();
     let mut opened = memory(&disk, &store).unwrap();
     let ends = [3, 4, 9, 12];
     for height in 1..=14 {
@@ -175,7 +177,8 @@ fn epochs_are_read_back_after_any_loss_of_the_store() {
 
 #[test]
 fn a_tip_that_ended_its_epoch_is_found_again() {
-    let (disk, store) = (MemDisk::new(45), MemoryStore::default());
+    let disk = MemDisk::new(45);
+    let store = MemoryStore::default();
     let mut opened = memory(&disk, &store).unwrap();
     commit_next(&mut opened.ledger).unwrap();
     commit_change(&mut opened.ledger, None, Some((4, 4))).unwrap();
@@ -196,15 +199,16 @@ fn a_tip_that_ended_its_epoch_is_found_again() {
 
 #[test]
 fn a_recorded_block_of_another_epoch_is_damage() {
-    let (disk, store) = (MemDisk::new(46), MemoryStore::default());
+    let disk = MemDisk::new(46);
+    let store = MemoryStore::default();
     let mut opened = memory(&disk, &store).unwrap();
     let ledger = &mut opened.ledger;
     let tip = ledger.tip().clone();
     let odd = in_epoch(1, block(1, tip.block, &tip.result));
     let executed = ledger.execute(&odd).unwrap();
     let overlay = &ledger.overlays[&odd.hash()];
-    let (receipts, changes) =
-        (overlay.receipts.clone(), quorate_types::state::Changes::clone(overlay.version.changes()));
+    let receipts = overlay.receipts.clone();
+    let changes = quorate_types::state::Changes::clone(overlay.version.changes());
     let record = journal_records::CommitRecord {
         height: Height(1),
         block: odd.hash(),

@@ -45,7 +45,8 @@ fn reward(state: &impl StateReader) -> u128 {
 }
 
 fn in_memory(disk: &MemDisk, executor: Arc<dyn BlockExecutor>) -> Opened {
-    let (disk, store) = (Arc::new(disk.clone()), Box::new(MemoryStore::default()));
+    let disk = Arc::new(disk.clone());
+    let store = Box::new(MemoryStore::default());
     let segments = Options { segment_bytes: 512 * 1024, record_bytes_max: 500 * 1024 };
     let setup = LedgerOptions { segments, ..manual() }.with_executor(executor);
     setup.open_with(disk, Path::new("/journal"), store, &genesis()).unwrap()
@@ -113,7 +114,8 @@ fn an_archive_is_imported_only_with_the_executor_of_its_chain() {
 #[test]
 fn verification_and_restoring_execute_with_the_given_executor() {
     let home = tempfile::tempdir().unwrap();
-    let (data, genesis) = (home.path().join("data"), genesis());
+    let data = home.path().join("data");
+    let genesis = genesis();
     drop(with_three_blocks(manual().with_executor(Arc::new(Rewarding)).open(&data, &genesis).unwrap()));
     assert_eq!(repair_index(&data, &genesis, &mut go_on).unwrap().tip, Height(3));
 
@@ -124,7 +126,8 @@ fn verification_and_restoring_execute_with_the_given_executor() {
 
     let mut backup = Vec::new();
     create_backup(&data, &genesis, &mut backup, &mut go_on).unwrap();
-    let (native, custom) = (home.path().join("native"), home.path().join("custom"));
+    let native = home.path().join("native");
+    let custom = home.path().join("custom");
     assert!(restore(&native, backup.as_slice()).is_err());
     let executor = Arc::new(Rewarding);
     let restored =

@@ -18,7 +18,8 @@ fn empty() -> Ledger {
 /// Returns a ledger that lacks the last two of `count` blocks, and all the blocks as another ledger has
 /// committed them.
 fn behind(count: usize) -> (Ledger, Vec<PastBlock>) {
-    let (mut ahead, mut behind) = (empty(), empty());
+    let mut ahead = empty();
+    let mut behind = empty();
     (2..count).for_each(|_| drop(commit_next(&mut behind).unwrap()));
     let past = |_| {
         let CommittedBlock { block, result, receipts, .. } = (*commit_next(&mut ahead).unwrap()).clone();
@@ -28,7 +29,8 @@ fn behind(count: usize) -> (Ledger, Vec<PastBlock>) {
 }
 
 fn written(ledger: &Ledger, all: &[PastBlock]) -> (File, LastBlock) {
-    let (file, PastBlock { block, result, .. }) = (tempfile::tempfile().unwrap(), all.last().unwrap());
+    let file = tempfile::tempfile().unwrap();
+    let PastBlock { block, result, .. } = all.last().unwrap();
     write_history(&ledger.reader(), &all[ledger.tip().height.0 as usize..], &file, &mut go_on).unwrap();
     (
         file,
@@ -50,7 +52,8 @@ fn the_end_is_what_committing_the_last_blocks_would_give() {
 
 #[test]
 fn a_history_finds_blocks_and_transactions_across_stretches_and_runs() {
-    let (mut all, mut parent) = (Vec::new(), CHAIN.genesis_block());
+    let mut all = Vec::new();
+    let mut parent = CHAIN.genesis_block();
     let result = genesis().result().unwrap();
     let filler = transfer(2, 0, 1);
     for height in 1..=513 {

@@ -71,7 +71,8 @@ fn wait_until(opened: &Opened, what: &str, holds: impl Fn() -> bool) {
 
 #[test]
 fn a_lost_or_damaged_index_file_is_rebuilt_alone_while_blocks_are_committed() {
-    let (disk, store) = (MemDisk::new(69), MemoryStore::default());
+    let disk = MemDisk::new(69);
+    let store = MemoryStore::default();
     drop(chain(&disk, &store));
     for index in Index::ALL {
         let run = *store.manifest().of(index).next().unwrap();
@@ -107,7 +108,8 @@ fn a_lost_or_damaged_index_file_is_rebuilt_alone_while_blocks_are_committed() {
 
 #[test]
 fn a_rebuild_waits_for_disk_space_and_for_an_unreadable_block_but_holds_up_no_other() {
-    let (disk, store) = (MemDisk::new(63), MemoryStore::default());
+    let disk = MemDisk::new(63);
+    let store = MemoryStore::default();
     let opened = chain(&disk, &store);
     Index::ALL.into_iter().for_each(|index| damage_run(&store, index));
     assert!(refusals(&opened.reader, 1) > 0);
@@ -137,7 +139,8 @@ fn a_rebuild_waits_for_disk_space_and_for_an_unreadable_block_but_holds_up_no_ot
 
 #[test]
 fn a_rebuild_needs_no_pruned_block() {
-    let (disk, store) = (MemDisk::new(64), MemoryStore::default());
+    let disk = MemDisk::new(64);
+    let store = MemoryStore::default();
     let mut opened = chain(&disk, &store);
     damage_run(&store, Index::Transactions);
     assert!(refusals(&opened.reader, 1) > 0);
@@ -169,7 +172,8 @@ fn an_idle_ledger_rebuilds_its_lost_index_files_in_the_background() {
 
 #[test]
 fn the_scrub_finds_a_damaged_index_file_and_goes_on() {
-    let (disk, store) = (MemDisk::new(65), MemoryStore::default());
+    let disk = MemDisk::new(65);
+    let store = MemoryStore::default();
     let opened = chain(&disk, &store);
     damage_run(&store, Index::Transactions);
     while opened.ledger.scrub().unwrap() {}
@@ -178,7 +182,8 @@ fn the_scrub_finds_a_damaged_index_file_and_goes_on() {
 
 #[test]
 fn the_scrub_finds_an_index_file_that_was_deleted_while_it_was_open() {
-    let (disk, store) = (MemDisk::new(66), MemoryStore::default());
+    let disk = MemDisk::new(66);
+    let store = MemoryStore::default();
     let opened = chain(&disk, &store);
     let path = run_files(&store, Index::Transactions).remove(0);
     let intact = store.disk.contents(&path).unwrap();

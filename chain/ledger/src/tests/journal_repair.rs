@@ -163,7 +163,8 @@ fn flip(data: &Path, record: Position) {
 #[test]
 fn r70_every_record_is_repaired_whatever_certificates_the_peer_has() {
     for (own_signers, peer_signers, is_compact) in [(3, 4, false), (4, 3, true)] {
-        let (mut node, peer) = (Node::new(own_signers, is_compact), Node::new(peer_signers, false));
+        let mut node = Node::new(own_signers, is_compact);
+        let peer = Node::new(peer_signers, false);
         let records = node.records();
         assert!(is_compact || records.iter().any(|record| record.kind == CHANGES));
         for record in &records {
@@ -189,7 +190,8 @@ fn a_misplaced_record_is_not_read_as_another_and_both_are_repaired() {
     let start = |record: &Entry| record.position.offset as usize;
     // Each record lands exactly on the one that is two places before it, which is usually of the same kind.
     for three in records.windows(3).filter(|three| three[0].position.segment == three[2].position.segment) {
-        let (hit, moved) = (&three[0], &three[2]);
+        let hit = &three[0];
+        let moved = &three[2];
         let mut node = Node::new(3, false);
         let path = segment(node.data.path(), hit.position.segment);
         let mut bytes = fs::read(&path).unwrap();
@@ -212,7 +214,8 @@ fn a_misplaced_record_is_not_read_as_another_and_both_are_repaired() {
 
 #[test]
 fn missing_segments_are_repaired_while_the_ledger_commits() {
-    let (node, mut peer) = (Node::new(4, false), Node::new(3, false));
+    let node = Node::new(4, false);
+    let mut peer = Node::new(3, false);
     let lost = [1, 2, node.place(10).commit.segment];
     assert!(lost[2] < node.place(TIP).body.segment);
     let mut node =
@@ -228,7 +231,8 @@ fn missing_segments_are_repaired_while_the_ledger_commits() {
 
 #[test]
 fn segments_that_are_deleted_while_they_are_open_are_repaired_and_counted_once() {
-    let (mut node, peer) = (Node::new(3, false), Node::new(3, false));
+    let mut node = Node::new(3, false);
+    let peer = Node::new(3, false);
     let reader = node.opened.reader.clone();
     for round in 1..=2 {
         for number in [2, node.place(TIP).commit.segment] {
@@ -247,7 +251,8 @@ fn segments_that_are_deleted_while_they_are_open_are_repaired_and_counted_once()
 
 #[test]
 fn r70_nothing_unproven_is_written_and_a_block_that_nobody_supplies_is_reported() {
-    let (node, peer) = (Node::new(3, false), Node::new(3, false));
+    let node = Node::new(3, false);
+    let peer = Node::new(3, false);
     let place = node.place(1);
     let mut node =
         node.restart(|data| [place.body, place.commit].into_iter().for_each(|record| flip(data, record)));
@@ -317,7 +322,8 @@ fn pruned() -> Node {
 #[test]
 fn damage_that_only_further_indexes_meet_costs_no_store() {
     let node = Node::new(3, false);
-    let (damaged, Node { opened, data }) = (node.place(2).body, node);
+    let damaged = node.place(2).body;
+    let Node { opened, data } = node;
     drop(opened);
     let without_index = LedgerOptions { index: IndexLevel::None, ..options().options }.with_native_executor();
     drop(without_index.open_for_repair(data.path(), &genesis()).unwrap());
@@ -330,7 +336,8 @@ fn damage_that_only_further_indexes_meet_costs_no_store() {
 
 #[test]
 fn a_damaged_uncommitted_body_is_stored_again_with_its_commit() {
-    let (mut node, peer) = (Node::new(3, false), Node::new(3, false));
+    let mut node = Node::new(3, false);
+    let peer = Node::new(3, false);
     let block = next_block(&node.opened.ledger);
     node.opened.ledger.append_body(&block).unwrap();
     let body = node.records().pop().filter(|record| record.kind == BODY).unwrap();
@@ -356,7 +363,8 @@ fn a_lost_segment_does_not_stop_pruning_by_time() {
 #[test]
 fn a_flipped_bit_in_the_chain_file_needs_no_operator() {
     let node = Node::new(3, false);
-    let (path, Node { opened, data }) = (node.data.path().join("chain"), node);
+    let path = node.data.path().join("chain");
+    let Node { opened, data } = node;
     drop(opened);
     let text = fs::read(&path).unwrap();
     for (at, bit) in (0..text.len()).flat_map(|at| (0..8).map(move |bit| (at, bit))) {

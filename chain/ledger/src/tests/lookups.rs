@@ -56,7 +56,8 @@ fn a_repeated_lookup_in_a_large_block_reads_at_most_twice_as_much_as_in_a_block_
     }
 
     opened.ledger.checkpoint().unwrap();
-    let (read, index_bytes) = (announced() as u64, reader.store_usage().index_bytes);
+    let read = announced() as u64;
+    let index_bytes = reader.store_usage().index_bytes;
     assert!((1..index_bytes).contains(&read), "{read} bytes of {index_bytes}");
 }
 

@@ -5,7 +5,8 @@ use super::*;
 
 #[test]
 fn resized_caches_stay_within_their_limit_and_reads_stay_correct() {
-    let (disk, store) = (MemDisk::new(71), MemoryStore::default());
+    let disk = MemDisk::new(71);
+    let store = MemoryStore::default();
     let mut opened = with(&disk, &store, manual()).unwrap();
     committed_to(&mut opened.ledger, 20);
     let before = opened.reader.memory();

@@ -74,7 +74,8 @@ fn a_lost_note_of_the_checkpoint_is_said() {
 #[test]
 fn r69_an_older_format_is_raised_before_the_ledger_opens() {
     let (directory, whole) = closed(2);
-    let (path, new) = (directory.path().join("chain"), directory.path().join("chain.new"));
+    let path = directory.path().join("chain");
+    let new = directory.path().join("chain.new");
     for format in 5..9 {
         fs::write(&path, format!("{CHAIN} format {format}\n")).unwrap();
         fs::create_dir(&new).unwrap();
@@ -114,7 +115,8 @@ fn a_damaged_chain_file_is_named_and_may_be_removed() {
 
 #[test]
 fn a_lost_neighbour_of_the_parameters_is_mended_by_the_first_opening() {
-    let (disk, store) = (MemDisk::new(91), MemoryStore::default());
+    let disk = MemDisk::new(91);
+    let store = MemoryStore::default();
     let mut opened = memory(&disk, &store).unwrap();
     for _ in 0..10 {
         commit_next(&mut opened.ledger).unwrap();
@@ -126,7 +128,8 @@ fn a_lost_neighbour_of_the_parameters_is_mended_by_the_first_opening() {
     let parameters = StateKey::Parameters.hash();
     let leaf = tree.leaf_from(&parameters).unwrap();
     let pairs = leaf.range();
-    let (first, last) = (pairs.0.0, pairs.1.0);
+    let first = pairs.0.0;
+    let last = pairs.1.0;
     let beside = store.range(Table::State, &first, &last, 50).unwrap();
     let neighbours: Vec<_> =
         beside.into_iter().map(|(key, _)| key).filter(|key| *key != parameters.0).collect();

@@ -18,7 +18,8 @@ fn empty(height: u64, parent: BlockHash, parent_result: &BlockResult, salt: u64)
 /// Executes a chain of `count` empty blocks on the tip.
 fn chain(ledger: &mut Ledger, count: usize) -> Vec<(Block, BlockResult)> {
     let tip = ledger.tip().clone();
-    let (mut parent, mut result) = (tip.block, tip.result);
+    let mut parent = tip.block;
+    let mut result = tip.result;
     let heights = (tip.height.0 + 1..).take(count);
     let blocks = heights.map(|height| {
         let block = empty(height, parent, &result, 0);
@@ -118,10 +119,12 @@ fn when_every_overlay_is_built_on_another_is_refused_until_a_commit() {
 
 #[test]
 fn any_number_of_bodies_is_kept_and_opening_loads_the_newest() {
-    let (disk, store) = (MemDisk::new(24), MemoryStore::default());
+    let disk = MemDisk::new(24);
+    let store = MemoryStore::default();
     let mut ledger = memory(&disk, &store).unwrap().ledger;
     let (first, result) = chain(&mut ledger, 1).remove(0);
-    let (tip, second) = (ledger.tip().clone(), empty(2, first.hash(), &result, 0));
+    let tip = ledger.tip().clone();
+    let second = empty(2, first.hash(), &result, 0);
     let rivals: Vec<_> = (1..=BODIES_MAX as u64).map(|salt| empty(1, tip.block, &tip.result, salt)).collect();
     for block in [&first, &second].into_iter().chain(&rivals) {
         ledger.append_body(block).unwrap();

@@ -27,7 +27,8 @@ pub(super) fn committed_to(ledger: &mut Ledger, height: u64) {
 #[test]
 fn every_kept_height_reads_as_it_was_wherever_the_writer_is() {
     for cache_bytes in [0, 20_000, 1 << 24] {
-        let (disk, store) = (MemDisk::new(50), MemoryStore::default());
+        let disk = MemDisk::new(50);
+        let store = MemoryStore::default();
         let options = LedgerOptions { cache_bytes, retain_states: 8, lag_heights: 12, ..manual() };
         let mut opened = with(&disk, &store, options).unwrap();
         let reader = opened.reader.clone();
@@ -68,7 +69,8 @@ fn every_kept_height_reads_as_it_was_wherever_the_writer_is() {
 
 #[test]
 fn a_committed_transaction_is_found_before_the_store_has_it() {
-    let (disk, store) = (MemDisk::new(51), MemoryStore::default());
+    let disk = MemDisk::new(51);
+    let store = MemoryStore::default();
     let mut opened = memory(&disk, &store).unwrap();
     let sets = store.sets();
     committed_to(&mut opened.ledger, 5);
@@ -86,7 +88,8 @@ fn a_committed_transaction_is_found_before_the_store_has_it() {
 #[test]
 fn what_several_blocks_change_is_written_once() {
     let written = |blocks: u64, slices: bool| {
-        let (disk, store) = (MemDisk::new(52), MemoryStore::default());
+        let disk = MemDisk::new(52);
+        let store = MemoryStore::default();
         let mut opened = with(&disk, &store, LedgerOptions { index: IndexLevel::None, ..manual() }).unwrap();
         let sets = store.sets();
         for height in 1..=blocks {
@@ -107,7 +110,8 @@ fn the_store_lags_by_a_bounded_number_of_heights_and_bytes() {
     let defaults = LedgerOptions::default();
     assert_eq!((defaults.lag_heights, defaults.lag_bytes), (LAG_HEIGHTS_MAX, LAG_BYTES_MAX));
     for options in [heights, bytes] {
-        let (disk, store) = (MemDisk::new(53), MemoryStore::default());
+        let disk = MemDisk::new(53);
+        let store = MemoryStore::default();
         let mut opened = with(&disk, &store, options.clone()).unwrap();
         for height in 1..=60 {
             committed_to(&mut opened.ledger, height);
@@ -177,7 +181,8 @@ fn a_state_far_larger_than_the_cache_works() {
             .insert(key, StateValue::Balance(Holding { amount: Amount(u128::from(i)), frozen: false }));
     }
     let options = LedgerOptions { cache_bytes: 256 * 1024, lag_heights: 4, ..manual() };
-    let (disk, store) = (Arc::new(MemDisk::new(55)), MemoryStore::default());
+    let disk = Arc::new(MemDisk::new(55));
+    let store = MemoryStore::default();
     let mut opened = options.open_with(disk, Path::new("/journal"), Box::new(store), &genesis).unwrap();
     for height in 1..=20u64 {
         committed_to(&mut opened.ledger, height);
@@ -197,7 +202,8 @@ fn a_state_far_larger_than_the_cache_works() {
 #[test]
 fn a_crash_between_any_two_slices_loses_nothing() {
     for cut in 0..60u64 {
-        let (disk, store) = (MemDisk::new(cut), MemoryStore::default());
+        let disk = MemDisk::new(cut);
+        let store = MemoryStore::default();
         let options = LedgerOptions { lag_heights: 6, ..manual() };
         let mut opened = with(&disk, &store, options.clone()).unwrap();
         for step in 0..cut {
@@ -221,7 +227,8 @@ fn a_crash_between_any_two_slices_loses_nothing() {
 
 #[test]
 fn the_level_decides_what_is_indexed_and_can_be_changed() {
-    let (disk, store) = (MemDisk::new(59), MemoryStore::default());
+    let disk = MemDisk::new(59);
+    let store = MemoryStore::default();
     let open = |index| with(&disk, &store, LedgerOptions { index, ..manual() }).unwrap();
     let known = transfer(1, 3, 2).id();
     let unknown = TransactionId([9; 32]);
@@ -264,7 +271,8 @@ fn the_level_decides_what_is_indexed_and_can_be_changed() {
 
 #[test]
 fn a_page_of_history_has_an_end() {
-    let (disk, store) = (MemDisk::new(60), MemoryStore::default());
+    let disk = MemDisk::new(60);
+    let store = MemoryStore::default();
     let opened = memory(&disk, &store).unwrap();
     let last = Height(HISTORY_PAGE_MAX as u64 + 1);
     let applied = Applied { height: last, ..opened.ledger.applied() };
@@ -286,7 +294,8 @@ fn a_page_of_history_has_an_end() {
 /// A reader still finds every entry in its set of index files after a merge has replaced them.
 #[test]
 fn who_reads_while_runs_are_merged_finds_everything() {
-    let (disk, store) = (MemDisk::new(67), MemoryStore::default());
+    let disk = MemDisk::new(67);
+    let store = MemoryStore::default();
     let mut opened = memory(&disk, &store).unwrap();
     let written = |opened: &mut Opened, height| {
         committed_to(&mut opened.ledger, height);
@@ -322,7 +331,8 @@ fn readers_beside_writer_and_commits_see_one_height() {
     std::thread::scope(|scope| {
         let mut readers = Vec::new();
         for offset in 0..2u64 {
-            let (reader, stop) = (&reader, &stop);
+            let reader = &reader;
+            let stop = &stop;
             readers.push(scope.spawn(move || {
                 let mut seen = 0u32;
                 while !stop.load(std::sync::atomic::Ordering::Relaxed) {
@@ -387,7 +397,8 @@ fn commit_changes(ledger: &mut Ledger, changes: Changes) -> BlockResult {
 
 #[test]
 fn a_balance_that_is_removed_during_a_read_does_not_stop_the_ledger() {
-    let (owner, asset) = (AccountId([7; 32]), AssetId([1; 32]));
+    let owner = AccountId([7; 32]);
+    let asset = AssetId([1; 32]);
     let set_balance = move |ledger: &mut Ledger, held: Option<Holding>| {
         let account = Account { holdings: held.is_some().into(), ..Account::default() };
         let changes = [
@@ -401,7 +412,8 @@ fn a_balance_that_is_removed_during_a_read_does_not_stop_the_ledger() {
         let options = LedgerOptions { retain_states: 4, ..manual() };
         let mut opened = with(&MemDisk::new(62), &MemoryStore::default(), options).unwrap();
         set_balance(&mut opened.ledger, Some(held_of(5)));
-        let (reader, ledger) = (opened.reader, Rc::new(RefCell::new(opened.ledger)));
+        let reader = opened.reader;
+        let ledger = Rc::new(RefCell::new(opened.ledger));
         let writer = Rc::clone(&ledger);
         BEFORE_RANGE.set(Some(Box::new(move || {
             (0..later_blocks).for_each(|_| set_balance(&mut writer.borrow_mut(), None));
@@ -418,9 +430,11 @@ fn a_balance_that_is_removed_during_a_read_does_not_stop_the_ledger() {
 /// Blocks repeatedly add and delete entries of one leaf, and every retained height can still be proven.
 #[test]
 fn a_past_height_is_proven_though_its_leaf_was_split_and_joined() {
-    let (disk, store) = (MemDisk::new(61), MemoryStore::default());
+    let disk = MemDisk::new(61);
+    let store = MemoryStore::default();
     let mut opened = with(&disk, &store, LedgerOptions { retain_states: 50, ..manual() }).unwrap();
-    let (mut roots, mut there) = (Vec::new(), BTreeSet::new());
+    let mut roots = Vec::new();
+    let mut there = BTreeSet::new();
     for height in 1..=30u64 {
         // Add and remove entries directly, in a pattern that no instruction produces.
         let mut changes: Changes = (0..40u8)

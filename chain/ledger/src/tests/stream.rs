@@ -21,7 +21,8 @@ pub(super) fn assert_changes_lead_to_each_state_root(reader: &Reader) {
 
 #[test]
 fn the_stream_has_every_block_with_all_its_changes() {
-    let (disk, store) = (MemDisk::new(1), MemoryStore::default());
+    let disk = MemDisk::new(1);
+    let store = MemoryStore::default();
     let mut opened = memory(&disk, &store).unwrap();
     for _ in 0..5 {
         commit_next(&mut opened.ledger).unwrap();
@@ -38,7 +39,8 @@ fn the_stream_has_every_block_with_all_its_changes() {
 #[test]
 fn changes_that_span_several_journal_records_are_joined() {
     let segments = Options { segment_bytes: 64 * 1024, record_bytes_max: 4 * 1024 };
-    let (disk, store) = (Arc::new(MemDisk::new(1)), Box::new(MemoryStore::default()));
+    let disk = Arc::new(MemDisk::new(1));
+    let store = Box::new(MemoryStore::default());
     let options = LedgerOptions { segments, ..manual() };
     let mut ledger = options.open_with(disk, Path::new("/journal"), store, &genesis()).unwrap().ledger;
     let transactions = (1..=15).map(|from| transfer(from, 0, 100 + from)).collect();
@@ -53,7 +55,8 @@ fn changes_that_span_several_journal_records_are_joined() {
 #[test]
 fn a_misplaced_record_of_changes_is_not_delivered() {
     let segments = Options { segment_bytes: 128 * 1024, record_bytes_max: 4 * 1024 };
-    let (disk, store) = (MemDisk::new(1), Box::new(MemoryStore::default()));
+    let disk = MemDisk::new(1);
+    let store = Box::new(MemoryStore::default());
     let options = LedgerOptions { segments, ..manual() };
     let opened = options.open_with(Arc::new(disk.clone()), Path::new("/journal"), store, &genesis());
     let mut ledger = opened.unwrap().ledger;

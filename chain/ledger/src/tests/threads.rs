@@ -6,7 +6,8 @@ use crate::workers::PARALLEL_FROM;
 /// Returns transactions in which each test account writes `each` new data entries, starting at this nonce.
 fn many_writes(first: u64, each: u64) -> Vec<Transaction> {
     let write = |from: u8, nonce: u64| {
-        let (name, value) = (Bytes::new(encode(&nonce)).unwrap(), Bytes::new(vec![from]).unwrap());
+        let name = Bytes::new(encode(&nonce)).unwrap();
+        let value = Bytes::new(vec![from]).unwrap();
         let put = Instruction::PutData { namespace: id(from), key: name, value };
         let body = TransactionBody::new(CHAIN, id(from), Nonce(nonce), vec![put]).unwrap();
         Transaction::sign(body, CHAIN, &[&key(from)]).unwrap()
@@ -38,7 +39,8 @@ fn r63_results_are_the_same_for_any_number_of_workers() {
 
 #[test]
 fn r61_a_sync_covers_only_the_commits_before_it_was_prepared() {
-    let (disk, store) = (MemDisk::new(1), MemoryStore::default());
+    let disk = MemDisk::new(1);
+    let store = MemoryStore::default();
     let Opened { mut ledger, reader, .. } = memory(&disk, &store).unwrap();
     let syncs: Vec<_> = (1..=3)
         .map(|height| {

@@ -28,7 +28,8 @@ fn all(disk: &MemDisk, store: &MemoryStore) -> Verified {
 /// Stores the blocks of [`chain`] with a checkpoint at height 8, then three more blocks and one uncommitted
 /// body. Also returns the offset of the journal's end.
 fn stored(seed: u64) -> (MemDisk, MemoryStore, u64) {
-    let (disk, store) = (MemDisk::new(seed), MemoryStore::default());
+    let disk = MemDisk::new(seed);
+    let store = MemoryStore::default();
     let mut opened = memory(&disk, &store).unwrap();
     chain(&mut opened.ledger);
     opened.ledger.checkpoint().unwrap();
@@ -66,7 +67,8 @@ fn r54_a_false_certificate_below_the_tip_is_found_by_the_second_walk() {
 /// overwrites the forged value, so only the state root of the forged block reveals it.
 #[test]
 fn r54_forged_changes_in_the_journal_are_found() {
-    let (disk, store) = (MemDisk::new(78), MemoryStore::default());
+    let disk = MemDisk::new(78);
+    let store = MemoryStore::default();
     let mut opened = memory(&disk, &store).unwrap();
     chain(&mut opened.ledger);
     opened.ledger.checkpoint().unwrap();
@@ -118,8 +120,8 @@ fn r54_an_audit_finds_what_an_intruder_has_written_into_the_store() {
         |store| epoch(store, 1, 3, 5),
         |store| store.set(Table::Blocks, &3u64.to_be_bytes(), None).unwrap(),
         |store| {
-            let (key, rich) =
-                (StateKey::Account(id(2)), Account { balance: Amount(77), ..Account::default() });
+            let key = StateKey::Account(id(2));
+            let rich = Account { balance: Amount(77), ..Account::default() };
             store
                 .set(Table::State, &key.hash().0, Some(&encode(&(&key, StateValue::Account(rich)))))
                 .unwrap();
@@ -217,7 +219,8 @@ fn all_damage_is_told_with_the_height_from_which_on_and_what_is_still_good() {
         disk.damage(Path::new(SEGMENT), at, &[0xaa]).unwrap();
     }
     let verified = all(&disk, &store);
-    let (findings, text) = (&verified.findings, said(&verified.findings));
+    let findings = &verified.findings;
+    let text = said(&verified.findings);
     assert_eq!(findings.first_height(), Some(Height(4)), "{text}");
     assert_eq!((verified.tip, verified.proven), (Height(11), 3), "{text}");
     assert_eq!(text.matches("content of a journal record is damaged").count(), 2, "{text}");
@@ -244,7 +247,8 @@ fn what_certificates_and_roots_do_not_prove_is_found() {
         ("body", |commit| commit.block = BlockHash([3; 32])),
     ];
     for (word, change) in changes {
-        let (disk, store) = (MemDisk::new(74), MemoryStore::default());
+        let disk = MemDisk::new(74);
+        let store = MemoryStore::default();
         let mut opened = memory(&disk, &store).unwrap();
         commit_next(&mut opened.ledger).unwrap();
         opened.ledger.checkpoint().unwrap();
@@ -329,7 +333,8 @@ fn whatever_is_wrong_in_the_store_is_found() {
         }),
     ];
     for (words, change) in changes {
-        let (disk, store) = (MemDisk::new(76), MemoryStore::default());
+        let disk = MemDisk::new(76);
+        let store = MemoryStore::default();
         let mut opened = memory(&disk, &store).unwrap();
         chain(&mut opened.ledger);
         opened.ledger.checkpoint().unwrap();

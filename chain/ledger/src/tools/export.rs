@@ -163,7 +163,8 @@ fn begun(reader: &Reader, file: &mut File, progress: &mut dyn Progress) -> Resul
         Err(ArchiveError { fault: ArchiveFault::Cut, .. }) if total < HEADER_BYTES as u64 => return Ok(None),
         opened => opened?,
     };
-    let (expected, found) = (reader.chain(), archive.chain());
+    let expected = reader.chain();
+    let found = archive.chain();
     if expected != found {
         return Err(ToolError::OtherChain { expected, found });
     }
@@ -180,7 +181,9 @@ fn begun(reader: &Reader, file: &mut File, progress: &mut dyn Progress) -> Resul
             Err(error) => break !matches!(error.fault, ArchiveFault::Cut),
         }
     };
-    let (first, blocks, bytes) = (archive.first(), archive.blocks(), archive.offset());
+    let first = archive.first();
+    let blocks = archive.blocks();
+    let bytes = archive.offset();
     Ok(Some(Begun { first, blocks, last, has_bad_record, bytes, total, key: *archive.key() }))
 }
 
@@ -235,7 +238,9 @@ impl Blocks<'_> {
         }
         // Ignore a cancellation here, because all blocks are written.
         let _ = progress.at(Stage::Export, total, total);
-        let (kept, first, last) = (self.kept, self.first, self.last);
+        let kept = self.kept;
+        let first = self.first;
+        let last = self.last;
         let at = writer.bytes();
         let bytes = at + END_BYTES;
         writer.end().and_then(|mut sink| sync(&mut sink)).map_err(failed(at))?;

@@ -42,14 +42,16 @@ pub fn end<'a>(
         stored.extend(entry.map_err(LedgerError::from)?);
     }
     let mut end = End { blocks: Vec::new(), entries: stored.into_iter().collect() };
-    let (mut parent, mut own) = (ledger.tip().block, ledger.tip().result.hash());
+    let mut parent = ledger.tip().block;
+    let mut own = ledger.tip().result.hash();
     for block in last {
         let header = &block.header;
         if header.parent != parent {
             return Err(LedgerError::NotExecuted(header.parent).into());
         }
         if header.parent_result != own {
-            let (height, certified) = (header.height.previous(), header.parent_result);
+            let height = header.height.previous();
+            let certified = header.parent_result;
             return Err(LedgerError::Diverged { height, own, certified }.into());
         }
         let result = ledger.execute(block)?.result;

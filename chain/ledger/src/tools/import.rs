@@ -39,7 +39,8 @@ pub fn import<R: Read>(
     progress: &mut dyn Progress,
 ) -> Result<Imported, ToolError> {
     let mut archive = ArchiveReader::open(source)?;
-    let (expected, found) = (ledger.chain, archive.chain());
+    let expected = ledger.chain;
+    let found = archive.chain();
     if expected != found {
         return Err(ToolError::OtherChain { expected, found });
     }
@@ -106,7 +107,8 @@ fn same_chain(ledger: &Ledger, known: Option<(Height, BlockHash)>) -> Result<(),
 
 fn commit(ledger: &mut Ledger, archived: ArchivedBlock, place: (u64, u64)) -> Result<(), ToolError> {
     let ArchivedBlock { block, result, certificate, path } = archived;
-    let (height, (record, offset)) = (block.header.height, place);
+    let height = block.header.height;
+    let (record, offset) = place;
     let proof = Proof { block: &block, result: &result, path: &path, certificate: &certificate };
     let proven = Link::tip(ledger.tip()).check(ledger.chain, &proof);
     proven.map_err(|why| ToolError::Refused { record, offset, height, why })?;

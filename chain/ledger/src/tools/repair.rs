@@ -37,7 +37,9 @@ pub fn repair_index(
     progress: &mut dyn Progress,
 ) -> Result<Repaired, ToolError> {
     let mut survey = survey(data, genesis)?;
-    let (mut places, mut first, mut blocks) = (0, None, 0);
+    let mut places = 0;
+    let mut first = None;
+    let mut blocks = 0;
     while let Some(found) = survey.next() {
         tell(progress, Stage::Journal, survey.done(), survey.bytes())?;
         match found {

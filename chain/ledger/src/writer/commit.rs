@@ -90,7 +90,8 @@ impl Ledger {
             let record = record(hash, body, &overlay, (&path, &certificate));
             Ok::<_, LedgerError>((body, ledger.append_commit(&record, &overlay.block)?))
         };
-        let (workers, level) = (self.workers.for_items(overlay.receipts.len()), self.shared.options.index);
+        let workers = self.workers.for_items(overlay.receipts.len());
+        let level = self.shared.options.index;
         let index = || run_entries(hash, &overlay.block, &overlay.receipts, level);
         let (runs, written) = workers.beside(index, || write(self));
         let (body, (position, bytes)) = match written {
@@ -105,7 +106,8 @@ impl Ledger {
         // this block.
         let loaded = (!self.overlays.is_empty()).then(|| overlay.version.clone());
         overlay.version = overlay.version.into_evicted();
-        let (version, block) = (&overlay.version, &overlay.block);
+        let version = &overlay.version;
+        let block = &overlay.block;
         let record = record(hash, body, &overlay, (&path, &certificate));
         self.context = overlay.context.clone();
         self.tip = self.tip.after(&block.header, &record);
@@ -143,7 +145,8 @@ impl Ledger {
 
     /// Syncs the commits so far if no further block fetched from peers may share their sync.
     fn bound_unsynced_commits(&mut self) -> Result<(), LedgerError> {
-        let (commits, bytes) = (self.shared.inner().unsynced, self.journal_bytes - self.synced_bytes);
+        let commits = self.shared.inner().unsynced;
+        let bytes = self.journal_bytes - self.synced_bytes;
         if commits == 0 || commits >= FETCHED_A_SYNC || bytes >= FETCHED_BYTES_A_SYNC {
             self.sync_last_commit()?;
             self.synced_bytes = self.journal_bytes;
@@ -197,7 +200,9 @@ fn record<'a>(
     (path, certificate): (&'a List<Header, 0, PATH_HEADERS_MAX>, &'a CommitCertificate),
 ) -> CommitRef<'a> {
     let Overlay { version, receipts, executed, .. } = overlay;
-    let (height, result, changes) = (overlay.height(), executed.result, version.changes());
+    let height = overlay.height();
+    let result = executed.result;
+    let changes = version.changes();
     CommitRef { height, block, body, certificate, path, result, receipts, changes }
 }
 

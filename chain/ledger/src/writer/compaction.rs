@@ -143,7 +143,8 @@ impl Ledger {
         let worker = Worker { shared: Arc::clone(&self.shared), compressor: self.journal.compressor(BODY) };
         if self.shared.options.background {
             let (stop, stopped) = channel();
-            let (worker, first_new_segment) = (worker.clone(), self.journal.end().segment);
+            let worker = worker.clone();
+            let first_new_segment = self.journal.end().segment;
             let thread = super::threads::spawn("compress", move || worker.run(first_new_segment, &stopped))?;
             self.compaction.thread = Some((stop, thread));
         }

@@ -195,7 +195,8 @@ pub(super) fn open_directory(
         SledStore::delete(&directory).map_err(|source| io(&directory, source))?;
     }
     let cache_bytes = options.store_cache_bytes();
-    let (records, first_block) = (journal.reader(), shelf.first());
+    let records = journal.reader();
+    let first_block = shelf.first();
     let make_room = || make_room_for_store(&FsDisk, &directory, &records, first_block);
     make_room();
     let mut rebuilt = None;
@@ -275,7 +276,8 @@ fn start(
         raise_index(sources, store.as_ref(), &mut replayed, (indexed, level))?;
     }
     let Replayed { tip, tree, runs, bodies, .. } = replayed;
-    let (run_set, from) = (Arc::clone(runs.runs()), journal.reader());
+    let run_set = Arc::clone(runs.runs());
+    let from = journal.reader();
     let shared =
         Shared::new((shelf, consumers), store, run_set, from, tip.clone(), tree.clone(), options.clone());
     let shared = Arc::new(shared);

@@ -106,8 +106,11 @@ pub(super) struct Base<'a> {
 
 impl Ledger {
     pub(super) fn tip_base(&self) -> Base<'_> {
-        let (tip, context) = (&self.tip, &self.context);
-        let (height, timestamp_ms, result) = (tip.height, tip.timestamp_ms, tip.result.hash());
+        let tip = &self.tip;
+        let context = &self.context;
+        let height = tip.height;
+        let timestamp_ms = tip.timestamp_ms;
+        let result = tip.result.hash();
         let parent = Parent { height, block: tip.block, timestamp_ms, result, epoch: context.epoch };
         Base { version: &self.version, context, parent, ending: false }
     }
@@ -118,7 +121,8 @@ impl Ledger {
         }
         let Overlay { version, context, executed, block: Block { header, .. }, .. } =
             self.overlays.get(&block)?;
-        let (height, timestamp_ms) = (header.height, header.timestamp_ms);
+        let height = header.height;
+        let timestamp_ms = header.timestamp_ms;
         let parent = Parent { height, block, timestamp_ms, result: executed.hash(), epoch: context.epoch };
         Some(Base { version, context, parent, ending: executed.ends_epoch })
     }
@@ -187,7 +191,8 @@ impl Ledger {
     /// # Panics
     /// Panics if a custom [`BlockExecutor`](crate::BlockExecutor) does not return one receipt per transaction.
     pub fn execute(&mut self, block: &Block) -> Result<ExecutedBlock, LedgerError> {
-        let (hash, parent) = (block.hash(), block.header.parent);
+        let hash = block.hash();
+        let parent = block.header.parent;
         self.executions += 1;
         self.shared.check()?;
         if let Some(overlay) = self.overlays.get_mut(&hash) {

@@ -33,7 +33,8 @@ impl Threads {
             let write_behind = Arc::clone(write_behind);
             threads.spawn("write-behind", move || write_behind.run())?;
             if !options.scrub_interval.is_zero() {
-                let (scrub, interval) = (Arc::clone(scrub), options.scrub_interval);
+                let scrub = Arc::clone(scrub);
+                let interval = options.scrub_interval;
                 threads.spawn("scrub", move || scrub.run(interval, &closes))?;
             }
         }

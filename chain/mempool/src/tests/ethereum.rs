@@ -24,7 +24,9 @@ fn hash(transaction: &Transaction) -> Word {
 
 #[test]
 fn c32_only_a_higher_fee_replaces_an_ethereum_transaction() {
-    let (mut pool, first, higher) = (small(), offer(1, 5, 0), offer(1, 6, 0));
+    let mut pool = small();
+    let first = offer(1, 5, 0);
+    let higher = offer(1, 6, 0);
     pool.add(first.clone(), Nonce(0), NOW).unwrap();
     let body = TransactionBody { account: SENDER.account(), ..transaction(1, 1, 0).body().clone() };
     let native = Transaction::sign(body, ChainId([1; 32]), &[&SecretKey::from_seed(&[1; 32])]).unwrap();
@@ -43,7 +45,8 @@ fn c32_only_a_higher_fee_replaces_an_ethereum_transaction() {
 
 #[test]
 fn c32_a_native_cancellation_replaces_an_ethereum_transaction_and_yields_to_no_fee() {
-    let (mut pool, chain) = (small(), ChainId([1; 32]));
+    let mut pool = small();
+    let chain = ChainId([1; 32]);
     let marker = quorate_types::transaction::replacement_marker(NOW).instruction;
     let body = TransactionBody::new(chain, SENDER.account(), Nonce(1), vec![marker]).unwrap();
     let cancellation = Transaction::sign(body, chain, &[&SecretKey::from_seed(&[1; 32])]).unwrap();
@@ -65,7 +68,8 @@ fn a_replacement_in_a_full_mempool_must_fit_into_its_rival_s_place() {
 
 #[test]
 fn a_deferred_account_stays_so_after_a_replacement_but_is_checked_first() {
-    let (mut pool, next) = (Mempool::new(Limits::default()), |_| Some(Nonce(0)));
+    let mut pool = Mempool::new(Limits::default());
+    let next = |_| Some(Nonce(0));
     (0..=u8::MAX).for_each(|from| pool.add(transaction(from, 0, 0), Nonce(0), NOW).unwrap());
     (0..3).for_each(|nonce| pool.add(offer(nonce, 0, 0), Nonce(0), NOW).unwrap());
     assert!(!pool.upcoming(Height(1), next, |_| Chance::None).any);
@@ -78,7 +82,8 @@ fn a_deferred_account_stays_so_after_a_replacement_but_is_checked_first() {
 
 #[test]
 fn a_replacement_of_the_next_transaction_evicts_deferred_ones() {
-    let (other, first) = (transaction(1, 0, 0), offer(0, 0, 0));
+    let other = transaction(1, 0, 0);
+    let first = offer(0, 0, 0);
     let mut pool =
         Mempool::new(Limits { bytes_max: other.bytes().len() + first.bytes().len(), ..Limits::default() });
     [other, first].into_iter().for_each(|one| pool.add(one, Nonce(0), NOW).unwrap());
@@ -89,8 +94,11 @@ fn a_replacement_of_the_next_transaction_evicts_deferred_ones() {
 
 #[test]
 fn the_committed_transaction_is_charged_and_not_its_replacement() {
-    let (mut pool, parameters) = (small(), Parameters::default());
-    let (payer, costly, cheap) = (Account::new(None, Roles::MEMBER), offer(0, 0, 0), offer(0, 1, 0));
+    let mut pool = small();
+    let parameters = Parameters::default();
+    let payer = Account::new(None, Roles::MEMBER);
+    let costly = offer(0, 0, 0);
+    let cheap = offer(0, 1, 0);
     let whole_block = Claim::new(&costly, &payer, parameters.block_work_max, &parameters);
     pool.insert(costly.clone(), Some(whole_block), Nonce(0), NOW).unwrap();
     pool.insert(cheap.clone(), Some(Claim::new(&cheap, &payer, 1, &parameters)), Nonce(0), NOW).unwrap();

@@ -23,7 +23,8 @@ fn account(from: u32) -> AccountId {
 
 /// Builds a payment of about 200 bytes, or a data transaction of about `bytes` bytes.
 fn sized(from: u32, nonce: u64, bytes: usize) -> Transaction {
-    let (key, memo) = (key(from), Bytes::default());
+    let key = key(from);
+    let memo = Bytes::default();
     let own: AccountId = key.public().into();
     let steps = if bytes == 0 {
         vec![Instruction::Transfer {
@@ -291,7 +292,8 @@ impl Model {
     }
 
     fn commit(&mut self) {
-        let (next, stuck) = (self.next, self.stuck);
+        let next = self.next;
+        let stuck = self.stuck;
         let from = |id| ACCOUNTS[&id];
         let nonce = |id| Some(Nonce(next[from(id) as usize]));
         let may = |one: &Transaction| {
@@ -318,15 +320,19 @@ impl Model {
     /// Recounts the honest accounts' pending transactions after eviction or expiry.
     fn recount(&mut self) {
         for (id, from) in ACCOUNTS.iter().filter(|(_, from)| HONEST.contains(from)) {
-            let (next, queue) = (self.next[*from as usize], self.pool.accounts.get(id));
+            let next = self.next[*from as usize];
+            let queue = self.pool.accounts.get(id);
             let waits = |nonce: &u64| queue.is_some_and(|queue| queue.get(Nonce(*nonce)).is_some());
             self.honest[*from as usize].0 = (next..).take_while(waits).count() as u64;
         }
     }
 
     fn check(&mut self) {
-        let (pool, mut bytes, mut all) = (&self.pool, 0, 0);
-        let (mut beside, mut gapped) = (Amount::default(), Amount::default());
+        let pool = &self.pool;
+        let mut bytes = 0;
+        let mut all = 0;
+        let mut beside = Amount::default();
+        let mut gapped = Amount::default();
         for queue in pool.accounts.values() {
             assert!(!queue.is_empty() && queue.bytes() <= LIMITS.account_bytes_max());
             (bytes, beside, gapped) =

@@ -7,7 +7,8 @@ use quorate_types::transaction::replacement_marker;
 
 /// Returns the first payment of account 1, with a memo of this length and, if `time_ms` is given, a replacement marker.
 fn payment(memo_bytes: usize, time_ms: Option<u64>) -> Transaction {
-    let (key, chain) = (SecretKey::from_seed(&[1; 32]), ChainId([1; 32]));
+    let key = SecretKey::from_seed(&[1; 32]);
+    let chain = ChainId([1; 32]);
     let memo = Bytes::new(vec![7; memo_bytes]).unwrap();
     let mut steps = vec![Instruction::Transfer {
         to: AccountId([9; 32]),
@@ -30,7 +31,8 @@ fn filled_with(transactions: &[Transaction]) -> Mempool {
 
 #[test]
 fn only_a_later_marker_replaces_a_native_transaction() {
-    let (mut pool, taken) = (small(), Err(Refused::NonceTaken(Nonce(0))));
+    let mut pool = small();
+    let taken = Err(Refused::NonceTaken(Nonce(0)));
     let [first, second, third] = [None, Some(5), Some(6)].map(|time_ms| payment(0, time_ms));
     pool.add(first.clone(), Nonce(0), NOW).unwrap();
     assert_eq!(pool.add(payment(1, None), Nonce(0), NOW), taken);
@@ -55,7 +57,9 @@ fn a_replacement_evicts_only_for_its_growth() {
 
 #[test]
 fn a_replacement_whose_rival_is_evicted_makes_room_for_its_whole_length() {
-    let (rival, other, longer) = (payment(100, None), transaction(2, 0, 0), payment(150, Some(1)));
+    let rival = payment(100, None);
+    let other = transaction(2, 0, 0);
+    let longer = payment(150, Some(1));
     let mut pool = filled_with(&[rival.clone(), other.clone()]);
     pool.defer(&[rival.body().account, other.body().account]);
     assert_eq!(pool.insert(longer.clone(), None, Nonce(0), NOW), Ok(vec![rival, other]));
@@ -64,8 +68,10 @@ fn a_replacement_whose_rival_is_evicted_makes_room_for_its_whole_length() {
 
 #[test]
 fn a_committed_transaction_is_charged_although_its_replacement_has_left() {
-    let (mut pool, parameters) = (small(), Parameters::default());
-    let (costly, replacement) = (payment(0, None), payment(0, Some(1)));
+    let mut pool = small();
+    let parameters = Parameters::default();
+    let costly = payment(0, None);
+    let replacement = payment(0, Some(1));
     let payer = Account::new(None, Roles::MEMBER);
     let whole_block = Claim::new(&costly, &payer, parameters.block_work_max, &parameters);
     for one in [transaction(2, 0, 0), costly.clone(), replacement.clone()] {

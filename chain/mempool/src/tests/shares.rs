@@ -86,7 +86,8 @@ impl Primary {
         let status = if kind.is_freeze { AccountStatus::Frozen } else { AccountStatus::Active };
         let step = Instruction::SetAccountStatus { account: id, status };
         let body = TransactionBody::new(ChainId([1; 32]), id, nonce, vec![step]).unwrap();
-        let (valid_until, sponsor) = (Height(u64::MAX - kind.work), kind.sponsor.map(account));
+        let valid_until = Height(u64::MAX - kind.work);
+        let sponsor = kind.sponsor.map(account);
         let signatures = vec![(PublicKey(id.0), Signature([3; 64]))];
         let transaction =
             Transaction::with_signatures(TransactionBody { valid_until, sponsor, ..body }, signatures)
@@ -116,7 +117,8 @@ impl Primary {
     /// find room in the block for the transaction that has waited longest (R38).
     fn propose(&mut self) -> Vec<Transaction> {
         self.height = self.height.next();
-        let (mut left, mut examined) = (self.room, 0);
+        let mut left = self.room;
+        let mut examined = 0;
         let admit = |transaction: &Transaction| {
             examined += 1;
             left.checked_sub(work_of(transaction)).map(|rest| left = rest).is_some()

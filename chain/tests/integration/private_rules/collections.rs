@@ -19,7 +19,8 @@ fn with_since(since_ms: u64) -> Terms {
 
 #[test]
 fn p3_the_first_terms_create_the_collection_and_its_head() {
-    let (mut chain, first) = (Chain::new(), terms(1, 0..3));
+    let mut chain = Chain::new();
+    let first = terms(1, 0..3);
     let id = id_of(&first);
     assert_eq!(first.id(), id);
     let step = set_collection(id, &first, 0..3);

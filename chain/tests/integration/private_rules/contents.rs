@@ -49,7 +49,8 @@ fn p4_a_record_has_up_to_256_fields_with_names_of_64_bytes() {
 #[test]
 fn p4_encoded_contents_have_at_most_4_mib() {
     let fields = |bytes: usize| [("a", vec![1; 1_000]), ("b", vec![2; bytes - 1_000 - 36 - 2 * 9])];
-    let (largest, larger) = (fields(4 << 20), fields((4 << 20) + 1));
+    let largest = fields(4 << 20);
+    let larger = fields((4 << 20) + 1);
     assert_eq!(encode(&contents(&largest).unwrap()).len(), 4 << 20);
     assert!(decode::<Contents>(&encode(&(SEED, &largest[..]))).is_ok());
     assert_eq!(contents(&larger), Err(ContentsError::TooLarge((4 << 20) + 1)));

@@ -53,7 +53,8 @@ fn p12_a_step_costs_40_units_and_60_for_each_signature() {
 
 #[test]
 fn p12_the_actor_pays_for_new_entries_and_new_terms_refund_the_previous_payer() {
-    let (mut chain, first) = (Chain::new(), terms(1, 0..3));
+    let mut chain = Chain::new();
+    let first = terms(1, 0..3);
     let id = id_of(&first);
     for index in 0..2 {
         chain.run(set_vaults(index, 1, &[vault_key(index).public()])).unwrap();
@@ -110,7 +111,8 @@ fn the_estimate_of_written_bytes_covers_large_payers_and_many_steps() {
         let keys = (1..16).map(|other| vault_key(other).public()).chain([PublicKey(account(index).0)]);
         let mut keys: Vec<_> = keys.map(|key| AccountKey { key, weight: 1 }).collect();
         keys.sort_by_key(|one| one.key);
-        let (keys, organisation) = (List::new(keys).unwrap(), Some(organisation(index)));
+        let keys = List::new(keys).unwrap();
+        let organisation = Some(organisation(index));
         chain.set_account(index, Account { keys, threshold: 1, organisation, ..chain.account(index) });
     }
     let puts: Vec<_> = (0..64).map(|digest| Put::new(id, digest)).collect();

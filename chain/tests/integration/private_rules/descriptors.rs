@@ -16,7 +16,8 @@ fn weak_key() -> PublicKey {
 
 #[test]
 fn p1_each_descriptor_needs_a_higher_serial() {
-    let (mut chain, keys) = (Chain::new(), [vault_key(0).public()]);
+    let mut chain = Chain::new();
+    let keys = [vault_key(0).public()];
     assert_eq!(chain.run(set_vaults(0, 0, &keys)), Err(StaleVersion));
     assert_eq!(
         chain.run(set_vaults(0, 5, &keys)),
@@ -32,7 +33,8 @@ fn p1_each_descriptor_needs_a_higher_serial() {
 
 #[test]
 fn p1_only_the_identity_key_signs_a_descriptor_and_only_for_this_chain() {
-    let (chain, wanted) = (Chain::new(), descriptor(0, 1, &[vault_key(0).public()]));
+    let chain = Chain::new();
+    let wanted = descriptor(0, 1, &[vault_key(0).public()]);
     for (key, id) in [(identity(1), CHAIN), (&vault_key(0), CHAIN), (identity(0), ChainId([8; 32]))] {
         assert_eq!(chain.error_of(signed_descriptor(wanted.clone(), key, id)), Some(BadSignature));
     }
@@ -41,7 +43,8 @@ fn p1_only_the_identity_key_signs_a_descriptor_and_only_for_this_chain() {
 #[test]
 fn p1_a_key_that_is_left_out_is_revoked() {
     let (mut chain, id) = chain_with_collection();
-    let (first, second) = (Put::new(id, 1), Put::new(id, 2));
+    let first = Put::new(id, 1);
+    let second = Put::new(id, 2);
     chain.run(first.step()).unwrap();
     chain.run(set_vaults(1, 2, &[vault_key(9).public()])).unwrap();
     assert_eq!(chain.error_of(second.step()), Some(BadSignature));

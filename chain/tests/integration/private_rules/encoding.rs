@@ -74,7 +74,8 @@ fn check<T: BorshSerialize + BorshDeserialize + PartialEq + Debug>(value: T, exp
 
 #[test]
 fn instructions_have_these_bytes() {
-    let (collection, commitment) = (COLLECTION, RECORD);
+    let collection = COLLECTION;
+    let commitment = RECORD;
     check(Instruction::RequirePrivate { collection, commitment }, "43 c0*32 c1*32");
     check(
         Instruction::SetVaults { descriptor: descriptor(), signature: SIGNATURE },
@@ -85,7 +86,9 @@ fn instructions_have_these_bytes() {
         &format!("71 c0*32 {TERMS} {TERMS_SIGNATURES}"),
     );
     for (replaces, bytes) in [(None, "00"), (Some(RECORD), "01 c1*32")] {
-        let (digest, until_ms, receipts) = (Digest([0xd1; 32]), TimestampMs(9), vault_signatures());
+        let digest = Digest([0xd1; 32]);
+        let until_ms = TimestampMs(9);
+        let receipts = vault_signatures();
         check(
             Instruction::PutPrivate {
                 collection,
@@ -133,8 +136,10 @@ fn state_entries_have_these_bytes() {
 
 #[test]
 fn signed_statements_have_these_bytes() {
-    let (collection, commitment) = (COLLECTION, RECORD);
-    let (replaces, until_ms) = (Some(OTHER_RECORD), TimestampMs(9));
+    let collection = COLLECTION;
+    let commitment = RECORD;
+    let replaces = Some(OTHER_RECORD);
+    let until_ms = TimestampMs(9);
     check(
         StorageClaim { collection, version: 2, commitment, actor: ACCOUNT, replaces, until_ms },
         "c0*32 02000000 c1*32 ac*32 01 c2*32 0900000000000000",
@@ -144,7 +149,8 @@ fn signed_statements_have_these_bytes() {
 
 #[test]
 fn events_have_these_bytes_and_names() {
-    let (collection, commitment) = (COLLECTION, RECORD);
+    let collection = COLLECTION;
+    let commitment = RECORD;
     for (event, name, bytes) in [
         (Event::VaultsSet { organisation: ORGANISATION }, "vaults_set", "70 0a*32"),
         (Event::CollectionSet { collection, version: 2 }, "collection_set", "71 c0*32 02000000"),

@@ -50,7 +50,8 @@ fn p4_a_member_that_commits_a_pending_digest_first_does_not_block_its_writer() {
 #[test]
 fn p6_a_receipt_covers_every_part_of_the_claim() {
     let (mut chain, id) = chain_with_collection();
-    let (earlier, put) = (Put::new(id, 9), Put::new(id, 1));
+    let earlier = Put::new(id, 9);
+    let put = Put::new(id, 1);
     chain.run(earlier.step()).unwrap();
     let others = [
         Put { chain: ChainId([8; 32]), ..put },
@@ -112,7 +113,8 @@ fn p7_only_receipts_of_active_members_count_and_the_writer_must_be_among_them() 
 #[test]
 fn p7_new_terms_invalidate_receipts_and_consent() {
     let (mut chain, id) = chain_with_collection();
-    let (first, second) = (Put::new(id, 1), Put::new(id, 2));
+    let first = Put::new(id, 1);
+    let second = Put::new(id, 2);
     chain.run(first.step()).unwrap();
     chain.run(set_collection(id, &terms(2, 0..3), 0..3)).unwrap();
     assert_eq!(chain.error_of(second.step()), Some(BadSignature));
@@ -146,8 +148,8 @@ fn p7_a_sale_commits_the_record_and_the_payment_or_neither() {
 fn p8_of_two_updates_exactly_one_succeeds() {
     let (mut chain, id) = chain_with_collection();
     let first = Put::new(id, 1);
-    let (winner, loser) =
-        (Put { writer: 1, ..Put::new(id, 2) }.replacing(first), Put::new(id, 3).replacing(first));
+    let winner = Put { writer: 1, ..Put::new(id, 2) }.replacing(first);
+    let loser = Put::new(id, 3).replacing(first);
     chain.run(first.step()).unwrap();
     let before = chain.record(id, first.commitment());
     chain.run(winner.step()).unwrap();
@@ -166,7 +168,8 @@ fn p8_a_record_replaces_neither_itself_nor_one_of_another_collection() {
     let (mut chain, id) = chain_with_collection();
     let other_terms = terms(1, 0..2);
     chain.run(set_collection(other_terms.id(), &other_terms, 0..2)).unwrap();
-    let (put, foreign) = (Put::new(id, 1), Put::new(other_terms.id(), 1));
+    let put = Put::new(id, 1);
+    let foreign = Put::new(other_terms.id(), 1);
     chain.run(foreign.step()).unwrap();
     assert_eq!(chain.error_of(put.replacing(foreign).step()), Some(UnknownRecord));
     assert_eq!(chain.error_of(put.replacing(put).step()), Some(UnknownRecord));
@@ -195,7 +198,8 @@ fn p10_an_erasure_is_permanent_and_frozen_members_can_agree_to_it() {
 #[test]
 fn p10_one_transaction_can_replace_a_record_and_erase_the_old_one() {
     let (mut chain, id) = chain_with_collection();
-    let (old, new) = (Put::new(id, 1), Put::new(id, 2));
+    let old = Put::new(id, 1);
+    let new = Put::new(id, 2);
     chain.run_all(vec![old.step(), new.replacing(old).step(), old.erase(&[0, 1]).into()]).unwrap();
     let entry = chain.record(id, old.commitment());
     assert_eq!((entry.erased, entry.replaced_by), (true, new.commitment()));
@@ -205,7 +209,8 @@ fn p10_one_transaction_can_replace_a_record_and_erase_the_old_one() {
 #[test]
 fn p11_a_record_expires_after_the_lifetime_that_applied_when_it_was_committed() {
     let (mut chain, id) = chain_with(3, &Terms { lifetime_ms: 500, ..terms(1, 0..3) });
-    let (brief, lasting) = (Put::new(id, 1), Put { version: 2, ..Put::new(id, 2) });
+    let brief = Put::new(id, 1);
+    let lasting = Put { version: 2, ..Put::new(id, 2) };
     chain.run(brief.step()).unwrap();
     chain.run(set_collection(id, &Terms { lifetime_ms: u64::MAX, ..terms(2, 0..3) }, 0..3)).unwrap();
     chain.run(lasting.step()).unwrap();
@@ -226,7 +231,8 @@ fn p11_a_record_expires_after_the_lifetime_that_applied_when_it_was_committed() 
 #[test]
 fn p13_put_private_reports_the_first_error_of_the_table() {
     let (mut chain, id) = chain_with_collection();
-    let (erased, existing) = (Put::new(id, 8), Put { writer: 2, ..Put::new(id, 9) });
+    let erased = Put::new(id, 8);
+    let existing = Put { writer: 2, ..Put::new(id, 9) };
     chain.run_all(vec![erased.step(), erased.erase(&[0, 1]).into(), existing.signed_by(&[0, 2])]).unwrap();
     let members = List::new(vec![member(0), member(1), Member { writes: false, ..member(2) }]).unwrap();
     chain.run(set_collection(id, &Terms { members, ..terms(2, 0..3) }, 0..3)).unwrap();

@@ -88,7 +88,8 @@ pub(crate) fn set_collection(
 /// Returns a chain on which the first `vaults` organisations have a vault (a store of private records), and
 /// which has a private data collection with the members and rules in `terms`.
 pub(crate) fn chain_with(vaults: usize, terms: &Terms) -> (Chain, CollectionId) {
-    let (mut chain, id) = (Chain::new(), id_of(terms));
+    let mut chain = Chain::new();
+    let id = id_of(terms);
     chain
         .run_all((0..vaults).map(|index| set_vaults(index, 1, &[vault_key(index).public()]).into()).collect())
         .unwrap();
@@ -166,7 +167,8 @@ impl Put {
 
     pub(crate) fn with(self, receipts: VaultSignatures) -> Step {
         let Self { collection, digest, replaces, .. } = self;
-        let (written_by, until_ms) = (organisation(self.writer), TimestampMs(self.until_ms));
+        let written_by = organisation(self.writer);
+        let until_ms = TimestampMs(self.until_ms);
         let instruction =
             Instruction::PutPrivate { collection, written_by, digest, replaces, until_ms, receipts };
         Step { actor: (self.actor != account(0)).then_some(self.actor), instruction }

@@ -54,8 +54,9 @@ fn weak() -> PublicKey {
 }
 
 fn body(account: AccountId, nonce: u64) -> TransactionBody {
-    let (to, memo) = (AccountId([8; 32]), Bytes::default());
-    let transfer = Instruction::Transfer { to, asset: AssetId::NATIVE, amount: Amount(1), memo };
+    let to = AccountId([8; 32]);
+    let transfer =
+        Instruction::Transfer { to, asset: AssetId::NATIVE, amount: Amount(1), memo: Bytes::default() };
     TransactionBody::new(CHAIN, account, Nonce(nonce), vec![transfer]).unwrap()
 }
 

@@ -129,9 +129,11 @@ fn points_of_small_order_hold_by_zip215_and_never_strictly() {
 
 #[test]
 fn a_part_of_small_order_is_taken_away_by_the_cofactor() {
-    let (mut with_only, mut without) = (0, 0);
+    let mut with_only = 0;
+    let mut without = 0;
     for (case, at) in mixed().iter().zip(0..) {
-        let (key_torsion, r_torsion) = (at / 8, at % 8);
+        let key_torsion = at / 8;
+        let r_torsion = at % 8;
         assert!(verify_zip215(case.signed()), "{}", case.name);
         assert_eq!(verify_batch(&[case.signed(); 5]), [true; 5], "{}", case.name);
         let key = MixedKey::new(1_000_003, key_torsion);

@@ -192,7 +192,8 @@ fn cards() -> Vec<Value> {
 /// Returns vectors of validator set changes, with their signers and whether a block at the given
 /// time may contain them.
 fn seat_changes() -> Vec<Value> {
-    let (at, present) = (TimestampMs(1_700_000_000_000), validator_set(4));
+    let at = TimestampMs(1_700_000_000_000);
+    let present = validator_set(4);
     let shown = |name: &str, leaves: Option<u16>, joins: Option<(u16, u16)>| {
         let instruction = change_seat(CHAIN, &present, leaves, joins, at);
         let Instruction::ChangeSeat { leaves, card, .. } = &instruction else {
@@ -219,7 +220,8 @@ fn seat_changes() -> Vec<Value> {
 #[test]
 fn certificates() {
     let made = &chain()[1];
-    let (commits, prepares) = (commits(made), prepares(made));
+    let commits = commits(made);
+    let prepares = prepares(made);
     let holding = |all: &[Value]| all.iter().filter(|one| one["holds"] == true).count();
     assert_eq!((holding(&commits), holding(&prepares), holding(&headers())), (5, 2, 2));
     let made = json!({

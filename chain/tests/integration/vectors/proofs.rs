@@ -42,7 +42,8 @@ fn shown(name: &str, root: &[u8; 32], key: &StateKey, proof: &Proof) -> Value {
 
 fn state_proofs() -> Value {
     let entries = entries();
-    let (tree, store) = (tree(&entries), Stored(pairs(&entries)));
+    let tree = tree(&entries);
+    let store = Stored(pairs(&entries));
     let root = tree.root();
     let absent = |number: u8| StateKey::Account(account(number));
     let prove = |key: &StateKey| tree.prove(&store, &key.hash()).unwrap();
@@ -55,7 +56,8 @@ fn state_proofs() -> Value {
     proofs.extend(
         [20, 21, 22].map(|number| shown("no entry", &root, &absent(number), &prove(&absent(number)))),
     );
-    let (key, other) = (&entries[5].0, &entries[400].0);
+    let key = &entries[5].0;
+    let other = &entries[400].0;
     assert_ne!(key.hash().0[0], other.hash().0[0]);
     let flipped = |at: fn(usize) -> usize| {
         let mut changed = encode(&prove(key));

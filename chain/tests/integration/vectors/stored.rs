@@ -148,7 +148,8 @@ fn rows(database: &sled::Db, table: &str) -> Vec<Value> {
 
 #[test]
 fn stored() {
-    let (disk, home) = (MemDisk::new(4_711), tempfile::tempdir().unwrap());
+    let disk = MemDisk::new(4_711);
+    let home = tempfile::tempdir().unwrap();
     let opened = made(&disk, home.path());
     let blocks: Vec<_> = (1..=6).map(|h| opened.reader.block(Height(h)).unwrap().unwrap()).collect();
     drop(opened);

@@ -47,7 +47,8 @@ fn summary(opened: &Opened) -> (Height, StateRoot, u64) {
 
 #[test]
 fn they_are_read_again_by_opening_with_and_without_the_store() {
-    let (disk, store) = (MemDisk::new(1), MemoryStore::default());
+    let disk = MemDisk::new(1);
+    let store = MemoryStore::default();
     let mut opened = open(&disk, &store).unwrap();
     for nonce in 0..3 {
         give(&mut opened, nonce).unwrap();
@@ -55,7 +56,8 @@ fn they_are_read_again_by_opening_with_and_without_the_store() {
             opened.ledger.checkpoint().unwrap();
         }
     }
-    let (whole, blocks) = (summary(&opened), [1, 2, 3].map(|h| opened.reader.block(Height(h)).unwrap()));
+    let whole = summary(&opened);
+    let blocks = [1, 2, 3].map(|h| opened.reader.block(Height(h)).unwrap());
     drop(opened);
     store.lose_power();
     for (store, replayed) in [(store, 2), (MemoryStore::default(), 3)] {
@@ -71,7 +73,8 @@ fn they_are_read_again_by_opening_with_and_without_the_store() {
 fn a_power_loss_at_any_operation_leaves_the_block_committed_or_not() {
     let mut outcomes = [0, 0];
     for cut in 0.. {
-        let (disk, store) = (MemDisk::new(cut), MemoryStore::default());
+        let disk = MemDisk::new(cut);
+        let store = MemoryStore::default();
         let mut opened = open(&disk, &store).unwrap();
         let before = opened.ledger.root();
         disk.cut_power_after(Some(cut));
@@ -98,7 +101,8 @@ fn a_power_loss_at_any_operation_leaves_the_block_committed_or_not() {
 
 #[test]
 fn a_full_disk_leaves_the_block_to_be_committed_when_there_is_room() {
-    let (disk, store) = (MemDisk::new(3), MemoryStore::default());
+    let disk = MemDisk::new(3);
+    let store = MemoryStore::default();
     let mut opened = open(&disk, &store).unwrap();
     // The commit needs two segments.
     disk.set_capacity(SEGMENTS.segment_bytes);
@@ -118,8 +122,10 @@ fn a_full_disk_leaves_the_block_to_be_committed_when_there_is_room() {
 
 #[test]
 fn every_tool_reads_them() {
-    let (folder, other) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
-    let (data, genesis) = (folder.path(), genesis(ENTRIES));
+    let folder = tempfile::tempdir().unwrap();
+    let other = tempfile::tempdir().unwrap();
+    let data = folder.path();
+    let genesis = genesis(ENTRIES);
     let mut opened = options().open(data, &genesis).unwrap();
     give(&mut opened, 0).unwrap();
     opened.ledger.checkpoint().unwrap();
@@ -148,7 +154,8 @@ fn every_tool_reads_them() {
 #[test]
 fn changes_that_are_damaged_are_found() {
     let folder = tempfile::tempdir().unwrap();
-    let (data, genesis) = (folder.path(), genesis(ENTRIES));
+    let data = folder.path();
+    let genesis = genesis(ENTRIES);
     let mut opened = options().open(data, &genesis).unwrap();
     opened.ledger.checkpoint().unwrap();
     give(&mut opened, 0).unwrap();

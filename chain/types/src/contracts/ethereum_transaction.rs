@@ -61,12 +61,14 @@ impl<'a> EthereumTransaction<'a> {
         let mut chain_id = (kind > 0).then(|| u64::decode(fields)).transpose()?;
         let nonce = u64::decode(fields)?;
         let priority_fee = (kind == 2).then(|| number(fields)).transpose()?;
-        let (gas_price, gas) = (number(fields)?, u64::decode(fields)?);
+        let gas_price = number(fields)?;
+        let gas = u64::decode(fields)?;
         let to = match Header::decode_bytes(fields, false)? {
             [] => None,
             bytes => Some(Address(bytes.try_into().map_err(|_| Error::UnexpectedLength)?)),
         };
-        let (value, input) = (number(fields)?, Header::decode_bytes(fields, false)?);
+        let value = number(fields)?;
+        let input = Header::decode_bytes(fields, false)?;
         let access_list = if kind > 0 { access_list(fields)? } else { Vec::new() };
         let unsigned = &all[..all.len() - fields.len()];
         let parity = match (kind, u64::decode(fields)?) {
@@ -78,7 +80,8 @@ impl<'a> EthereumTransaction<'a> {
             }
             _ => return Err(Error::Custom("invalid signature value v")),
         };
-        let (r, s) = (number(fields)?, number(fields)?);
+        let r = number(fields)?;
+        let s = number(fields)?;
         if !fields.is_empty() || !list.is_empty() {
             return Err(Error::Custom("unexpected bytes after the signature"));
         }
@@ -138,10 +141,12 @@ fn number(fields: &mut &[u8]) -> Result<Word, Error> {
 }
 
 fn access_list(fields: &mut &[u8]) -> Result<AccessList, Error> {
-    let (mut items, mut list) = (Header::decode_bytes(fields, true)?, Vec::new());
+    let mut items = Header::decode_bytes(fields, true)?;
+    let mut list = Vec::new();
     while !items.is_empty() {
         let item = &mut Header::decode_bytes(&mut items, true)?;
-        let (address, slots) = (Address(Decodable::decode(item)?), Vec::<[u8; 32]>::decode(item)?);
+        let address = Address(Decodable::decode(item)?);
+        let slots = Vec::<[u8; 32]>::decode(item)?;
         if !item.is_empty() {
             return Err(Error::UnexpectedLength);
         }
@@ -172,7 +177,8 @@ pub fn sign_ethereum_transaction(
     value: u128,
     input: &[u8],
 ) -> Vec<u8> {
-    let (mut unsigned, mut signature) = (Vec::new(), Vec::new());
+    let mut unsigned = Vec::new();
+    let mut signature = Vec::new();
     [chain_id, nonce, 0, 0, gas].iter().for_each(|field| field.encode(&mut unsigned));
     to.as_ref().map_or(&[][..], |to| &to.0).encode(&mut unsigned);
     value.encode(&mut unsigned);

@@ -22,7 +22,8 @@ pub fn verify_batch(signed: &[SignedMessage<'_>]) -> Vec<bool> {
         return verdicts;
     }
     // All signatures outside `from..to` are known to be valid.
-    let (mut from, mut to) = (0, signed.len());
+    let mut from = 0;
+    let mut to = signed.len();
     while to - from > SINGLY_MAX {
         let middle = from + (to - from) / 2;
         if holds(&signed[from..middle]) {
@@ -57,10 +58,12 @@ fn holds(signed: &[SignedMessage<'_>]) -> bool {
 /// probability of 2^-128. `ed25519-zebra`, which verifies single signatures, also implements this
 /// sum, but does not accept keys that are already decompressed.
 fn weighted_sum(signed: &[SignedMessage<'_>]) -> Option<EdwardsPoint> {
-    let (mut terms, mut of_base) = (Vec::with_capacity(2 * signed.len() + 1), Scalar::ZERO);
+    let mut terms = Vec::with_capacity(2 * signed.len() + 1);
+    let mut of_base = Scalar::ZERO;
     let mut of_keys = HashMap::with_capacity(signed.len());
     for SignedMessage { key, message, signature } in signed {
-        let (r, s) = (signature.0.first_chunk()?, signature.0.last_chunk()?);
+        let r = signature.0.first_chunk()?;
+        let s = signature.0.last_chunk()?;
         let k = Scalar::from_hash(Sha512::new_with_prefix(r).chain_update(key.0).chain_update(message));
         let z = Scalar::from(rand::random::<u128>());
         terms.push((z, CompressedEdwardsY(*r).decompress()?));
@@ -71,7 +74,8 @@ fn weighted_sum(signed: &[SignedMessage<'_>]) -> Option<EdwardsPoint> {
         terms.push((factor, point_of(key)?));
     }
     terms.push((of_base, ED25519_BASEPOINT_POINT));
-    let (factors, points) = (terms.iter().map(|term| &term.0), terms.iter().map(|term| &term.1));
+    let factors = terms.iter().map(|term| &term.0);
+    let points = terms.iter().map(|term| &term.1);
     Some(EdwardsPoint::vartime_multiscalar_mul(factors, points))
 }
 
@@ -113,7 +117,8 @@ mod tests {
     /// individual verification would hide the bug.
     #[test]
     fn valid_ones_hold_together_and_two_mistakes_do_not_make_up_for_each_other() {
-        let (chain, keys) = (ChainId([1; 32]), [1, 2, 3].map(|seed| SecretKey::from_seed(&[seed; 32])));
+        let chain = ChainId([1; 32]);
+        let keys = [1, 2, 3].map(|seed| SecretKey::from_seed(&[seed; 32]));
         let message = signed_bytes(Domain::Transaction, chain, &7u64);
         let mut signed = [0, 1, 2, 0, 1, 0].map(|at| SignedMessage {
             key: keys[at].public(),

@@ -35,7 +35,8 @@ pub(crate) const fn key_words(key: &Digest) -> [u32; 8] {
 pub(crate) fn keyed_hashes<const N: usize>(key: &[u32; 8], blocks: &[Block; N]) -> [Digest; N] {
     let mut digests = [[0; 32]; N];
     let inputs = blocks.each_ref();
-    let (start, end) = (CHUNK_START, CHUNK_END | ROOT);
+    let start = CHUNK_START;
+    let end = CHUNK_END | ROOT;
     let out = digests.as_flattened_mut();
     Platform::detect().hash_many(&inputs, key, 0, IncrementCounter::No, KEYED_HASH, start, end, out);
     digests

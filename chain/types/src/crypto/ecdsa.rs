@@ -167,7 +167,8 @@ mod tests {
     #[test]
     fn both_secp256k1_libraries_agree_and_reject_a_high_s() {
         for seed in 1..=20u8 {
-            let (key, hash) = (Secp256k1Key::from_bytes(&[seed; 32]).unwrap(), Word::keccak(&[seed]));
+            let key = Secp256k1Key::from_bytes(&[seed; 32]).unwrap();
+            let hash = Word::keccak(&[seed]);
             let (r, s, parity) = key.sign(hash);
             assert_eq!(recover(hash, r, s, parity), Some(key.address()));
             let high = Word((-*k256::NonZeroScalar::try_from(&s.0[..]).unwrap()).to_bytes().into());
@@ -183,7 +184,8 @@ mod tests {
 
     #[test]
     fn a_p256_signature_has_one_valid_form() {
-        let (key, hash) = (P256Key::from_bytes(&[7; 32]).unwrap(), Word([9; 32]));
+        let key = P256Key::from_bytes(&[7; 32]).unwrap();
+        let hash = Word([9; 32]);
         let (r, s) = key.sign(hash);
         assert!(verify_p256(&key.public(), hash, r, s));
         assert!(!verify_p256(&key.public(), Word([8; 32]), r, s));

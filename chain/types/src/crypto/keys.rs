@@ -139,7 +139,8 @@ mod tests {
     #[test]
     fn a_signature_that_is_made_anew_is_another_one_and_holds() {
         use crate::crypto::{SignedMessage, verify_strict, verify_zip215};
-        let (key, chain) = (SecretKey::from_seed(&[1; 32]), ChainId([7; 32]));
+        let key = SecretKey::from_seed(&[1; 32]);
+        let chain = ChainId([7; 32]);
         let signatures = [0; 3].map(|_| key.sign_anew(Domain::Transaction, chain, "rent"));
         let message = signed_bytes(Domain::Transaction, chain, "rent");
         for signature in signatures {

@@ -57,7 +57,8 @@ pub(super) fn register<R: StateReader>(
     roles: Roles,
     is_signed: bool,
 ) -> Outcome {
-    let (acting, account) = (acting(draft, actor)?, Account::new(organisation, roles));
+    let acting = acting(draft, actor)?;
+    let account = Account::new(organisation, roles);
     let plain = draft.parameters.open && organisation.is_none() && roles == Roles::MEMBER;
     let plain = permitted(Act::RegisterMember, |who| who == Who::Member && plain);
     // The account does not exist yet, so its consent cannot be required.
@@ -126,7 +127,8 @@ pub(super) fn make<R: StateReader>(
         // Otherwise, anyone could obtain more work quota by creating accounts.
         account.quota = Limits::of_account(draft.parameters).empty(draft.timestamp_ms);
     }
-    let (organisation, roles) = (account.organisation, account.roles);
+    let organisation = account.organisation;
+    let roles = account.roles;
     draft.put_paid(StateKey::Account(id), Some(StateValue::Account(account)), payer, None)?;
     draft.emit(Event::AccountRegistered { account: id, organisation, roles });
     Ok(())
@@ -282,7 +284,8 @@ pub(super) fn name_admin<R: StateReader>(
         Some(account) => {
             not_of_organisation(&account)?;
             ensure(!is_contract(draft, id)?, ExecutionError::NotPermitted)?;
-            let (status, roles) = (AccountStatus::Active, account.roles | Roles::ADMIN);
+            let status = AccountStatus::Active;
+            let roles = account.roles | Roles::ADMIN;
             draft.put_account(id, Account { status, roles, ..account })?;
         }
     }

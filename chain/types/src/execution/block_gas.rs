@@ -31,8 +31,9 @@ impl BlockGas {
             Some(settings) => settings,
             None => *self.settings.insert(state.contracts_entry()?.settings),
         };
-        let (work, max, expected) =
-            (rules.work(transaction), parameters.block_work_max, settings.evm_chain_id);
+        let work = rules.work(transaction);
+        let max = parameters.block_work_max;
+        let expected = settings.evm_chain_id;
         let signed_for =
             transaction.ethereum_raw().and_then(|raw| EthereumTransaction::decode(raw).ok()?.chain_id);
         Err(InvalidTransaction::Contract(match signed_for {

@@ -83,7 +83,8 @@ pub(super) fn run<R: StateReader>(
     instruction: &Instruction,
     transaction: &Transaction,
 ) -> Outcome {
-    let (mut gas_used, mut revert_data) = (0, Vec::new());
+    let mut gas_used = 0;
+    let mut revert_data = Vec::new();
     let outcome = start(draft, actor, instruction, transaction).and_then(|run| {
         let limit = instruction.gas_limit().unwrap_or_default();
         draft.contracts.extra_work += gas_work(run.gas_spent.min(limit)).saturating_sub(minimum_work(limit));

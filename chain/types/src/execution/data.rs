@@ -123,17 +123,19 @@ fn store<R: StateReader>(
     before: Option<Found>,
     entry: Option<DataEntry>,
 ) -> Outcome {
-    let (place, apart) =
-        (StateKey::Data(namespace, key.clone()), StateKey::DataValue(namespace, key.clone()));
+    let place = StateKey::Data(namespace, key.clone());
+    let apart = StateKey::DataValue(namespace, key.clone());
     let paid = before.as_ref().map(Found::payer);
     let payer = entry.as_ref().map(|entry| entry.payer).or(paid).unwrap_or(namespace);
-    let (mut value, was_apart) = (None, matches!(before, Some(Found::Head(_))));
+    let mut value = None;
+    let was_apart = matches!(before, Some(Found::Head(_)));
     let entry = entry.map(|entry| {
         if !draft.rules.store_long_values_separately || entry.value.len() <= TOGETHER_BYTES_MAX {
             return StateValue::Data(entry);
         }
         let DataEntry { owner, payer, value: bytes, height } = entry;
-        let (digest, length) = (Digest(*blake3::hash(&bytes).as_bytes()), bytes.len() as u32);
+        let digest = Digest(*blake3::hash(&bytes).as_bytes());
+        let length = bytes.len() as u32;
         value = Some(StateValue::DataValue(bytes));
         StateValue::DataHead(DataHead { owner, payer, height, digest, length })
     });

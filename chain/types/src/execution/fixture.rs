@@ -37,8 +37,8 @@ pub fn check_state<'a>(
                 check_account(account, sums.holdings.get(id).copied().unwrap_or(0), parameters);
             }
             (StateKey::Organisation(_), StateValue::Organisation(Organisation { quota, .. })) => {
-                let (work, bytes) =
-                    (parameters.organisation_work_max, parameters.organisation_state_bytes_max);
+                let work = parameters.organisation_work_max;
+                let bytes = parameters.organisation_state_bytes_max;
                 check_quota(quota, work, bytes);
             }
             (StateKey::Asset(id), StateValue::Asset(asset)) if *id != AssetId::NATIVE => {

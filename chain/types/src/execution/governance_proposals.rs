@@ -28,7 +28,8 @@ pub(super) fn check<R: StateReader>(
         return Err(DecisionError::NotAlone.into());
     }
     let chain = chain.ok_or(DecisionError::NotAlone)?;
-    let (now, (_, set)) = (state.rules_entry()?, state.validators_entry()?);
+    let now = state.rules_entry()?;
+    let (_, set) = state.validators_entry()?;
     if let Decision::Parameters(parameters, wanted) = decision {
         let Some(rules) = Rules::of(wanted).filter(|_| wanted >= now.version) else {
             return Err(DecisionError::Rules { now: now.version, wanted }.into());
@@ -79,7 +80,8 @@ fn check_seat<R: StateReader>(
 pub(super) fn change_seat<R: StateReader>(draft: &mut Draft<'_, R>, change: SeatChange<'_>) -> Outcome {
     let (epoch, present) = draft.validators_entry()?;
     let next = change.apply(&present).map_err(|_| ExecutionError::NotPermitted)?;
-    let (epoch, now) = (epoch.next(), draft.timestamp_ms);
+    let epoch = epoch.next();
+    let now = draft.timestamp_ms;
     let before = change.leaves.map(|identity| draft.seat_entry(identity)).transpose()?.flatten();
     draft.put(StateKey::Validators, Some(StateValue::Validators(epoch, next)))?;
     if let Some(identity) = change.leaves.filter(|_| !change.keeps_seat()) {

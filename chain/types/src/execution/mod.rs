@@ -124,7 +124,8 @@ fn draft_of<'a, R: StateReader>(
     parameters: &'a Parameters,
     block: &Block,
 ) -> Result<Draft<'a, R>, StateError> {
-    let (header, count) = (&block.header, block.transactions.len());
+    let header = &block.header;
+    let count = block.transactions.len();
     let rules = Rules::known(header.version)?;
     Draft::new(parent_state, rules, parameters, header.height, header.timestamp_ms, count)
 }
@@ -150,7 +151,8 @@ fn execute_transaction<R: StateReader>(
     if let Some(account) = draft.account_mut(body.account)? {
         account.nonce = body.nonce.next();
     }
-    let (payer, work) = (payer(draft, transaction)?, draft.rules.work(transaction));
+    let payer = payer(draft, transaction)?;
+    let work = draft.rules.work(transaction);
     let work = work - gas::refundable_work(transaction);
     draft.charge_work(payer, work)?;
     draft.begin();

@@ -68,8 +68,8 @@ const TIMING: [Bound; 4] = [
 const QUOTAS: [Bound; 2] = [
     Bound {
         check: |new, old| {
-            let (rate, capacity) =
-                (new.account_work_per_second, new.account_work_max.max(old.account_work_max));
+            let rate = new.account_work_per_second;
+            let capacity = new.account_work_max.max(old.account_work_max);
             let allowed = "rates that refill the old and the new account_work_max within a day, so that an \
                 account can still send the next change";
             let refills = refills(rate, capacity, DEFAULT_RATE);

@@ -171,7 +171,8 @@ impl<'a, R: StateReader> Draft<'a, R> {
     pub(super) fn put(&mut self, key: StateKey, value: Option<StateValue>) -> Result<(), StateError> {
         let slot = self.slot(key)?;
         let Slot { value: now, parents, .. } = &mut self.slots[slot];
-        let (value, parents) = (std::mem::replace(now, value), std::mem::take(parents));
+        let value = std::mem::replace(now, value);
+        let parents = std::mem::take(parents);
         self.undo.push(Undo { slot, value, parents });
         Ok(())
     }
@@ -189,7 +190,8 @@ impl<'a, R: StateReader> Draft<'a, R> {
         if let Some(slot) = self.place(hash, &key) {
             return Ok(slot);
         }
-        let (slot, value) = (self.slots.len(), self.parent.get(&key)?);
+        let slot = self.slots.len();
+        let value = self.parent.get(&key)?;
         self.places.insert_unique(hash, slot, |at| self.hasher.hash_one(&self.slots[*at].key));
         self.slots.push(Slot { key, value, parents: true });
         Ok(slot)
@@ -324,7 +326,8 @@ impl<'a, R: StateReader> Draft<'a, R> {
 
     /// Charges a transaction's cost in work units to the quotas of an account and of its organisation.
     pub(super) fn charge_work(&mut self, id: AccountId, work: u64) -> Result<(), StateError> {
-        let (parameters, at) = (self.parameters, self.timestamp_ms);
+        let parameters = self.parameters;
+        let at = self.timestamp_ms;
         let Some(account) = self.account_mut(id)? else { return Ok(()) };
         Limits::of_account(parameters).charge(&mut account.quota, at, work);
         let Some(key) = account.organisation else { return Ok(()) };

@@ -33,7 +33,8 @@ pub(super) fn execute<R: StateReader>(
             ref receipts,
         } => {
             let terms = terms_of(draft, collection)?;
-            let (version, commitment) = (terms.version, commitment(collection, writer, digest));
+            let version = terms.version;
+            let commitment = commitment(collection, writer, digest);
             let claim = StorageClaim { collection, version, commitment, actor, replaces, until_ms };
             check_receipts(draft, &terms, &claim, writer, receipts)?;
             append(draft, &claim, writer, terms.lifetime_ms)
@@ -203,7 +204,8 @@ fn append<R: StateReader>(
         let record = RecordEntry { replaced_by: commitment, ..current_record(draft, collection, replaced)? };
         draft.put(StateKey::PrivateRecord(collection, replaced), record_value(record))?;
     }
-    let (head, time_ms) = (draft.collection_head(collection)?, draft.timestamp_ms);
+    let head = draft.collection_head(collection)?;
+    let time_ms = draft.timestamp_ms;
     let record = RecordEntry {
         number: head.count.saturating_add(1),
         previous: head.last,

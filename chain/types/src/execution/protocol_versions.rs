@@ -273,7 +273,8 @@ impl Rules {
     /// contract call, it is the work that the gas limit reserves, and execution may charge less.
     #[must_use]
     pub fn work(&self, transaction: &Transaction) -> u64 {
-        let (body, costs) = (transaction.body(), &self.costs);
+        let body = transaction.body();
+        let costs = &self.costs;
         let steps = body.instructions.iter().map(|step| {
             let other = step.actor.is_some_and(|actor| actor != body.account);
             (costs.instruction)(&step.instruction) + if other { costs.actor } else { 0 }

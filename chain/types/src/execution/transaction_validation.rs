@@ -80,17 +80,15 @@ impl Involved {
 impl<'a, R: StateReader> Admission<'a, R> {
     /// Creates a checker for a block with the time `at`, whose parent has the given state.
     pub fn new(state: &'a R, parameters: &'a Parameters, at: TimestampMs) -> Self {
-        let (accounts, places, organisations) = (Vec::new(), HashMap::new(), HashMap::new());
-        let (rules, chain) = (None, None);
         Self {
             state,
-            rules,
-            chain,
+            rules: None,
+            chain: None,
             parameters,
             at,
-            accounts,
-            places,
-            organisations,
+            accounts: Vec::new(),
+            places: HashMap::new(),
+            organisations: HashMap::new(),
             work: 0,
             gas: super::block_gas::BlockGas::default(),
         }
@@ -149,7 +147,8 @@ impl<'a, R: StateReader> Admission<'a, R> {
     /// # Errors
     /// Returns the check that failed, or an error from reading the state.
     pub fn check(&mut self, transaction: &Transaction) -> Result<Nonce, InvalidTransaction> {
-        let (involved, work) = (self.involved(transaction)?, self.work_of(transaction)?);
+        let involved = self.involved(transaction)?;
+        let work = self.work_of(transaction)?;
         self.check_with(transaction, &involved, work)
     }
 
@@ -159,8 +158,10 @@ impl<'a, R: StateReader> Admission<'a, R> {
     /// # Errors
     /// Returns the errors of [`Self::check`], or [`InvalidTransaction::Nonce`].
     pub fn admit(&mut self, transaction: &Transaction) -> Result<(), InvalidTransaction> {
-        let (involved, work) = (self.involved(transaction)?, self.work_of(transaction)?);
-        let (expected, found) = (self.check_with(transaction, &involved, work)?, transaction.body().nonce);
+        let involved = self.involved(transaction)?;
+        let work = self.work_of(transaction)?;
+        let expected = self.check_with(transaction, &involved, work)?;
+        let found = transaction.body().nonce;
         if found != expected {
             return Err(InvalidTransaction::Nonce { expected, found });
         }
@@ -177,7 +178,8 @@ impl<'a, R: StateReader> Admission<'a, R> {
     }
 
     fn involved(&mut self, transaction: &Transaction) -> Result<Involved, InvalidTransaction> {
-        let (body, rules) = (transaction.body(), self.rules()?);
+        let body = transaction.body();
+        let rules = self.rules()?;
         if transaction.protocol_version() > rules.version {
             return Err(InvalidTransaction::NotYet { rules: rules.version });
         }

@@ -30,7 +30,9 @@ pub(super) fn write_back<R: StateReader>(
     let accounts = changes.iter().map(|change| evm_account(draft, change.address));
     let accounts = accounts.collect::<Result<Vec<_>, _>>()?;
     burn_lost_value(draft, changes, &accounts)?;
-    let (mut balances, mut holdings, mut new_bytes) = (Vec::new(), Vec::new(), 0);
+    let mut balances = Vec::new();
+    let mut holdings = Vec::new();
+    let mut new_bytes = 0;
     for (change, before) in changes.iter().zip(&accounts) {
         let is_asset = change.address.is_asset();
         if is_asset {
@@ -145,7 +147,8 @@ fn write_account<R: StateReader>(
     if is_contract {
         account.nonce = Nonce(change.nonce);
     }
-    let (key, value) = (StateKey::Account(owner), StateValue::Account(account));
+    let key = StateKey::Account(owner);
+    let value = StateValue::Account(account);
     if is_new {
         new_bytes += entry_bytes(&key, &value);
     }

@@ -46,7 +46,8 @@ impl Field {
     /// # Errors
     /// Fails if the name is invalid or the value is too large.
     pub fn new(name: impl Into<String>, value: Vec<u8>) -> Result<Self, ContentsError> {
-        let (name, bytes) = (Text::new(name).map_err(|_| ContentsError::Name)?, value.len());
+        let name = Text::new(name).map_err(|_| ContentsError::Name)?;
+        let bytes = value.len();
         Ok(Self { name, value: Bytes::new(value).map_err(|_| ContentsError::TooLarge(bytes))? })
     }
 

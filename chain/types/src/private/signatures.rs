@@ -34,7 +34,8 @@ pub trait VaultStatement: BorshSerialize {
     /// Signs the statement with the key of a private data vault. Returns `None` if `key` is not in the
     /// organisation's list of vaults, `descriptor`.
     fn sign(&self, chain: ChainId, descriptor: &VaultDescriptor, key: &SecretKey) -> Option<VaultSignature> {
-        let (organisation, key_index) = (descriptor.organisation, descriptor.index_of(key.public())?);
+        let organisation = descriptor.organisation;
+        let key_index = descriptor.index_of(key.public())?;
         let signature = key.sign(Self::DOMAIN, chain, &(organisation, self));
         Some(VaultSignature { organisation, key_index, signature })
     }

@@ -51,7 +51,8 @@ impl Forked {
     /// if both can be on one chain.
     pub(super) fn of(one: &CertifiedHeader, other: &CertifiedHeader, set: &ValidatorSet) -> Option<Self> {
         let conflict = conflict(one, other, set).or_else(|| conflict(other, one, set))?;
-        let (one, other) = (&one.commit, &other.commit);
+        let one = &one.commit;
+        let other = &other.commit;
         let signers = one.signatures.iter().map(|signed| signed.validator);
         let both = signers.filter(|seat| other.signatures.iter().any(|signed| signed.validator == *seat));
         Some(Self {
@@ -70,7 +71,8 @@ fn conflict(low: &CertifiedHeader, high: &CertifiedHeader, set: &ValidatorSet) -
     {
         return Some(format!("two different blocks or results at height {height}"));
     }
-    let (below, above) = (low.header.height, high.header.height);
+    let below = low.header.height;
+    let above = high.header.height;
     if below < high.commit.height && low.result.next_set_hash != set.hash() {
         let later = high.commit.height;
         return Some(format!(

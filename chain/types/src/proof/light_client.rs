@@ -188,7 +188,8 @@ impl LightClient {
     /// Returns [`ProofError::Outdated`] if the client knows that a later block exists in the block's epoch or
     /// after it.
     pub fn check_latest(&self, block: &CertifiedHeader) -> Result<(), ProofError> {
-        let (epoch, known) = (block.header.epoch, self.epoch());
+        let epoch = block.header.epoch;
+        let known = self.epoch();
         if epoch >= known || (epoch.next() == known && self.is_last(block)) {
             Ok(())
         } else {

@@ -254,7 +254,8 @@ impl Proof {
     /// # Errors
     /// Fails if any content does not match the block's Merkle roots.
     pub fn verify_content(&self) -> Result<(), ProofError> {
-        let (header, result) = (&self.block.header, &self.block.result);
+        let header = &self.block.header;
+        let result = &self.block.result;
         match &self.content {
             Content::Header => Ok(()),
             Content::State(entries) => entries.iter().try_for_each(|entry| entry.verify(result.state_root)),
@@ -289,7 +290,8 @@ impl EntryProof {
 
 impl TransactionProof {
     fn verify(&self, header: &crate::Header, result: &crate::BlockResult) -> Result<(), ProofError> {
-        let (of_transaction, of_receipt) = (&self.transaction_path, &self.receipt_path);
+        let of_transaction = &self.transaction_path;
+        let of_receipt = &self.receipt_path;
         let placed = [of_transaction, of_receipt]
             .iter()
             .all(|path| path.count == header.transaction_count && path.index == of_transaction.index);

@@ -103,7 +103,8 @@ fn run<S: Service>(node: Node, new_service: &impl Fn() -> S, operations: &[Opera
     if node == Node::Late {
         std::thread::sleep(Duration::from_secs(1));
     }
-    let (mut service, mut memory) = (new_service(), Memory::default());
+    let mut service = new_service();
+    let mut memory = Memory::default();
     let mut results = Vec::new();
     for (operation, seconds) in operations.iter().zip(0..) {
         if node == Node::Restarting {

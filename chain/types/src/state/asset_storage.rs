@@ -65,7 +65,8 @@ pub(super) fn read<R: StateReader + ?Sized>(
         AssetSlot::Decimals => u128::from(asset()?.decimals).into(),
         AssetSlot::Symbol => {
             let symbol = asset()?.symbol;
-            let (text, mut word) = (symbol.as_bytes(), Word::from(symbol.len() as u128));
+            let text = symbol.as_bytes();
+            let mut word = Word::from(symbol.len() as u128);
             word.0[..text.len()].copy_from_slice(text);
             word
         }

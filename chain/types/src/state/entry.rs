@@ -267,7 +267,8 @@ mod tests {
         let document = StateKey::Document(AccountId([6; 32]), Digest([7; 32]));
         assert_eq!(encode(&document), [&[49][..], &[6; 32], &[7; 32]].concat());
         assert_eq!(encode(&StateValue::Seated(Epoch(5))), [&[3][..], &5u64.to_le_bytes()].concat());
-        let (taken_ms, changed_ms) = (TimestampMs(6), TimestampMs(7));
+        let taken_ms = TimestampMs(6);
+        let changed_ms = TimestampMs(7);
         let seat = SeatEntry { address: Text::new("a:1").unwrap(), taken_ms, changed_ms };
         let expected = [&[4, 3, 0, 0, 0][..], b"a:1", &6u64.to_le_bytes(), &7u64.to_le_bytes()].concat();
         assert_eq!(encode(&StateValue::Seat(seat)), expected);

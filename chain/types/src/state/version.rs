@@ -272,7 +272,8 @@ impl Version {
     /// changed (see [`Tree::evict`]).
     #[must_use]
     pub fn rebased(&self, parent: &Self, flushed: &Self) -> Self {
-        let (tree, changed) = (self.without_leaves_of(flushed), Arc::clone(&self.0.changed));
+        let tree = self.without_leaves_of(flushed);
+        let changed = Arc::clone(&self.0.changed);
         Self(Arc::new(Inner { parent: Some(parent.clone()), changed, tree }))
     }
 
@@ -281,7 +282,9 @@ impl Version {
     #[must_use]
     pub fn rooted_as(&self, other: &Self) -> Self {
         let Inner { parent, changed, .. } = &*self.0;
-        let (parent, changed, tree) = (parent.clone(), Arc::clone(changed), other.0.tree.clone());
+        let parent = parent.clone();
+        let changed = Arc::clone(changed);
+        let tree = other.0.tree.clone();
         Self(Arc::new(Inner { parent, changed, tree }))
     }
 

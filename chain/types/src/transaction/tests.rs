@@ -52,7 +52,8 @@ fn golden_bytes() {
 
 #[test]
 fn one_body_and_signature_have_one_id() {
-    let (first, second) = (SecretKey::from_seed(&[5; 32]), SecretKey::from_seed(&[6; 32]));
+    let first = SecretKey::from_seed(&[5; 32]);
+    let second = SecretKey::from_seed(&[6; 32]);
     let body = body(first.public().into());
     let signed = Transaction::sign(body.clone(), CHAIN, &[&second, &first]).unwrap();
     assert!(signed.verify_signatures(CHAIN));
@@ -117,7 +118,9 @@ fn everything_that_a_transaction_lists_is_filled_and_takes_no_more() {
     assert_eq!(round_trip(vec![pay.clone()], &signers[..WITNESSES_MAX]), Ok(()));
     assert!(round_trip(vec![pay], &signers).is_err());
     let memo = Bytes::new(vec![1; MEMO_BYTES_MAX]).unwrap();
-    let (to, asset, amount) = (AccountId([9; 32]), AssetId::NATIVE, Amount(5));
+    let to = AccountId([9; 32]);
+    let asset = AssetId::NATIVE;
+    let amount = Amount(5);
     assert_eq!(round_trip(vec![Instruction::Transfer { to, asset, amount, memo }], &[&keys[0]]), Ok(()));
     assert!(Bytes::<MEMO_BYTES_MAX>::new(vec![1; MEMO_BYTES_MAX + 1]).is_err());
     let key = Bytes::new(vec![1; DATA_KEY_BYTES_MAX]).unwrap();

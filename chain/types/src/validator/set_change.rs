@@ -168,7 +168,8 @@ mod tests {
     #[test]
     fn r46b_one_seat_changes_and_the_others_keep_their_order() {
         let present = validator_set(4);
-        let (new, own) = (card(7, 7), card(1, 9));
+        let new = card(7, 7);
+        let own = card(1, 9);
         let apply = |leaves, card| SeatChange { leaves, card }.apply(&present);
         let after = |leaves, card| names(&apply(leaves, card).unwrap()).join(" ").replace("validator-", "");
         assert_eq!(after(None, Some(&new)), "0 1 2 3 7");
@@ -200,7 +201,8 @@ mod tests {
 
     #[test]
     fn r46b_the_new_key_signs_the_change_within_a_minute_of_the_block() {
-        let (new, at) = (card(7, 7), TimestampMs(9 * PRESENCE_MS));
+        let new = card(7, 7);
+        let at = TimestampMs(9 * PRESENCE_MS);
         let change = SeatChange { leaves: None, card: Some(&new) };
         let check = |presence: Option<&Presence>| change.check_card(presence, CHAIN, at);
         let signed = |time_ms| change.attend(CHAIN, TimestampMs(time_ms), &consensus_key(7));

@@ -28,7 +28,8 @@ fn proposed(rig: &mut Rig, effects: Vec<Effect>) -> Option<SealedBlock> {
 
 /// Returns the primary of view 0, which has proposed and committed its first block at time 0.
 fn primary() -> (Rig, SealedBlock) {
-    let (mut rig, parent) = (Rig::new(0, 4), CHAIN.genesis_block());
+    let mut rig = Rig::new(0, 4);
+    let parent = CHAIN.genesis_block();
     rig.replica.set_block_interval_ms(INTERVAL_MS);
     let effects = rig.step(pending());
     let first_batch = Effect::RequestBatch { parent, height: Height(1) };
@@ -42,7 +43,8 @@ fn primary() -> (Rig, SealedBlock) {
 
 /// Returns a backup that has committed a block at time 0, and has had a pending transaction for half a timeout since.
 fn backup(interval_ms: u64) -> (Rig, SealedBlock) {
-    let (mut rig, block) = (Rig::new(1, 1), first(0, 1));
+    let mut rig = Rig::new(1, 1);
+    let block = first(0, 1);
     rig.commit(&block, &c(0, &block));
     rig.replica.set_block_interval_ms(interval_ms);
     assert_eq!(rig.step(pending()), []);
@@ -125,7 +127,8 @@ fn r76_a_proposal_gets_only_the_usual_timeout_and_extends_no_deadline() {
 
 #[test]
 fn r76_a_new_view_gets_no_interval_for_its_first_block_and_a_restart_a_whole_one() {
-    let (mut rig, block) = (Rig::new(3, 1), first(0, 1));
+    let mut rig = Rig::new(3, 1);
+    let block = first(0, 1);
     rig.commit(&block, &c(0, &block));
     rig.wait(TIMEOUT_MS);
     let (mut rig, _) = rig.restart();

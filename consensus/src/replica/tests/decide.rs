@@ -13,7 +13,8 @@ use quorate_types::{Height, ResultHash, ValidatorIndex, View};
 fn on_losing_branch() -> (Rig, [crate::SealedBlock; 4]) {
     let mut rig = Rig::new(1, 4);
     let one = first(0, 1);
-    let (two, other_two) = (child(&one, 0, 2), child(&one, 0, 3));
+    let two = child(&one, 0, 2);
+    let other_two = child(&one, 0, 3);
     let other_three = child(&other_two, 0, 4);
     rig.commit(&one, &c(0, &one));
     rig.accept(&other_two);
@@ -46,7 +47,8 @@ fn certificate_of(block: &crate::SealedBlock) -> quorate_types::CommitCertificat
 #[test]
 fn r08_a_vote_that_was_withheld_for_the_disk_dies_with_its_branch() {
     let mut rig = Rig::new(1, 1);
-    let (block, other) = (first(0, 1), first(0, 2));
+    let block = first(0, 1);
+    let other = first(0, 2);
     rig.say(0, proposal(0, &other));
     rig.valid(&other);
     assert_eq!(rig.persisted(2), []);
@@ -56,7 +58,9 @@ fn r08_a_vote_that_was_withheld_for_the_disk_dies_with_its_branch() {
 
 #[test]
 fn r08_voted_for_another_no_commit_in_this_view() {
-    let (mut rig, block, other) = (Rig::new(1, 1), first(0, 1), first(0, 2));
+    let mut rig = Rig::new(1, 1);
+    let block = first(0, 1);
+    let other = first(0, 2);
     rig.accept(&other);
     for from in [0, 2, 3] {
         assert_eq!(rig.say(from, Unsigned::Prepare(prepare_vote(0, &block))), []);
@@ -82,7 +86,8 @@ fn r22_a_certificate_commits_all_ancestors_with_the_headers_that_prove_them() {
         assert_eq!(effects, [Effect::StoreBody(block.clone()), Effect::Execute(block.clone())]);
         effects = rig.executed(block);
         let path = chain[i + 1..].iter().map(|block| block.header().clone()).collect();
-        let (block, certificate) = (block.clone(), certificate.clone());
+        let block = block.clone();
+        let certificate = certificate.clone();
         assert_eq!(effects.remove(0), Effect::Commit { block, certificate, path });
     }
     assert_eq!(effects, []);
@@ -90,7 +95,8 @@ fn r22_a_certificate_commits_all_ancestors_with_the_headers_that_prove_them() {
 
 #[test]
 fn r35_a_replica_that_changes_views_still_commits() {
-    let (mut rig, block) = (Rig::new(1, 1), first(0, 1));
+    let mut rig = Rig::new(1, 1);
+    let block = first(0, 1);
     rig.accept(&block);
     for from in [2, 3] {
         rig.settled(from, ask(1, 1, 0));
@@ -104,7 +110,8 @@ fn r35_a_replica_that_changes_views_still_commits() {
 
 #[test]
 fn r36_a_certificate_of_another_result_halts() {
-    let (mut rig, block) = (Rig::new(1, 1), first(0, 1));
+    let mut rig = Rig::new(1, 1);
+    let block = first(0, 1);
     rig.accept(&block);
     let certified = ResultHash([99; 32]);
     let other = certificate(CommitVote { result: certified, ..commit_vote(0, &block) }, &[0, 2, 3]);
@@ -122,7 +129,8 @@ fn r36_a_certificate_of_another_result_halts() {
 
 #[test]
 fn r36_a_certificate_of_another_block_or_result_at_the_tip_halts() {
-    let (block, other) = (first(0, 1), first(0, 2));
+    let block = first(0, 1);
+    let other = first(0, 2);
     let mut rig = Rig::new(1, 1);
     rig.commit(&block, &c(0, &block));
     let halt = Halt::Chain { height: Height(1), view: View(3), own: block.hash(), other: other.hash() };
@@ -137,7 +145,8 @@ fn r36_a_certificate_of_another_block_or_result_at_the_tip_halts() {
 
 #[test]
 fn r37_two_results_against_two_raise_an_alarm() {
-    let (mut rig, block) = (Rig::new(1, 1), first(0, 1));
+    let mut rig = Rig::new(1, 1);
+    let block = first(0, 1);
     let vote = |from: u16| {
         let result = ResultHash([if from < 2 { 1 } else { 9 }; 32]);
         Unsigned::Commit(CommitVote { result, ..commit_vote(0, &block) })
@@ -168,7 +177,8 @@ fn r34_blocks_are_asked_of_f_plus_one_signers_at_a_time() {
 
 #[test]
 fn a_body_that_nobody_asked_for_is_not_kept() {
-    let (mut rig, block) = (Rig::new(1, 1), first(0, 1));
+    let mut rig = Rig::new(1, 1);
+    let block = first(0, 1);
     rig.step(Input::Block(block.clone()));
     assert!(rig.replica.epoch.blocks.get(block.hash()).is_none());
 }

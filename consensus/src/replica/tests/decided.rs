@@ -52,7 +52,8 @@ fn r51_a_decision_holds_for_the_next_block_and_at_its_commit_for_the_core() {
 #[test]
 fn r51_a_decision_in_a_block_that_is_dropped_goes_with_it() {
     let mut rig = Rig::new(1, 1);
-    let (block, other) = (first(0, 1), first(0, 2));
+    let block = first(0, 1);
+    let other = first(0, 2);
     rig.accept(&block);
     let parameters = Box::new(Parameters { window: 2, ..Parameters::default() });
     rig.step(Input::Parameters { block: block.hash(), parameters: parameters.clone(), rules: 2 });

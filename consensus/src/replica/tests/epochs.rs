@@ -14,7 +14,8 @@ fn ending(block: &SealedBlock) -> Input {
 
 /// Returns validator 1 (with up to 4 blocks in flight), after it has committed block 1, which ends epoch 0.
 fn at_the_end() -> (Rig, SealedBlock) {
-    let (mut rig, last) = (Rig::new(1, 4), first(0, 1));
+    let mut rig = Rig::new(1, 4);
+    let last = first(0, 1);
     let effects = rig.certified(&last, &c(0, &last));
     assert_eq!(effects.last(), Some(&Effect::Execute(last.clone())));
     assert_eq!(rig.step(ending(&last)), [committed(&last, &c(0, &last))]);
@@ -44,7 +45,8 @@ fn r45_no_child_of_the_last_block_is_accepted_in_its_epoch() {
 #[test]
 fn r45_in_the_next_epoch_view_asks_p_and_timers_start_anew() {
     let mut rig = Rig::new(1, 4);
-    let (block, last) = (first(0, 1), child(&first(0, 1), 0, 2));
+    let block = first(0, 1);
+    let last = child(&first(0, 1), 0, 2);
     rig.accept(&block);
     for from in [0, 2] {
         rig.settled(from, Unsigned::Prepare(prepare_vote(0, &block)));
@@ -118,7 +120,8 @@ fn r14_r45_a_record_ahead_of_the_ledger_waits_for_its_epoch() {
     assert_eq!(rig.replica.seat(), None);
     rig.certified(&last, &c(0, &last));
     rig.step(ending(&last));
-    let (mut rig, certificate) = (rig, c(0, &last));
+    let mut rig = rig;
+    let certificate = c(0, &last);
     rig.hear(Message::NewView(new_view_of(1, None, None)));
     rig.hear(certificate_message(&certificate));
     rig.step(started(next_context(&last)));

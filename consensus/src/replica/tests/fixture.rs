@@ -140,7 +140,8 @@ pub(super) fn prepare_vote(view: u64, block: &SealedBlock) -> PrepareVote {
 }
 
 pub(super) fn commit_vote(view: u64, block: &SealedBlock) -> CommitVote {
-    let (height, result) = (block.height(), result(block.height().0));
+    let height = block.height();
+    let result = result(block.height().0);
     CommitVote { epoch: EPOCH, view: View(view), height, block: block.hash(), result }
 }
 

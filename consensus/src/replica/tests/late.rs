@@ -34,7 +34,8 @@ fn one_short(block: &SealedBlock) -> Rig {
 
 #[test]
 fn r59_only_a_vote_beyond_the_quorum_is_set_aside_and_only_from_its_signer() {
-    let (block, other) = (first(0, 1), first(0, 2));
+    let block = first(0, 1);
+    let other = first(0, 2);
     let mut rig = one_short(&block);
     let is_late = |rig: &mut Rig, from, vote| rig.replica.set_aside(ValidatorIndex(from), &vote);
     assert!(!is_late(&mut rig, 2, prepare(2, &block)), "it makes the quorum");
@@ -48,7 +49,8 @@ fn r59_only_a_vote_beyond_the_quorum_is_set_aside_and_only_from_its_signer() {
 
 #[test]
 fn r37_r59_a_late_vote_is_half_of_a_proof_whichever_comes_first() {
-    let (block, other) = (first(0, 1), first(0, 2));
+    let block = first(0, 1);
+    let other = first(0, 2);
     for [before, after] in [[&block, &other], [&other, &block]] {
         let mut rig = one_short(&block);
         rig.hear(prepare(2, &block));
@@ -62,7 +64,8 @@ fn r37_r59_a_late_vote_is_half_of_a_proof_whichever_comes_first() {
 /// can show it after a restart that its vote log is outdated.
 #[test]
 fn r47_r59_who_asks_what_it_signed_is_shown_its_newest_late_votes_and_no_more_are_kept() {
-    let (mut rig, chain) = (Rig::new(1, 4), blocks(20));
+    let mut rig = Rig::new(1, 4);
+    let chain = blocks(20);
     for block in &chain {
         rig.commit(block, &c(0, block));
         for vote in [prepare(3, block), commit(3, block), prepare(3, &chain[0])] {

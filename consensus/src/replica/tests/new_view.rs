@@ -54,7 +54,8 @@ fn r12_r24_the_new_primary_signs_one_new_view_and_sends_it_when_durable() {
 
 #[test]
 fn r25_a_new_view_without_the_certificate_of_its_highest_key_is_refused() {
-    let (block, other) = (first(0, 1), first(0, 2));
+    let block = first(0, 1);
+    let other = first(0, 2);
     let good = new_view_of(1, None, Some(&p(0, &block)));
     let check = |key| {
         let mut contents = good.contents.clone();
@@ -284,7 +285,8 @@ fn r19_a_committed_p_stays_the_highest_in_the_view_change() {
 /// The highest prepared certificate stays when a lower block becomes prepared after a higher one.
 #[test]
 fn r19_a_p_that_comes_late_does_not_lower_the_highest() {
-    let (mut rig, chain) = (Rig::new(2, 4), blocks(3));
+    let mut rig = Rig::new(2, 4);
+    let chain = blocks(3);
     rig.commit(&chain[0], &c(0, &chain[0]));
     rig.accept(&chain[1]);
     rig.accept(&chain[2]);
@@ -298,7 +300,8 @@ fn r19_a_p_that_comes_late_does_not_lower_the_highest() {
 
 #[test]
 fn r18_an_older_certificate_does_not_take_the_highest_ones_place() {
-    let (mut rig, chain) = (Rig::new(1, 4), blocks(2));
+    let mut rig = Rig::new(1, 4);
+    let chain = blocks(2);
     for block in &chain {
         rig.commit(block, &c(0, block));
     }
@@ -323,7 +326,8 @@ fn r29_a_new_view_is_entered_unasked_but_never_below_the_own_target() {
 #[test]
 fn r12_the_first_vote_in_a_view_is_recorded_after_its_new_view() {
     let mut rig = Rig::new(2, 1);
-    let (new_view, block) = (new_view_of(1, None, None), first(1, 1));
+    let new_view = new_view_of(1, None, None);
+    let block = first(1, 1);
     assert_eq!(hear_new_view(&mut rig, &new_view), [persist(2, entered(&new_view))]);
     rig.say(1, proposal(1, &block));
     assert_eq!(rig.valid(&block)[2], persist(3, Record::Prepare(prepare_vote(1, &block))));
@@ -369,7 +373,9 @@ fn r37_two_new_views_for_one_view_are_evidence_and_the_first_counts() {
 
 #[test]
 fn r36_an_anchor_off_the_own_chain_halts() {
-    let (mut rig, block, other) = (Rig::new(2, 1), first(0, 1), first(0, 2));
+    let mut rig = Rig::new(2, 1);
+    let block = first(0, 1);
+    let other = first(0, 2);
     rig.commit(&block, &c(0, &block));
     let new_view = new_view_of(1, None, Some(&p(0, &other)));
     let halt = Halt::Chain { height: Height(1), view: View(1), own: block.hash(), other: other.hash() };
@@ -381,14 +387,17 @@ fn r36_an_anchor_off_the_own_chain_halts() {
 fn r36_an_old_views_prepared_anchor_that_a_later_view_dropped_is_no_fault() {
     // A laggard commits a block of view 2 by sync, and only then somebody shows it the NewView of view 1,
     // whose prepared anchor view 2 never saw.
-    let (mut rig, block, other) = (Rig::new(3, 4), first(2, 1), first(0, 2));
+    let mut rig = Rig::new(3, 4);
+    let block = first(2, 1);
+    let other = first(0, 2);
     rig.commit(&block, &c(2, &block));
     let new_view = new_view_of(1, None, Some(&p(0, &other)));
     let effects = hear_new_view(&mut rig, &new_view);
     assert_eq!(effects, [persist(2, entered(&new_view)), offered(&c(2, &block))]);
     assert_eq!(rig.say(1, proposal(1, &child(&block, 1, 9))), [], "it does not vote off its anchor");
     // The same where the anchor lies above the tip.
-    let (mut rig, above) = (Rig::new(3, 4), child(&other, 0, 3));
+    let mut rig = Rig::new(3, 4);
+    let above = child(&other, 0, 3);
     rig.commit(&block, &c(2, &block));
     let new_view = new_view_of(1, None, Some(&p(0, &above)));
     rig.enter(&new_view);

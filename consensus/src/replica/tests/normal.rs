@@ -10,8 +10,10 @@ use quorate_types::{Height, ResultHash, TimestampMs, ValidatorIndex, View};
 
 #[test]
 fn r09_r10_r11_a_backup_persists_then_prepares_then_commits() {
-    let (mut rig, block) = (Rig::new(1, 1), first(0, 1));
-    let (prepare, commit) = (prepare_vote(0, &block), commit_vote(0, &block));
+    let mut rig = Rig::new(1, 1);
+    let block = first(0, 1);
+    let prepare = prepare_vote(0, &block);
+    let commit = commit_vote(0, &block);
     assert_eq!(rig.say(0, proposal(0, &block)), [Effect::Validate(block.clone())]);
     let accepted = [
         Effect::StoreBody(block.clone()),
@@ -37,7 +39,8 @@ fn r09_r10_r11_a_backup_persists_then_prepares_then_commits() {
 
 #[test]
 fn r09_a_prepare_waits_for_its_record_too() {
-    let (mut rig, block) = (Rig::new(1, 1), first(0, 1));
+    let mut rig = Rig::new(1, 1);
+    let block = first(0, 1);
     rig.say(0, proposal(0, &block));
     rig.valid(&block);
     assert_eq!(rig.stored(&block), [], "the vote is not durable");
@@ -99,7 +102,9 @@ fn r07_one_block_above_the_anchor_until_there_is_a_certificate_then_a_window() {
 
 #[test]
 fn r37_two_proposals_for_one_slot_are_evidence_and_the_first_counts() {
-    let (mut rig, block, other) = (Rig::new(1, 1), first(0, 1), first(0, 2));
+    let mut rig = Rig::new(1, 1);
+    let block = first(0, 1);
+    let other = first(0, 2);
     rig.say(0, proposal(0, &block));
     let claim = |block| {
         let Message::Proposal(proposal) = signed(0, proposal(0, block)) else { panic!("not a proposal") };
@@ -113,7 +118,9 @@ fn r37_two_proposals_for_one_slot_are_evidence_and_the_first_counts() {
 
 #[test]
 fn r37_two_votes_for_one_slot_are_evidence_and_the_first_counts() {
-    let (mut rig, block, other) = (Rig::new(1, 1), first(0, 1), first(0, 2));
+    let mut rig = Rig::new(1, 1);
+    let block = first(0, 1);
+    let other = first(0, 2);
     let vote = |block| match signed(2, Unsigned::Prepare(prepare_vote(0, block))) {
         Message::Prepare(vote) => vote,
         _ => panic!("not a Prepare"),
@@ -167,7 +174,8 @@ fn r05_r06_a_block_that_does_not_follow_is_not_even_validated() {
 
 #[test]
 fn r06_an_invalid_block_is_not_prepared() {
-    let (mut rig, block) = (Rig::new(1, 1), first(0, 1));
+    let mut rig = Rig::new(1, 1);
+    let block = first(0, 1);
     rig.say(0, proposal(0, &block));
     assert_eq!(rig.step(Input::Validated { block: block.hash(), valid: false }), []);
     assert_eq!(rig.say(0, proposal(0, &block)), []);
@@ -214,7 +222,8 @@ fn r09_a_prepare_waits_for_the_bodies_of_its_ancestors() {
 
 #[test]
 fn r47b_a_commit_waits_for_the_own_body() {
-    let (mut rig, block) = (Rig::new(3, 1), first(0, 1));
+    let mut rig = Rig::new(3, 1);
+    let block = first(0, 1);
     rig.say(0, proposal(0, &block));
     rig.valid(&block);
     rig.executed(&block);
@@ -248,7 +257,8 @@ fn r15_commits_ascend() {
 
 #[test]
 fn r02_votes_of_different_views_do_not_add_up() {
-    let (mut rig, block) = (Rig::new(1, 1), first(0, 1));
+    let mut rig = Rig::new(1, 1);
+    let block = first(0, 1);
     rig.accept(&block);
     assert_eq!(rig.say(0, Unsigned::Prepare(prepare_vote(0, &block))), []);
     let effects = rig.say(2, Unsigned::Prepare(prepare_vote(1, &block)));

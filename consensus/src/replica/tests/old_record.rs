@@ -115,7 +115,8 @@ fn r47_what_was_signed_in_the_next_epoch_is_asked_for_too() {
 /// is durable.
 #[test]
 fn r12_no_view_change_leaves_before_it_is_durable_when_the_epoch_has_ended() {
-    let (mut rig, last) = (Rig::new(1, 4), first(0, 1));
+    let mut rig = Rig::new(1, 4);
+    let last = first(0, 1);
     rig.say(2, ask(1, 1, 0));
     let effects = rig.say(3, ask(1, 1, 0));
     let Some(Effect::Persist(_, Record::ViewChange(_))) = effects.first() else { panic!("{effects:?}") };
@@ -129,7 +130,8 @@ fn r12_no_view_change_leaves_before_it_is_durable_when_the_epoch_has_ended() {
 /// unsynced ViewChange and the epoch's last commit.
 #[test]
 fn r47_an_honest_replica_is_not_convicted_by_that() {
-    let (mut rig, last) = (Rig::new(1, 4), first(0, 1));
+    let mut rig = Rig::new(1, 4);
+    let last = first(0, 1);
     rig.say(2, ask(1, 1, 0));
     rig.say(3, ask(1, 1, 0));
     rig.certified(&last, &c(0, &last));

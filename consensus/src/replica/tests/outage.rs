@@ -31,7 +31,8 @@ fn r43_blocks_are_accepted_after_any_number_of_failed_views_and_after_a_restart(
     let mut rig = Rig::new(1, 1);
     fail_views(&mut rig, BLOCKS_MAX + 8);
     let (mut rig, _) = rig.restart();
-    let (view, block) = (8 * BLOCKS_MAX as u64, first(0, 5_000));
+    let view = 8 * BLOCKS_MAX as u64;
+    let block = first(0, 5_000);
     rig.enter(&new_view_of(view, None, None));
     rig.accept(&block);
     rig.commit(&block, &c(view, &block));

@@ -139,7 +139,8 @@ fn a_view_without_a_certificate_gets_one_by_a_heartbeat_then_no_more() {
 
 #[test]
 fn r26_a_view_with_a_certificate_gets_no_more_empty_blocks() {
-    let (mut rig, block) = (Rig::new(1, 1), first(1, 50));
+    let mut rig = Rig::new(1, 1);
+    let block = first(1, 50);
     rig.enter(&new_view_of(1, None, None));
     rig.commit(&block, &c(1, &block));
     for _ in 0..10 {

@@ -110,7 +110,8 @@ fn r47_who_lost_its_record_follows_and_never_signs_again() {
     assert_eq!(effects.last(), Some(&committed(&block, &c(0, &block))));
     rig.persisted(2);
     assert!(rig.durable.lost);
-    let (durable, tip) = (rig.durable.clone(), rig.replica.tip().height);
+    let durable = rig.durable.clone();
+    let tip = rig.replica.tip().height;
     let (rig, effects) = rig.boot_again(durable, BTreeMap::new());
     assert_eq!(effects, [persist(1, Record::Start(2))], "nor after the next start; it asks nobody");
     assert_eq!((rig.replica.seat(), tip), (None, Height(1)));
@@ -118,7 +119,8 @@ fn r47_who_lost_its_record_follows_and_never_signs_again() {
 
 #[test]
 fn r47_what_the_record_knows_shows_no_loss() {
-    let (block, higher) = (first(0, 1), child(&first(0, 1), 0, 2));
+    let block = first(0, 1);
+    let higher = child(&first(0, 1), 0, 2);
     let record = |block: &SealedBlock| {
         let mut durable = DurableState::default();
         durable.apply(Record::Start(1));

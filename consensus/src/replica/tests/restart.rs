@@ -26,7 +26,8 @@ fn committed_to(block: &crate::SealedBlock) -> Rig {
 
 #[test]
 fn r14_a_restarted_replica_resends_its_votes_and_casts_no_others() {
-    let (block, other) = (first(0, 1), first(0, 2));
+    let block = first(0, 1);
+    let other = first(0, 2);
     let (mut rig, effects) = committed_to(&block).restart();
     let start = [Effect::Execute(block.clone()), persist(1, Record::Start(2)), sent(status(0, None, 0))];
     assert_eq!(effects, start);
@@ -56,7 +57,8 @@ fn r14_a_restarted_replica_resends_its_votes_and_casts_no_others() {
 
 #[test]
 fn r08_what_the_record_may_have_forgotten_is_not_voted_on_again() {
-    let (mut rig, chain) = (Rig::new(1, 4), blocks(3));
+    let mut rig = Rig::new(1, 4);
+    let chain = blocks(3);
     // The ledger is lost, and the vote log holds only the last 128 votes.
     let last = PrepareVote { height: Height(130), ..prepare_vote(0, &chain[0]) };
     rig.durable.prepares = [(last.height, last)].into();
@@ -72,7 +74,8 @@ fn r08_what_the_record_may_have_forgotten_is_not_voted_on_again() {
 
 #[test]
 fn r09_a_vote_whose_body_was_lost_waits_for_it_again() {
-    let (mut rig, block) = (Rig::new(1, 1), first(0, 1));
+    let mut rig = Rig::new(1, 1);
+    let block = first(0, 1);
     rig.say(0, proposal(0, &block));
     rig.valid(&block);
     assert_eq!(rig.persisted(2), [], "the record is durable, the body is not");
@@ -122,7 +125,8 @@ fn r10_r58_after_a_crash_a_primary_proposes_nothing_under_its_lease_and_says_so(
 
 #[test]
 fn r10_after_a_planned_stop_a_primary_goes_on_above_what_it_has_proposed() {
-    let (mut rig, tip) = (Rig::new(0, 4), first(0, 1));
+    let mut rig = Rig::new(0, 4);
+    let tip = first(0, 1);
     // Only the others sign, because an own Commit that is not in the vote log would show a loss (R47).
     rig.commit(&tip, &certificate(commit_vote(0, &tip), &[1, 2, 3]));
     assert_eq!(rig.give_lease_back(), [], "it has none");
@@ -149,9 +153,11 @@ fn r10_after_a_planned_stop_a_primary_goes_on_above_what_it_has_proposed() {
 /// them would delay the block by `status_ms`.
 #[test]
 fn r48_after_a_start_and_on_a_new_wire_votes_are_sent_again_at_once() {
-    let (mut rig, block) = (Rig::new(1, 1), first(0, 1));
+    let mut rig = Rig::new(1, 1);
+    let block = first(0, 1);
     rig.accept(&block);
-    let ((mut rig, _), prepare) = (rig.restart(), sent(Unsigned::Prepare(prepare_vote(0, &block))));
+    let (mut rig, _) = rig.restart();
+    let prepare = sent(Unsigned::Prepare(prepare_vote(0, &block)));
     assert!(rig.wait(0).contains(&prepare));
     for is_sent in [true, false] {
         rig.step(Input::Connected(ValidatorIndex(2)));
@@ -161,7 +167,8 @@ fn r48_after_a_start_and_on_a_new_wire_votes_are_sent_again_at_once() {
 
 #[test]
 fn r12_r14_the_view_asked_for_is_kept_and_its_view_change_is_the_same() {
-    let (mut rig, block) = (committed_to(&first(0, 1)), first(0, 1));
+    let mut rig = committed_to(&first(0, 1));
+    let block = first(0, 1);
     let prepared = p(0, &block);
     rig.say(3, ask(1, 1, 0));
     assert_eq!(rig.say(2, ask(1, 1, 0)), [persist(4, record(1, None, Some(&prepared)))]);

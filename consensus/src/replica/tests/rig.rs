@@ -241,7 +241,8 @@ impl Rig {
 
     /// Makes the replica accept, store, execute and prepare a proposal of the current view.
     pub(super) fn accept(&mut self, block: &SealedBlock) {
-        let (view, primary) = (self.replica.view().0, self.replica.primary().0);
+        let view = self.replica.view().0;
+        let primary = self.replica.primary().0;
         self.settled(primary, proposal(view, block));
         assert_eq!(self.replica.view.own_prepares[&block.height()].vote.block, block.hash());
     }

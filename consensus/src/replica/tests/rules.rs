@@ -106,7 +106,8 @@ fn new_views() -> [Arc<crate::message::NewView>; 2] {
 }
 
 fn all_kinds() -> [Evidence; 5] {
-    let (block, other) = (first(0, 1), first(0, 2));
+    let block = first(0, 1);
+    let other = first(0, 2);
     let claim = |block| match signed(0, proposal(0, block)) {
         Message::Proposal(proposal) => proposal.signed_claim(ValidatorIndex(0)),
         message => panic!("{message:?}"),
@@ -148,7 +149,8 @@ fn r37_evidence_travels_and_anybody_can_check_it() {
 
 #[test]
 fn r37_nothing_is_evidence_that_an_honest_validator_signs() {
-    let (block, next) = (first(0, 1), child(&first(0, 1), 0, 2));
+    let block = first(0, 1);
+    let next = child(&first(0, 1), 0, 2);
     let [one, _] = new_views();
     let innocent = [
         Evidence::Prepares(prepare(2, 0, &block), prepare(2, 0, &block)),

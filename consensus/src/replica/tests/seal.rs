@@ -59,7 +59,8 @@ fn of(tip: &CommittedTip, seals: &[Seal]) -> Survivors {
 
 #[test]
 fn r49_the_chain_ends_with_the_highest_key_whoever_has_the_bodies() {
-    let (chain, dropped) = (blocks(3), first(1, 9));
+    let chain = blocks(3);
+    let dropped = first(1, 9);
     let prepared = seal(0, Some(c(0, &chain[0])), Some(p(0, &chain[2])), &chain[1..]);
     let alone = of(&genesis_tip(), std::slice::from_ref(&prepared)).ending();
     assert_eq!(alone, Err(SealError::Missing { height: Height(1), block: chain[0].hash() }));

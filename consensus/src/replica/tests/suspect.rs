@@ -112,7 +112,8 @@ pub(super) fn given_up(view: u64) -> Unsigned {
 
 #[test]
 fn r58_a_primary_that_hands_over_says_so_asks_and_proposes_no_more() {
-    let (mut primary, mut backup) = (Rig::new(0, 1), Rig::new(1, 1));
+    let mut primary = Rig::new(0, 1);
+    let mut backup = Rig::new(1, 1);
     assert_eq!(
         primary.replica.hand_over(primary.now),
         [relayed(None), sent(given_up(0)), sent(ask(1, 1, 0))]

@@ -41,7 +41,8 @@ fn r34_a_liar_about_its_tip_does_not_stand_in_the_way() {
 
 #[test]
 fn r33_a_message_from_a_higher_view_makes_it_say_where_it_is() {
-    let (mut rig, block) = (Rig::new(1, 1), first(0, 1));
+    let mut rig = Rig::new(1, 1);
+    let block = first(0, 1);
     let own = Effect::Send(ValidatorIndex(2), Outgoing::Own(status(0, None, 0)));
     assert_eq!(rig.say(2, Unsigned::Commit(commit_vote(5, &block))), [own]);
     assert_eq!(rig.say(2, Unsigned::Prepare(prepare_vote(5, &block))), [], "once every status_ms");
@@ -49,7 +50,8 @@ fn r33_a_message_from_a_higher_view_makes_it_say_where_it_is() {
 
 #[test]
 fn r33_at_half_time_the_primary_sends_its_proposals_again() {
-    let (mut rig, block) = (Rig::new(0, 1), first(0, 1));
+    let mut rig = Rig::new(0, 1);
+    let block = first(0, 1);
     rig.accept(&block);
     let again = Effect::Broadcast(Outgoing::Signed(signed(0, proposal(0, &block))));
     let effects = rig.wait(TIMEOUT_MS / 2);
@@ -77,7 +79,8 @@ fn r34_who_stands_still_below_is_sent_the_proposals_it_may_lack() {
 
 #[test]
 fn r33_both_ends_of_a_new_wire_say_where_they_are() {
-    let (mut rig, block) = (Rig::new(1, 1), first(0, 1));
+    let mut rig = Rig::new(1, 1);
+    let block = first(0, 1);
     rig.accept(&block);
     let own = Effect::Send(ValidatorIndex(2), Outgoing::Own(status(0, None, 0)));
     assert_eq!(rig.step(Input::Connected(ValidatorIndex(2))), [own]);
@@ -89,7 +92,8 @@ fn r33_both_ends_of_a_new_wire_say_where_they_are() {
 
 #[test]
 fn r33_without_the_primary_what_it_proposed_last_is_relayed_at_once() {
-    let (mut rig, block) = (Rig::new(1, 1), first(0, 1));
+    let mut rig = Rig::new(1, 1);
+    let block = first(0, 1);
     rig.accept(&block);
     assert_eq!(rig.step(Input::Disconnected(ValidatorIndex(3))), [], "not the primary");
     assert_eq!(rig.say(3, status(0, None, 0)), [], "it may be on its way");
@@ -108,7 +112,8 @@ fn r33_without_the_primary_what_it_proposed_last_is_relayed_at_once() {
 
 #[test]
 fn r48_votes_are_resent_until_their_block_is_committed() {
-    let (mut rig, block) = (Rig::new(1, 1), first(0, 1));
+    let mut rig = Rig::new(1, 1);
+    let block = first(0, 1);
     rig.accept(&block);
     let prepare = sent(Unsigned::Prepare(prepare_vote(0, &block)));
     assert!(rig.wait(STATUS_MS).contains(&prepare));
@@ -126,7 +131,8 @@ fn an_idle_replica_sends_its_status_now_and_then() {
 
 #[test]
 fn an_observer_follows_without_a_word() {
-    let (rig, block) = (Rig::new(1, 1), first(0, 1));
+    let rig = Rig::new(1, 1);
+    let block = first(0, 1);
     let mut config = rig.config.clone();
     config.me = None;
     let tip = genesis_tip();

@@ -57,7 +57,8 @@ fn r41_a_primary_does_not_suspect_itself() {
 
 #[test]
 fn r41_failed_views_lengthen_the_term_and_slow_commits_do_not() {
-    let (mut failing, mut slow) = (Rig::new(1, 1), Rig::new(1, 1));
+    let mut failing = Rig::new(1, 1);
+    let mut slow = Rig::new(1, 1);
     (0..2).for_each(|_| failing.replica.epoch.timeout.failed());
     slow.replica.epoch.timeout.committed(Some(10 * TIMEOUT_MS), 0);
     let suspects = [&mut failing, &mut slow].map(|rig| {
@@ -70,7 +71,8 @@ fn r41_failed_views_lengthen_the_term_and_slow_commits_do_not() {
 
 #[test]
 fn r32_a_commit_does_not_prolong_a_view_change() {
-    let (mut rig, block) = (Rig::new(2, 1), first(0, 1));
+    let mut rig = Rig::new(2, 1);
+    let block = first(0, 1);
     rig.accept(&block);
     for from in [0, 3] {
         rig.settled(from, ask(1, 1, 0));
@@ -94,7 +96,8 @@ fn r41_a_clock_that_is_set_back_does_not_extend_the_term() {
 
 #[test]
 fn r41_a_full_block_counts_as_overdue_only_if_the_driver_makes_no_reports() {
-    let (mut silent, mut reporting) = (working(1), working(1));
+    let mut silent = working(1);
+    let mut reporting = working(1);
     reporting.replica.set_overdue(None);
     let suspects = [&mut silent, &mut reporting].map(|rig| {
         rig.step(Input::Pending(Pending::Some { oldest: Some(WAITING), full: true }));
@@ -105,7 +108,8 @@ fn r41_a_full_block_counts_as_overdue_only_if_the_driver_makes_no_reports() {
 
 #[test]
 fn r72_a_backdated_block_is_committed_and_its_primary_suspected() {
-    let (mut rig, old) = (Rig::new(1, 1), first(0, 1));
+    let mut rig = Rig::new(1, 1);
+    let old = first(0, 1);
     rig.now.clock.0 += LAG_MS;
     commit(&mut rig, &old);
     assert!(!suspects_after(&mut rig, LAG_MS), "the time before the start does not count");

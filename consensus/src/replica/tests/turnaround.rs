@@ -101,7 +101,8 @@ fn r60_a_withdrawn_probe_and_one_behind_full_blocks_do_not_count() {
 
 #[test]
 fn r60_probes_are_bounded_in_rate_and_number_and_the_primary_takes_none() {
-    let (mut primary, mut rig) = (Rig::new(0, 1), Rig::new(1, 1));
+    let mut primary = Rig::new(0, 1);
+    let mut rig = Rig::new(1, 1);
     assert!(!primary.replica.probe(primary.now, WAITING));
     for _ in 0..2 * PROBES_MAX {
         assert!(rig.replica.probe(rig.now, WAITING) && !rig.replica.probe(rig.now, WAITING));

@@ -276,7 +276,8 @@ fn r32_the_timer_runs_for_transactions_and_accepted_blocks_and_commits_restart_i
 
 #[test]
 fn r37_two_view_changes_for_one_view_are_evidence() {
-    let (mut rig, block) = (Rig::new(1, 1), first(0, 1));
+    let mut rig = Rig::new(1, 1);
+    let block = first(0, 1);
     let claims = |message: &Message| match message {
         Message::ViewChange(view_change) => view_change.claims.clone(),
         _ => panic!("not a ViewChange"),
@@ -290,7 +291,8 @@ fn r37_two_view_changes_for_one_view_are_evidence() {
 
 #[test]
 fn r32_no_timer_runs_for_an_anchor_that_is_committed() {
-    let (mut rig, block) = (Rig::new(2, 1), first(0, 1));
+    let mut rig = Rig::new(2, 1);
+    let block = first(0, 1);
     rig.commit(&block, &c(0, &block));
     rig.enter(&new_view_of(1, None, Some(&p(0, &block))));
     assert_eq!(rig.replica.view.timer.progress, None);

@@ -100,7 +100,8 @@ fn long_operations_fill_blocks_relays_and_answers_within_their_bytes() {
     let now = net.now();
     let ask = Wire::WantBlocks(Height(0)).to_bytes();
     let answers = |net: &mut Net, now| {
-        let (mut bytes, mut asked) = (0, 0);
+        let mut bytes = 0;
+        let mut asked = 0;
         while asked < 100 {
             asked += 1;
             net.host(0).receive(now, ValidatorIndex(2), &ask).unwrap();

@@ -217,7 +217,8 @@ impl Net {
                 }
                 Output::Committed(committed) => {
                     let proof = &committed.proof;
-                    let (set, epoch) = (&self.settings.set, proof.header.epoch);
+                    let set = &self.settings.set;
+                    let epoch = proof.header.epoch;
                     assert_eq!(proof.verify(epoch, set, CHAIN), Ok(()));
                     assert_eq!(proof.header.hash(), committed.block.hash());
                     continue;

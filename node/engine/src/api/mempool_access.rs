@@ -28,7 +28,9 @@ impl MempoolQueries {
         query: impl FnOnce(oneshot::Sender<T>) -> MempoolQuery,
     ) -> MempoolAnswer<T> {
         let (answer, answered) = oneshot::channel();
-        let (query, mempool, places) = (query(answer), self.mempool.clone(), Arc::clone(&self.places));
+        let query = query(answer);
+        let mempool = self.mempool.clone();
+        let places = Arc::clone(&self.places);
         Box::pin(async move {
             // The job holds the permit, so a client that disconnects does not free it early.
             mempool.send(MempoolJob::Query(query, places.acquire_owned().await.ok()?)).ok()?;

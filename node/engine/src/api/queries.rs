@@ -71,7 +71,8 @@ impl QueryServer {
                     }
                 }
                 Question::Evidence { bytes, answer } => {
-                    let (reader, folder) = (self.reader.clone(), self.evidence.clone());
+                    let reader = self.reader.clone();
+                    let folder = self.evidence.clone();
                     tokio::spawn(async move {
                         let judged = tokio::task::spawn_blocking(move || judge(&reader, &bytes)).await;
                         let judged = judged.unwrap_or_else(|_| {
@@ -200,7 +201,8 @@ mod tests {
 
     #[tokio::test]
     async fn queries_beyond_the_queue_are_refused_and_the_queued_ones_are_served() {
-        let (chain, (fatal, _failures)) = (Chain::open(), Fatal::new());
+        let chain = Chain::open();
+        let (fatal, _failures) = Fatal::new();
         let signer = Box::new(LocalSigner::new("no keys".as_ref(), CHAIN));
         let thread = VoteThread { signer, core: mpsc::unbounded_channel().0, metrics: Metrics::new() };
         let queries = QueryServer {

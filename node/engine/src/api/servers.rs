@@ -71,7 +71,8 @@ fn start_index(config: &Arc<NodeConfig>, reader: Reader) -> Result<Follower, Eng
 
 /// Creates the metrics of the Ethereum API and of traces, and makes `/metrics` include them.
 fn add_ethereum_metrics(view: &mut NodeView) -> EthereumMetrics {
-    let (metrics, others) = (EthereumMetrics::default(), view.metrics.clone());
+    let metrics = EthereumMetrics::default();
+    let others = view.metrics.clone();
     let shown = metrics.clone();
     view.metrics = MoreMetrics(Arc::new(move || (others.0)() + &shown.text()));
     metrics
@@ -85,7 +86,8 @@ fn single_sign_on(config: &NodeConfig) -> Option<Sso> {
 /// Starts following the keys of the single sign-on provider, if there is one, and makes `/metrics` report on that.
 fn start_sso(config: &NodeConfig, view: &mut NodeView, clients: &Handle, mut stopped: watch::Receiver<()>) {
     let Some(sso) = single_sign_on(config) else { return };
-    let (shown, others) = (sso.clone(), view.metrics.clone());
+    let shown = sso.clone();
+    let others = view.metrics.clone();
     view.metrics = MoreMetrics(Arc::new(move || (others.0)() + &shown.metrics()));
     clients.spawn(async move {
         tokio::select! {
@@ -152,7 +154,8 @@ pub(crate) async fn start(
     let uses = clients.spawn(token_reload::record_uses(config.home.clone(), tokens.clone(), stopped.clone()));
     let mut servers = vec![server];
     if let Some(settings) = config.ethereum.clone() {
-        let (history, gas) = (Some(index.history()), config.ethereum_call_gas);
+        let history = Some(index.history());
+        let gas = config.ethereum_call_gas;
         let api = EthereumApi::start(view.clone(), mempool, history, genesis_time, gas, tracer, metrics);
         let api = api.map_err(EngineError::system("cannot start the threads of the Ethereum API"))?;
         // A program that has replaced this port's settings must not open it to anonymous clients.

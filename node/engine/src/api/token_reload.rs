@@ -25,8 +25,10 @@ pub(super) fn start(
     if let Err(error) = record_supervision(&config.home, config.clean.is_some()) {
         tracing::warn!(%error, "cannot record whether the node has a supervisor, which `quorate token remove` needs to know");
     }
-    let (mut watcher, mut vault) = (config.token_watcher.clone(), config.vault_watcher.clone());
-    let (audit, mut before) = (config.audit.clone(), watcher.entries().to_vec());
+    let mut watcher = config.token_watcher.clone();
+    let mut vault = config.vault_watcher.clone();
+    let audit = config.audit.clone();
+    let mut before = watcher.entries().to_vec();
     let mut records = RequirementRecords::new(config);
     let mut look = move || {
         vault.poll();
@@ -90,7 +92,8 @@ fn reloaded(before: &[TokenEntry], after: &[TokenEntry]) -> Event {
     let differing = |all: &[TokenEntry], others: &[TokenEntry]| -> Vec<String> {
         all.iter().filter(|entry| !others.contains(entry)).map(|entry| entry.token.name.clone()).collect()
     };
-    let (new, mut removed) = (differing(after, before), differing(before, after));
+    let new = differing(after, before);
+    let mut removed = differing(before, after);
     let (changed, added): (Vec<String>, Vec<String>) =
         new.into_iter().partition(|name| removed.contains(name));
     removed.retain(|name| !changed.contains(name));
@@ -100,7 +103,8 @@ fn reloaded(before: &[TokenEntry], after: &[TokenEntry]) -> Event {
 /// Saves the times at which the tokens were last used, until the sender of `stopped` is dropped, and once more then.
 pub(super) async fn record_uses(home: PathBuf, tokens: LiveTokens, mut stopped: watch::Receiver<()>) {
     let mut uses = TokenUses::load(&home);
-    let (mut is_stopping, mut has_failed) = (false, false);
+    let mut is_stopping = false;
+    let mut has_failed = false;
     while !is_stopping {
         is_stopping = timeout(RECORD_EVERY, stopped.changed()).await.is_ok();
         if !uses.update(&tokens.last_uses(), is_stopping) {

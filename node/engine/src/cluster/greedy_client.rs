@@ -88,7 +88,9 @@ impl Greedy {
     }
 
     fn pay(&self, amount: u128) -> Vec<Instruction> {
-        let (to, asset, memo) = (self.account(), AssetId::NATIVE, Bytes::default());
+        let to = self.account();
+        let asset = AssetId::NATIVE;
+        let memo = Bytes::default();
         vec![Instruction::Transfer { to, asset, amount: Amount(amount), memo }]
     }
 

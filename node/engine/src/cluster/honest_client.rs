@@ -62,7 +62,8 @@ impl Payer {
 
     /// Turns to one node after the other until one takes the payment, and waits until it is in a block.
     async fn see_through(&self, payment: Transaction, mut node: usize) -> Result<Paid, String> {
-        let (begun, mut refusals) = (Instant::now(), Vec::new());
+        let begun = Instant::now();
+        let mut refusals = Vec::new();
         while begun.elapsed() < patience() {
             if let Some(view) = self.doors.get(node) {
                 let taken = timeout(TURN_AFTER, submit(&view, &payment)).await;
@@ -79,7 +80,8 @@ impl Payer {
             node = (node + 1) % self.doors.count();
             sleep(Duration::from_millis(5)).await;
         }
-        let (last, nonce) = (refusals.len().saturating_sub(TOLD_MAX), payment.body().nonce);
+        let last = refusals.len().saturating_sub(TOLD_MAX);
+        let nonce = payment.body().nonce;
         Err(format!("nobody took payment {nonce} of client {}: {:?}", self.number, &refusals[last..]))
     }
 }
@@ -99,7 +101,8 @@ pub(super) async fn submit(node: &NodeView, payment: &Transaction) -> Result<(),
 
 /// Waits until a node has committed the payment. Returns `None` if the node stops first.
 async fn committed(node: &NodeView, id: TransactionId) -> Option<Paid> {
-    let (mut committed, mut status) = (node.committed.clone(), node.status.clone());
+    let mut committed = node.committed.clone();
+    let mut status = node.status.clone();
     loop {
         if let Some(found) = node.reader.transaction(id).ok()? {
             return Some(Paid { id, height: found.height });

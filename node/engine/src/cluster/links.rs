@@ -30,7 +30,9 @@ impl Wires {
         chain: ChainId,
         peers: Vec<PeerAddress>,
     ) -> (Network, mpsc::Receiver<Event>) {
-        let (network_secret, chain, listen) = (*key.seed(), chain.to_string(), address(seat));
+        let network_secret = *key.seed();
+        let chain = chain.to_string();
+        let listen = address(seat);
         let config = quorate_p2p::Config { network_secret, chain, listen, peers };
         let memory = self.0.clone();
         quorate_p2p::start_on(config, move || memory.transport(listen)).await.unwrap()

@@ -93,7 +93,8 @@ impl Machine {
     /// Starts the node from its home directory and returns its client endpoint.
     pub(super) async fn start(&mut self) -> NodeView {
         assert!(self.running.is_none(), "it runs");
-        let (mut threads, clock) = (Builder::new_multi_thread(), self.clock.clone());
+        let mut threads = Builder::new_multi_thread();
+        let clock = self.clock.clone();
         threads.worker_threads(1).thread_name("node").on_thread_start(move || clock.enter());
         let runtime = threads.enable_all().build().unwrap();
         let config = NodeConfig::load(self.home.path(), None, &self.settings).unwrap();
@@ -182,7 +183,8 @@ impl Disks {
     /// Opens the node's storage on the in-memory disks, as `startup::open` does in a real directory.
     fn open(self, config: &NodeConfig) -> Result<Stored, EngineError> {
         let journals: Arc<dyn Disk> = Arc::new(self.journals);
-        let (folder, store) = (Path::new("chain"), Box::new(self.store));
+        let folder = Path::new("chain");
+        let store = Box::new(self.store);
         let ledger = config.ledger.clone().with_executor(Arc::new(quorate_evm::EvmExecutor::default()));
         let opened = ledger.open_with(Arc::clone(&journals), folder, store, &config.genesis.to_state())?;
         let keys = HotKeys::all(&config.home).unwrap().remove(0);
@@ -194,7 +196,8 @@ impl Disks {
             votes.skip_sync();
         }
         let mut keeper = LocalSigner::new(&config.home, config.genesis.chain_id());
-        let (held, voter) = (keeper.keys()?, Some(keeper.vote_by(keys.consensus().secret(), votes)));
+        let held = keeper.keys()?;
+        let voter = Some(keeper.vote_by(keys.consensus().secret(), votes));
         let genesis = Arc::new(config.genesis.to_state());
         let context = quorate_governance::epoch::at_tip(
             &opened.reader,
@@ -225,7 +228,8 @@ async fn open(
     let stored = stored.await.unwrap()?;
     let rebuilt = &stored.opened.report.rebuilt;
     assert!(rebuilt.is_none(), "the store was not left whole: {rebuilt:?}");
-    let (mut admission, held) = (Admission::new(&config, stored.opened.reader.clone()), stored.held.clone());
+    let mut admission = Admission::new(&config, stored.opened.reader.clone());
+    let held = stored.held.clone();
     let key = held.network_in(&stored.context.set).or(held.network.last()).unwrap();
     let (network, events) =
         wires.plug_in(seat, key, config.genesis.chain_id(), admission.admitted(now())).await;

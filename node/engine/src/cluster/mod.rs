@@ -66,13 +66,16 @@ fn real_nodes_agree_whatever_a_third_does() {
     if count == 1 {
         println!("{:#?}", Plan::of(first));
     }
-    let (next, failed, slowest) = (AtomicU64::new(first), Mutex::new(Vec::new()), Mutex::new((0, 0)));
+    let next = AtomicU64::new(first);
+    let failed = Mutex::new(Vec::new());
+    let slowest = Mutex::new((0, 0));
     let work = || loop {
         let seed = next.fetch_add(1, Ordering::Relaxed);
         if seed >= first + count || found_mistake(&failed) {
             return;
         }
-        let (plan, begun) = (Plan::of(seed), Instant::now());
+        let plan = Plan::of(seed);
+        let begun = Instant::now();
         let played = std::panic::catch_unwind(|| runner::play_alone(&plan));
         let ms = begun.elapsed().as_millis();
         match played {

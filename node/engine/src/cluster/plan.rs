@@ -90,7 +90,8 @@ impl Plan {
         let mut mishaps: Vec<_> = (0..count).map(&mut mishap).collect();
         let in_folders = random.random_bool(0.25);
         if random.random_bool(0.15) {
-            let (begins, torn) = (random.random_range(FAULTS_MS), random.random());
+            let begins = random.random_range(FAULTS_MS);
+            let torn = random.random();
             let ms = begins..begins + random.random_range(LASTS_MS);
             let all = honest.iter();
             mishaps.extend(all.map(|node| ScheduledFault {
@@ -99,7 +100,8 @@ impl Plan {
                 ms: ms.clone(),
             }));
         }
-        let (payers, payments) = (random.random_range(1..=4), random.random_range(2..=12));
+        let payers = random.random_range(1..=4);
+        let payments = random.random_range(2..=12);
         let distance =
             (seed % 4 == 2).then(|| (random.random_range(3..25), random.random_range(200_000..2_000_000)));
         Self { seed, traitor, greedy, mishaps, in_folders, distance, payers, payments }

@@ -45,7 +45,8 @@ pub(super) async fn play(plan: &Plan) -> u64 {
     let traitor = plan.traitor.as_ref().map(|(seat, ..)| *seat);
     let at_work = match &plan.traitor {
         Some((seat, manner, misdeeds)) => {
-            let (place, how) = ((*seat, machines[*seat].home.path()), (*manner, &misdeeds[..], plan.seed));
+            let place = (*seat, machines[*seat].home.path());
+            let how = (*manner, &misdeeds[..], plan.seed);
             Some(ByzantineValidator::start(place, (&wires, &doors), how).await)
         }
         None => None,

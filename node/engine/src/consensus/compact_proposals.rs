@@ -169,7 +169,8 @@ impl ProposalAssembler {
                 Err(Lacking::Others) => {}
             }
         }
-        let (block, height) = (proposal.get().header.hash(), proposal.get().header.height);
+        let block = proposal.get().header.hash();
+        let height = proposal.get().header.height;
         if height <= self.tempo.tip() || self.claims.1.is_claimed((from, block)) {
             return None;
         }
@@ -179,7 +180,9 @@ impl ProposalAssembler {
             return None;
         };
         let claims = (self.claims.0.claim(vec![block]), self.claims.1.claim(vec![(from, block)]));
-        let (sources, core, tempo) = (self.sources.clone(), self.core.clone(), self.tempo.clone());
+        let sources = self.sources.clone();
+        let core = self.core.clone();
+        let tempo = self.tempo.clone();
         self.runtime.spawn(async move {
             let found = sources.wait(from, proposal.get(), found, is_relayed.then_some(&claims.0)).await;
             let missing = found.iter().filter(|transaction| transaction.is_none()).count();
@@ -272,7 +275,8 @@ impl Sources {
         };
         if let Some(answer) = answer {
             let _turn = verified.acquire().await.ok()?;
-            let (this, of) = (self.clone(), Arc::clone(&proposal));
+            let this = self.clone();
+            let of = Arc::clone(&proposal);
             // Decoding, hashes and signatures, off the async threads.
             let whole = tokio::task::spawn_blocking(move || this.with_answer(from, &of, found, &answer));
             match whole.await.ok()? {

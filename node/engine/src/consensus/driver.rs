@@ -189,8 +189,11 @@ impl Core {
         messages: mpsc::Receiver<PeerNews>,
         looks: mpsc::Sender<Look>,
     ) -> RunningCore {
-        let (context, status) = (self.context.subscribe(), self.status.subscribe());
-        let (votes, fatal, (stop, stopped)) = (self.votes.clone(), self.fatal.clone(), oneshot::channel());
+        let context = self.context.subscribe();
+        let status = self.status.subscribe();
+        let votes = self.votes.clone();
+        let fatal = self.fatal.clone();
+        let (stop, stopped) = oneshot::channel();
         let task = tokio::spawn(fatal.task("core", self.run(first, answers, messages, stopped)));
         RunningCore { context, status, looks, votes, stop, task }
     }
@@ -271,7 +274,8 @@ impl Core {
         let was_given_up = self.replica.is_handing_over();
         let effects = self.replica.step(Now { clock, ..self.clock.now() }, input);
         if !was_given_up && self.replica.is_handing_over() {
-            let (view, primary) = (self.replica.view().0, self.replica.primary().0);
+            let view = self.replica.view().0;
+            let primary = self.replica.primary().0;
             tracing::info!(
                 view,
                 primary,
@@ -363,7 +367,8 @@ impl Core {
     /// Sends the certificate that ended an epoch to a peer that is still in that epoch (R46).
     fn show_epoch_end(&self, peer: u64, epoch: Epoch) {
         let Some(peer) = self.peers.get(peer as usize).copied() else { return };
-        let (reader, network) = (self.reader.clone(), self.outlet.network.clone());
+        let reader = self.reader.clone();
+        let network = self.outlet.network.clone();
         tokio::task::spawn_blocking(move || match reader.end_of(epoch) {
             Ok(Some(end)) => {
                 let message = Message::Certificate(Arc::new(end.last.commit));
@@ -419,7 +424,8 @@ impl Core {
         if self.mempool.send(MempoolJob::Waiting(first, Duration::ZERO, answer)).is_err() {
             return;
         }
-        let (outlet, seats) = (self.outlet.clone(), self.seats.clone());
+        let outlet = self.outlet.clone();
+        let seats = self.seats.clone();
         tokio::spawn(async move {
             if let Ok(oldest) = oldest.await {
                 outlet.relay(&seats, oldest);

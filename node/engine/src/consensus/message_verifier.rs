@@ -143,7 +143,8 @@ impl Verifier {
     pub(crate) fn start(self, inlet: IntakeHandle, fatal: &Fatal) -> Result<Frames, EngineError> {
         let (come, waiting) = mpsc::channel(1);
         let lanes = Arc::new(Mutex::new(Lanes::new(PEER_BYTES_MAX)));
-        let (frames, runtime) = (Frames { lanes: Arc::clone(&lanes), come }, Handle::current());
+        let frames = Frames { lanes: Arc::clone(&lanes), come };
+        let runtime = Handle::current();
         fatal.thread("verifier", move || self.run(&lanes, waiting, &inlet, &runtime))?;
         Ok(frames)
     }

@@ -58,7 +58,9 @@ fn public(key: &SecretKey) -> NetworkKey {
 impl KeyChanger {
     /// Switches keys as needed until the consensus core stops or the network fails.
     pub(crate) async fn run(mut self) -> Result<(), quorate_p2p::Error> {
-        let (mut pause, mut heard, mut tried) = (FIRST_PAUSE, Instant::now(), None);
+        let mut pause = FIRST_PAUSE;
+        let mut heard = Instant::now();
+        let mut tried = None;
         loop {
             if !self.network.connected().is_empty() {
                 heard = Instant::now();
@@ -102,7 +104,8 @@ impl KeyChanger {
 
     /// Returns the next network key that this node holds, if it has one besides the key in use.
     fn another(&self) -> Option<SecretKey> {
-        let (keys, in_use) = (&self.held.network, self.network.present_key());
+        let keys = &self.held.network;
+        let in_use = self.network.present_key();
         let later = keys.iter().skip_while(|key| public(key) != in_use);
         later.chain(keys).find(|key| public(key) != in_use).cloned()
     }
@@ -110,7 +113,8 @@ impl KeyChanger {
     /// Returns this node's network key in the current validator set, if it is not in use yet and the other
     /// validators expect it.
     async fn due(&self) -> Option<SecretKey> {
-        let (epoch, in_use) = (Arc::clone(&self.context.borrow()), self.network.present_key());
+        let epoch = Arc::clone(&self.context.borrow());
+        let in_use = self.network.present_key();
         let named = self.held.network_in(&epoch.set).filter(|key| public(key) != in_use)?;
         // A key that was merely tried may be that of an epoch which this node has yet to reach.
         let highest =
@@ -144,7 +148,8 @@ impl KeyChanger {
     async fn is_quorum_at(&self, epoch: &EpochContext, heights: RangeInclusive<Height>) -> bool {
         let seats = ValidatorKeys::of(&epoch.set).keys().to_vec();
         let asks = futures::stream::iter(seats).map(|peer| peer_status::ask(self.network.clone(), peer));
-        let (mut answers, mut missing) = (asks.buffer_unordered(ASKED_AT_ONCE), epoch.set.quorum().q() - 1);
+        let mut answers = asks.buffer_unordered(ASKED_AT_ONCE);
+        let mut missing = epoch.set.quorum().q() - 1;
         while missing > 0
             && let Some((_, said)) = answers.next().await
         {

@@ -50,7 +50,8 @@ impl Votes {
         voter: Option<Voter>,
         fatal: &Fatal,
     ) -> Result<Self, EngineError> {
-        let ((jobs, queue), failed) = (mpsc::unbounded_channel(), fatal.clone());
+        let (jobs, queue) = mpsc::unbounded_channel();
+        let failed = fatal.clone();
         fatal.thread("vote-log", move || thread.run(queue, &failed))?;
         let key = watch::Sender::new(voter.map(|voter| (voter.key, voter.secret)));
         Ok(Self { chain, jobs, key, cannot_sign: Arc::default() })
@@ -226,7 +227,8 @@ mod tests {
             records.send(VoteJob::Record(PersistId(number), Record::Start(number))).unwrap();
         }
         drop(records);
-        let ((core, mut told), (fatal, mut failed)) = (mpsc::unbounded_channel(), Fatal::new());
+        let (core, mut told) = mpsc::unbounded_channel();
+        let (fatal, mut failed) = Fatal::new();
         thread(votes, core).run(queue, &fatal);
         for number in [GROUP_MAX as u64, GROUP_MAX as u64 + 1] {
             assert!(matches!(told.try_recv(), Ok(Input::Persisted(PersistId(last))) if last == number));
@@ -245,7 +247,8 @@ mod tests {
         let (records, queue) = mpsc::unbounded_channel();
         records.send(VoteJob::Record(PersistId(1), Record::Start(1))).unwrap();
         drop(records);
-        let ((core, mut told), (fatal, mut failed)) = (mpsc::unbounded_channel(), Fatal::new());
+        let (core, mut told) = mpsc::unbounded_channel();
+        let (fatal, mut failed) = Fatal::new();
         thread(votes, core).run(queue, &fatal);
         assert!(told.try_recv().is_err() && failed.try_recv().is_err());
         assert!(

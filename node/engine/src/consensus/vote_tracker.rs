@@ -107,7 +107,8 @@ impl Seat {
 
 impl Tracked {
     fn new(context: &EpochContext, status_ms: u32, now: Instant) -> Self {
-        let (epoch, seats) = (context.epoch, vec![Seat::new(now); context.set.quorum().n()]);
+        let epoch = context.epoch;
+        let seats = vec![Seat::new(now); context.set.quorum().n()];
         Self {
             epoch,
             began: now,
@@ -134,7 +135,9 @@ impl Tracked {
             Message::Status(status) => status.signer,
             _ => return,
         };
-        let (silent_after, tip, is_current) = (self.silent_after(), self.tip, message.epoch() == self.epoch);
+        let silent_after = self.silent_after();
+        let tip = self.tip;
+        let is_current = message.epoch() == self.epoch;
         let Some(seat) = self.seats.get_mut(usize::from(signer.0)).filter(|_| is_current) else { return };
         match message {
             Message::Prepare(vote) => seat.vote((vote.payload.view, vote.payload.height), now),
@@ -316,7 +319,8 @@ mod tests {
     }
 
     fn status(signer: u16, tip: u64) -> Message {
-        let (tip, tip_block) = (Height(tip), BlockHash([1; 32]));
+        let tip = Height(tip);
+        let tip_block = BlockHash([1; 32]);
         let status = Status { epoch: Epoch(0), view: View(0), tip, tip_block, prepared: tip };
         Unsigned::Status(status).sign(CHAIN, ValidatorIndex(signer), &consensus_key(signer))
     }

@@ -79,7 +79,8 @@ impl Executor {
         others: [JoinHandle<()>; 2],
         fatal: &Fatal,
     ) -> Result<(Sender<Job>, JoinHandle<()>), EngineError> {
-        let ((jobs, queue), failed) = (channel(), fatal.clone());
+        let (jobs, queue) = channel();
+        let failed = fatal.clone();
         let run = move || {
             let mut this = self;
             // A panic must be reported before it closes the channels in `this`, which ends other threads.
@@ -119,7 +120,8 @@ impl Executor {
     }
 
     fn work(&mut self, job: Job) -> Result<(), LedgerError> {
-        let (stage, began) = (job.stage(), Instant::now());
+        let stage = job.stage();
+        let began = Instant::now();
         let _span = stage.map(|(stage, height)| transaction_trace::span(stage, Some(height)).entered());
         let done = self.work_on(job);
         if let Some((stage, _)) = stage {

@@ -34,7 +34,8 @@ impl JournalSyncer {
         self,
         fatal: &Fatal,
     ) -> Result<(SyncSender<SyncRequest>, JoinHandle<()>), EngineError> {
-        let ((requests, queue), failed) = (sync_channel(SYNCS_WAITING_MAX), fatal.clone());
+        let (requests, queue) = sync_channel(SYNCS_WAITING_MAX);
+        let failed = fatal.clone();
         let run = move || self.run(&queue).unwrap_or_else(|error| failed.failed("the ledger", &error));
         Ok((requests, fatal.thread("journal", run)?))
     }
@@ -90,13 +91,15 @@ mod tests {
     #[test]
     fn r61_a_body_is_announced_only_if_it_survives_a_power_loss() {
         for is_failing in [false, true] {
-            let (disk, store) = (MemDisk::new(1), MemoryStore::default());
+            let disk = MemDisk::new(1);
+            let store = MemoryStore::default();
             let open = || {
                 without_threads()
                     .open_with(Arc::new(disk.clone()), Path::new("/j"), Box::new(store.clone()), &genesis())
                     .unwrap()
             };
-            let ((core, mut told), mut ledger) = (mpsc::unbounded_channel(), open().ledger);
+            let (core, mut told) = mpsc::unbounded_channel();
+            let mut ledger = open().ledger;
             let (requests, queue) = sync_channel(SYNCS_WAITING_MAX);
             for bytes in 0..SYNCS_WAITING_MAX {
                 let block = next_block(&ledger, vec![transaction(0, bytes)]);

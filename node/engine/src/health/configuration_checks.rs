@@ -102,8 +102,9 @@ impl ConfigurationChecks {
 
     /// Finds the listed peers that are not validators, are not connected, and evidently have another key by now.
     fn stale_peers(&self) -> BTreeMap<PublicKey, String> {
-        let (tip, connected, unreached) =
-            (self.reader.tip(), self.network.connected(), self.network.unreached());
+        let tip = self.reader.tip();
+        let connected = self.network.connected();
+        let unreached = self.network.unreached();
         let is_validator =
             |key: NetworkKey| tip.validators.validators().iter().any(|seat| seat.network.0 == key.0);
         let mut others: Vec<_> = self.network.admitted().into_iter().map(|peer| peer.key).collect();

@@ -30,7 +30,8 @@ pub(crate) fn watch_disk(
     if reserve_bytes > 0 {
         look(&source, reserve_bytes, &low, &gauge);
     }
-    let (mut shortage, told) = (fatal.shortage(), fatal.clone());
+    let mut shortage = fatal.shortage();
+    let told = fatal.clone();
     tokio::spawn(fatal.task("disk", async move {
         let mut every = tokio::time::interval(EVERY);
         let found = loop {
@@ -122,7 +123,8 @@ mod tests {
 
     #[test]
     fn the_metric_hides_the_size_of_a_record() {
-        let (gauge, (low, _seen)) = (Gauge::default(), watch::channel(None));
+        let gauge = Gauge::default();
+        let (low, _seen) = watch::channel(None);
         for free in [192 << 20, 196 << 20, (256 << 20) - 1] {
             look(&Fake(Arc::new(AtomicU64::new(free))), 800, &low, &gauge);
             assert_eq!(gauge.get(), 192 << 20);
@@ -131,7 +133,8 @@ mod tests {
 
     #[tokio::test]
     async fn the_disk_is_watched_unless_nothing_is_reserved() {
-        let (free, (fatal, _failed)) = (Arc::new(AtomicU64::new(0)), Fatal::new());
+        let free = Arc::new(AtomicU64::new(0));
+        let (fatal, _failed) = Fatal::new();
         assert!(watch_disk(Fake(Arc::clone(&free)), 0, &Metrics::new(), &fatal).borrow().is_none());
         let low = watch_disk(Fake(Arc::clone(&free)), 800, &Metrics::new(), &fatal);
         assert!(low.borrow().as_ref().is_some_and(|why| why.contains("disk_reserve_bytes")));
@@ -141,13 +144,15 @@ mod tests {
 
     #[tokio::test]
     async fn a_node_that_ran_out_of_space_stands_still_until_there_is_some() {
-        let (free, (fatal, mut failed)) = (Arc::new(AtomicU64::new(0)), Fatal::new());
+        let free = Arc::new(AtomicU64::new(0));
+        let (fatal, mut failed) = Fatal::new();
         let mut low = watch_disk(Fake(Arc::clone(&free)), 0, &Metrics::new(), &fatal);
         let source = io::ErrorKind::StorageFull.into();
         fatal.failed("the ledger", &LedgerError::Io { path: "data".into(), source });
         let why = low.wait_for(Option::is_some).await.unwrap().clone().unwrap();
         assert!(why.contains("make space") && why.contains("by itself"), "{why}");
-        let (mut shortage, before) = (fatal.shortage(), fatal.shortage().borrow().clone());
+        let mut shortage = fatal.shortage();
+        let before = fatal.shortage().borrow().clone();
         free.store(1 << 40, Ordering::SeqCst);
         shortage.changed().await.unwrap();
         assert_eq!(*shortage.borrow(), before.map(Shortage::passed));

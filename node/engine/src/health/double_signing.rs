@@ -57,7 +57,8 @@ mod tests {
 
     #[test]
     fn even_a_damaged_file_is_reported_until_it_is_acknowledged() {
-        let (chain, directory) = (Chain::open(), tempfile::tempdir().unwrap());
+        let chain = Chain::open();
+        let directory = tempfile::tempdir().unwrap();
         let mut watch = EvidenceWatch::new(directory.path().join("evidence"), AuditLog::default());
         assert!(watch.look(&chain.reader).is_empty());
         let file =

@@ -91,7 +91,9 @@ impl StatusTask {
     ) {
         let mut renew = tokio::time::interval(STATUS_EVERY);
         renew.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
-        let (mut stall, mut lag, mut rejections) = (Stall::default(), Lag::default(), Rejections::default());
+        let mut stall = Stall::default();
+        let mut lag = Lag::default();
+        let mut rejections = Rejections::default();
         let mut topology = Topology::default();
         loop {
             let stalled_since = stall.look(&self.progress.borrow(), Instant::now());
@@ -117,7 +119,8 @@ impl StatusTask {
         let progress = self.progress.borrow().clone();
         let catching_up = *self.catching_up.borrow();
         let reports = self.reports.borrow().clone();
-        let (connected, neighbours) = (self.network.connected(), self.neighbours.borrow().clone());
+        let connected = self.network.connected();
+        let neighbours = self.neighbours.borrow().clone();
         let responding = peer_status::recent(&neighbours).filter(|(peer, _)| connected.contains(peer));
         let responding: BTreeMap<_, _> = responding.collect();
         let keys = core.seats.keys();
@@ -179,7 +182,8 @@ impl StatusTask {
     }
 
     fn evidence(&self, snapshot: &Snapshot, is_stalled: bool) -> Vec<Evidence> {
-        let (epoch, role) = (snapshot.core.epoch, snapshot.role());
+        let epoch = snapshot.core.epoch;
+        let role = snapshot.role();
         let of = |(index, key)| {
             if snapshot.own == Some(index) {
                 let is_changing_view = !snapshot.core.voting && !snapshot.core.cannot_sign;
@@ -200,7 +204,8 @@ impl StatusTask {
 
     fn status(&self, snapshot: &Snapshot, verdicts: &[Participation]) -> NodeStatus {
         let Snapshot { core, progress, neighbours, .. } = snapshot;
-        let (elsewhere, unreached) = (self.network.elsewhere(), self.network.unreached());
+        let elsewhere = self.network.elsewhere();
+        let unreached = self.network.unreached();
         let validators = core.seats.iter().zip(verdicts).map(|((index, key), verdict)| Presence {
             present: matches!(verdict, Participation::Voting | Participation::VotingIndirectly),
             last_heard: if snapshot.own == Some(index) {
@@ -270,7 +275,8 @@ impl StatusTask {
         status: &NodeStatus,
         own: &OwnReport,
     ) -> Diagnosis {
-        let (seats, mut diagnosis) = (&snapshot.core.seats, Diagnosis::default());
+        let seats = &snapshot.core.seats;
+        let mut diagnosis = Diagnosis::default();
         for ((index, key), verdict) in seats.iter().zip(verdicts) {
             match verdict {
                 Participation::NotVoting(why) => drop(diagnosis.not_voting.insert(index, *why)),
@@ -403,7 +409,8 @@ mod tests {
 
     #[test]
     fn a_node_reports_an_overload_for_a_while_after_each_rejection() {
-        let (mut rejections, start) = (Rejections::default(), Instant::now());
+        let mut rejections = Rejections::default();
+        let start = Instant::now();
         let are_recent =
             |(seconds, count)| rejections.are_recent(count, start + Duration::from_secs(seconds));
         assert_eq!(
@@ -434,8 +441,8 @@ mod tests {
         for (wire, height) in others.into_iter().zip([7, 9, 8, u64::MAX, u64::MAX]) {
             answering.push(tokio::spawn(hello(wire, Height(height))));
         }
-        let ((_core, core), (_progress, progress)) =
-            (watch::channel(core), watch::channel(Progress::default()));
+        let (_core, core) = watch::channel(core);
+        let (_progress, progress) = watch::channel(Progress::default());
         let (_catching_up, catching_up) = watch::channel(false);
         let status = {
             let fatal = Fatal::new().0;
@@ -454,7 +461,8 @@ mod tests {
     /// Borrowing a watch channel a second time would deadlock with a writer that waits for the first borrow.
     #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
     async fn gathering_and_the_executor_do_not_wait_for_each_other() {
-        let ((network, _events), (executor, progress)) = (lone().await, watch::channel(Progress::default()));
+        let (network, _events) = lone().await;
+        let (executor, progress) = watch::channel(Progress::default());
         let core_status = watch::channel(primary(network.local_key())).1;
         let task = StatusTask { progress, ..task(network, core_status) };
         std::thread::spawn(move || while executor.send(Progress::default()).is_ok() {});

@@ -74,7 +74,8 @@ impl Recovery {
             .map(|_| "the state store or the journal was damaged, so the store was rebuilt".to_owned());
         shown
             .send_modify(|shown| shown.check = Some(Check { mended: rebuilt.collect(), ..Check::default() }));
-        let (reader, (running, mut rest)) = (opened.reader.clone(), Rest::new());
+        let reader = opened.reader.clone();
+        let (running, mut rest) = Rest::new();
         let genesis = config.genesis_state()?;
         let thread = fatal.thread("ledger-audit", move || {
             check(&reader, genesis, &shown, &mut rest);
@@ -209,7 +210,8 @@ fn understood(answer: &[u8]) -> Option<Supervised> {
 async fn ask_others(network: Network, reader: Reader, shown: watch::Sender<Recoveries>) {
     while !shown.is_closed() {
         sleep(ASK_EVERY).await;
-        let (tip, connected) = (reader.tip(), network.connected());
+        let tip = reader.tip();
+        let connected = network.connected();
         let seats =
             tip.validators.validators().iter().map(|seat| (seat.identity, NetworkKey(seat.network.0)));
         let seats: Vec<_> = seats.filter(|(_, peer)| connected.contains(peer)).collect();

@@ -45,7 +45,8 @@ mod tests {
 
     #[test]
     fn r76_a_stall_begins_when_the_block_interval_has_ended() {
-        let (mut stall, start) = (Stall::default(), Instant::now());
+        let mut stall = Stall::default();
+        let start = Instant::now();
         let mut progress = Progress { is_any_ready: true, ..Progress::default() };
         progress.pacing.interval_ms = 10_000;
         let at = |seconds| start + Duration::from_secs(seconds);
@@ -56,7 +57,8 @@ mod tests {
 
     #[test]
     fn a_node_is_stuck_only_while_it_stays_behind_at_one_height() {
-        let (mut lag, start) = (Lag::default(), Instant::now());
+        let mut lag = Lag::default();
+        let start = Instant::now();
         let is_stuck = |(seconds, height, highest)| {
             lag.is_stuck(Height(height), Height(highest), start + Duration::from_secs(seconds))
         };

@@ -60,7 +60,8 @@ impl<'a> Graph<'a> {
         let quorum = Quorum::of(self.seats.keys().len().max(1)).q();
         // The number of failures that stop the chain if all connections are direct.
         let at_best = (self.voting.count_ones() as usize + 1).saturating_sub(quorum);
-        let (mut fewest, mut critical_relays) = (at_best, Relays::new());
+        let mut fewest = at_best;
+        let mut critical_relays = Relays::new();
         // The sets of failed relays that disconnect some pair are examined in the order of their size.
         let mut queue = BTreeSet::from([(0, Relays::new())]);
         while let Some((size, failed)) = queue.pop_first().filter(|(size, _)| *size < fewest) {

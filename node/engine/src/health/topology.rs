@@ -154,9 +154,12 @@ mod tests {
 
     /// Returns the diagnosis for the first validators, once their reports have stayed the same for long enough.
     fn diagnose(reports: &[Option<Report>]) -> Diagnosis {
-        let (seats, now, mut topology) = (seats(), Instant::now(), Topology::default());
+        let seats = seats();
+        let now = Instant::now();
+        let mut topology = Topology::default();
         let reports = (0..).map(ValidatorIndex).zip(reports.iter().map(Option::as_ref)).collect();
-        let (voters, mut diagnosis) = (Voters { seats: &seats, reports }, Diagnosis::default());
+        let voters = Voters { seats: &seats, reports };
+        let mut diagnosis = Diagnosis::default();
         topology.diagnose(now, &voters, &mut diagnosis);
         assert_eq!(diagnosis, Diagnosis::default(), "nothing counts at once");
         topology.diagnose(now + SETTLED_AFTER, &voters, &mut diagnosis);
@@ -166,7 +169,8 @@ mod tests {
     #[test]
     fn a_missing_connection_costs_the_tolerance_and_then_the_quorum() {
         let reports = [Some(report(&[1], &[], &[])), None, Some(report(&[], &[], &[])), None];
-        let (four, three) = (diagnose(&reports), diagnose(&reports[..3]));
+        let four = diagnose(&reports);
+        let three = diagnose(&reports[..3]);
         assert_eq!(four.unconnected, [[ValidatorIndex(0), ValidatorIndex(1)]]);
         assert_eq!((four.lost_tolerance, four.is_split, three.is_split), (1, false, true));
     }

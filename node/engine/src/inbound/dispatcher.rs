@@ -63,10 +63,21 @@ impl Dispatcher {
     ) -> Result<(), EngineError> {
         let Verifier { judge, core, ingest, filler, .. } = &verifier;
         let inlet = IntakeHandle { known, ingest: ingest.clone(), metrics: judge.metrics.clone() };
-        let (judge, core, network) = (judge.clone(), core.clone(), filler.network().clone());
+        let judge = judge.clone();
+        let core = core.clone();
+        let network = filler.network().clone();
         let frames = verifier.start(inlet.clone(), fatal)?;
-        let spending = Spending::default();
-        let this = Self { wants_gossip, judge, frames, core, inlet, server, spending, tempo, network };
+        let this = Self {
+            wants_gossip,
+            judge,
+            frames,
+            core,
+            inlet,
+            server,
+            spending: Spending::default(),
+            tempo,
+            network,
+        };
         tokio::spawn(fatal.task("dispatcher", this.run(events)));
         Ok(())
     }

@@ -87,7 +87,8 @@ mod tests {
 
     #[test]
     fn who_uses_too_much_is_slowed_then_refused() {
-        let (mut spending, now) = (Spending::default(), Instant::now());
+        let mut spending = Spending::default();
+        let now = Instant::now();
         let [slowed, refused] =
             [AHEAD_MAX, AHEAD_AT_ALL_MAX].map(|ahead| ahead.div_duration_f64(EACH) as u32);
         for frame in 1..=refused {
@@ -102,7 +103,8 @@ mod tests {
     /// On fast hardware, a block takes less time than the rate limit charges for its three signatures.
     #[test]
     fn a_primary_is_not_refused_for_a_fast_chain() {
-        let (mut spending, start) = (Spending::default(), Instant::now());
+        let mut spending = Spending::default();
+        let start = Instant::now();
         for height in 1..200_000 {
             let now = start + EACH * height;
             assert_eq!(spending.charge(PEER, SIGNATURES_A_BLOCK, now), Credit::Good, "{height}");
@@ -112,7 +114,8 @@ mod tests {
 
     #[test]
     fn so_much_costs_nobody_anything() {
-        let (mut spending, start) = (Spending::default(), Instant::now());
+        let mut spending = Spending::default();
+        let start = Instant::now();
         for frame in 0..100_000 {
             assert_eq!(spending.charge(PEER, 1, start + EACH * frame), Credit::Good, "{frame}");
         }

@@ -35,7 +35,8 @@ fn from(from: NetworkKey, frame: &Frame) -> Event {
 
 /// Builds a short message of the given epoch. The core is notified of the sender's epoch immediately.
 fn short(epoch: u64) -> Frame {
-    let (tip_block, tip) = (CHAIN.genesis_block(), Height::ZERO);
+    let tip_block = CHAIN.genesis_block();
+    let tip = Height::ZERO;
     let status = Status { epoch: Epoch(epoch), view: View(0), tip, tip_block, prepared: tip };
     Frame::Consensus(Unsigned::Status(status).sign(CHAIN, ValidatorIndex(0), &consensus_key(0)))
 }
@@ -73,14 +74,17 @@ impl Between {
         );
         let context = watch::channel(Arc::new(context())).1;
         let (core, messages) = mpsc::channel(MESSAGES_WAITING_MAX);
-        let (known, wire) = (VerifiedTransactions::default(), lone().await);
+        let known = VerifiedTransactions::default();
+        let wire = lone().await;
         let metrics = Metrics::new();
         let network = wire.0.clone();
         let sources = Sources { chain: CHAIN, known: known.clone(), network, metrics: metrics.clone() };
         let filler = ProposalAssembler::new(sources, Default::default(), core.clone(), Default::default());
         let inlet =
             IntakeHandle { known: known.clone(), ingest: to_ingest.clone(), metrics: metrics.clone() };
-        let (network, mempool, reader) = (wire.0.clone(), Mailbox::channel().0, chain.reader.clone());
+        let network = wire.0.clone();
+        let mempool = Mailbox::channel().0;
+        let reader = chain.reader.clone();
         let puller = Puller::new(announcements::Sources { network, inlet, mempool, reader });
         let to_core = core.clone();
         let judge = Judge { context, metrics: metrics.clone() };
@@ -123,7 +127,8 @@ impl Between {
 /// Afterwards the peers are served in turn, and no frame is lost.
 #[tokio::test]
 async fn what_one_peer_has_waiting_makes_nobody_else_wait() {
-    let (mut between, all) = (Between::start().await, 12);
+    let mut between = Between::start().await;
+    let all = 12;
     while between.core.try_send(PeerNews::Connected(OTHER)).is_ok() {}
     for epoch in 1..=all {
         between.send(from(PEER, &long(epoch))).await;
@@ -184,7 +189,8 @@ async fn nobody_but_its_primary_sends_a_proposal_for_the_first_time() {
     let frame =
         compact_proposals::first(message.clone(), &VerifiedTransactions::default(), &Default::default());
     let transactions = block.transactions.to_vec();
-    let (verdict, bytes) = (None, Bytes::new());
+    let verdict = None;
+    let bytes = Bytes::new();
     assert!(between.known.arrived(Delivery { from: OTHER, transactions, verdict, bytes }));
     let primary = NetworkKey(context().set.validators()[0].network.0);
     for sender in [PEER, primary] {

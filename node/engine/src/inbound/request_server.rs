@@ -260,7 +260,9 @@ impl Server {
 
 /// Reads the blocks of a range until they reach `bytes` in size, and encodes them as `wire_format::Blocks`.
 fn collect(reader: &Reader, from: Height, to: Height, bytes: usize) -> Bytes {
-    let (mut count, mut height, mut blocks) = (0_u32, from, Vec::new());
+    let mut count = 0_u32;
+    let mut height = from;
+    let mut blocks = Vec::new();
     while (count as usize) < ANSWER_BLOCKS_MAX && blocks.len() < bytes.max(1) && height <= to {
         match reader.block(height) {
             Ok(Some(found)) => encode_into(&(&found.block, &found.path, &found.certificate), &mut blocks),
@@ -322,7 +324,8 @@ mod tests {
             Server::new(chain.reader.clone(), jobs, Mailbox::channel().0, VerifiedTransactions::default());
         let ((asked, mut events), others) = star(3).await;
         let ask = |peer: usize, number: u8| {
-            let (asker, to) = (others[peer].0.clone(), asked.local_key());
+            let asker = others[peer].0.clone();
+            let to = asked.local_key();
             let request = encode(&Request::Body(BlockHash([number; 32])));
             tokio::spawn(async move { asker.request(to, request.into()).await })
         };
@@ -371,7 +374,8 @@ mod tests {
         let [(asker, _events), (asked, mut events)] = pair().await;
         let _busy: Vec<_> = (1..RANGES_OF_PEER_MAX).map(|_| server.past.enter(asker.local_key())).collect();
         let ask = |request: Request| {
-            let (asker, to) = (asker.clone(), asked.local_key());
+            let asker = asker.clone();
+            let to = asked.local_key();
             tokio::spawn(async move { asker.request(to, encode(&request).into()).await })
         };
         let turn = server.past.enter(asker.local_key()).unwrap();

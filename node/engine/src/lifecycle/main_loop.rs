@@ -121,7 +121,9 @@ impl Run {
     async fn open(&self) -> Result<Stored, EngineError> {
         startup::wait_for_genesis(self.config.genesis.timestamp_ms(), &self.host).await;
         self.host.notify(NotifyState::Status("opening the ledger"));
-        let (config, options, host) = (Arc::clone(&self.config), self.options.clone(), self.host.clone());
+        let config = Arc::clone(&self.config);
+        let options = self.options.clone();
+        let host = self.host.clone();
         let open = move || {
             let opened = startup::open_when_possible(&config, &options, &host);
             if matches!(opened, Err(EngineError::Ledger(LedgerError::Damaged { .. }))) {
@@ -136,7 +138,8 @@ impl Run {
     async fn start(&self, stored: Stored) -> Result<(Tasks, NodeView, Servers), EngineError> {
         let Self { config, fatal, .. } = self;
         let mut admission = Admission::new(config, stored.opened.reader.clone());
-        let (tip, held) = (stored.opened.reader.tip(), stored.held.clone());
+        let tip = stored.opened.reader.tip();
+        let held = stored.held.clone();
         let (network, events) =
             startup::network(config, &held, &tip.validators, admission.admitted(now())).await?;
         let signer_expiry = stored.signer.certificate_expiry();

@@ -27,14 +27,16 @@ use tokio::sync::mpsc::Receiver;
 /// Blocks until a state snapshot has been repaired from peers, and then restarts the node. Returns
 /// immediately if damaged snapshots are not the problem.
 pub(crate) fn rescue(config: &NodeConfig, host: &Host) -> Result<(), EngineError> {
-    let (data, genesis) = (config.home.join("data"), config.genesis_state()?);
+    let data = config.home.join("data");
+    let genesis = config.genesis_state()?;
     if !Shelf::open(&data, &genesis)?.is_pruned() {
         return Ok(());
     }
     let journal = Survey::open(Arc::new(FsDisk), &data.join("journal/chain"), Owner::Chain(genesis.chain));
     // This also holds the ledger's lock.
     let mut journal = journal.map_err(LedgerError::from)?;
-    let (shelf, (_running, rest)) = (Arc::new(Shelf::open(&data, &genesis)?), Rest::new());
+    let shelf = Arc::new(Shelf::open(&data, &genesis)?);
+    let (_running, rest) = Rest::new();
     shelf.check(&mut || rest.none())?;
     if !shelf.is_bare() {
         return Ok(());

@@ -108,7 +108,8 @@ pub(crate) fn open_when_possible(
     tracing::error!(lacks = shortage.why, "waiting for free disk space before opening the ledger");
     host.notify(NotifyState::Status(&shortage.why));
     let disk = FolderDisk(config.home.join("data"));
-    let (runtime, reserve) = (Handle::current(), config.disk_reserve_bytes);
+    let runtime = Handle::current();
+    let reserve = config.disk_reserve_bytes;
     // A stop of the node cancels the task. A timer on this thread would panic instead.
     let waiting = runtime.spawn(async move {
         shortage.pass(&disk, reserve).await;
@@ -146,7 +147,8 @@ pub(crate) fn open(config: &NodeConfig, options: &Options, host: &Host) -> Resul
     }
     let context = epoch::at_tip(&opened.reader, epoch::first_result(&genesis)?)?;
     let mut signer = signer(config, host)?;
-    let (held, voter) = (signer.keys()?, signer.take_seat(&tip.validators, new)?);
+    let held = signer.keys()?;
+    let voter = signer.take_seat(&tip.validators, new)?;
     // A remote signer's votes may be those of another node, for which this one is the standby. Its blocks then come from peers.
     let needs_own_bodies = config.signer.is_none() || tip.validators.validators().len() == 1;
     if let Some(voter) = voter.as_ref().filter(|_| needs_own_bodies) {

@@ -139,11 +139,14 @@ impl Limits {
 
     /// Waits for the child process to exit, and kills it if it exceeds a limit.
     fn wait(self, mut child: Child) -> Ended {
-        let (began, mut told) = (Instant::now(), Duration::ZERO);
+        let began = Instant::now();
+        let mut told = Duration::ZERO;
         let ended = loop {
             if began.elapsed() >= told + TELL_EVERY {
                 told = began.elapsed();
-                let (process, seconds, at_most) = (child.id(), told.as_secs(), self.patience.as_secs());
+                let process = child.id();
+                let seconds = told.as_secs();
+                let at_most = self.patience.as_secs();
                 tracing::info!(
                     process,
                     seconds,

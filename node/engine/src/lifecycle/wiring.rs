@@ -103,14 +103,18 @@ impl Tasks {
         events: mpsc::Receiver<Event>,
         fatal: &Fatal,
     ) -> Result<Self, EngineError> {
-        let (clock, known, metrics) = (Clock::start(), VerifiedTransactions::default(), Metrics::new());
+        let clock = Clock::start();
+        let known = VerifiedTransactions::default();
+        let metrics = Metrics::new();
         let (replica, first) = startup::replica(&stored, &clock);
         let Stored { opened, genesis, context, signer, voter, kept, .. } = stored;
         let recovery = Recovery::start(config, &opened, &network, fatal)?;
         let scratch = config.home.join(REPAIR_SCRATCH);
         let repair = JournalRepair::new(&opened.ledger, genesis.clone(), scratch, config.disk_reserve_bytes);
         let upkeep = Upkeep::new(&opened.ledger, genesis, config.retention.upkeep);
-        let (reader, chain, height) = (opened.reader.clone(), context.chain, opened.ledger.tip().height);
+        let reader = opened.reader.clone();
+        let chain = context.chain;
+        let height = opened.ledger.tip().height;
         let seats = ValidatorKeys::of(&context.set);
         let tracker = VoteTracker::new(&context, opened.ledger.parameters().status_ms);
         let (context_tx, context) = watch::channel(Arc::new(context));
@@ -142,7 +146,8 @@ impl Tasks {
             contract_time: clock.contract_time.clone(),
             metrics: metrics.clone(),
         };
-        let (committed, durable) = (links.committed.subscribe(), links.syncer.durable.subscribe());
+        let committed = links.committed.subscribe();
+        let durable = links.syncer.durable.subscribe();
         let (executor, executor_thread) =
             Executor::new(opened.ledger, links).start([mempool_thread, journal_thread], fatal)?;
         let votes = VoteThread { signer, core: answer.clone(), metrics: metrics.clone() };
@@ -150,8 +155,8 @@ impl Tasks {
         let disk = FolderDisk(config.home.join("data"));
         let disk_low = watch_disk(disk, config.disk_reserve_bytes, &metrics, fatal);
         let (core_status_tx, core_status) = watch::channel(CoreStatus::of(&replica, seats.clone(), None));
-        let (tempo, judge) =
-            (CommitLatency::at(height), Judge { context: context.clone(), metrics: metrics.clone() });
+        let tempo = CommitLatency::at(height);
+        let judge = Judge { context: context.clone(), metrics: metrics.clone() };
         let courier =
             Forwarder::start(outlet.clone(), core_status.clone(), known.clone(), tempo.clone(), fatal);
         let ingest = Intake {
@@ -315,7 +320,9 @@ impl Tasks {
         held: HeldKeys,
         fatal: &Fatal,
     ) {
-        let (network, context, failed) = (self.network.clone(), self.core.context.clone(), fatal.clone());
+        let network = self.network.clone();
+        let context = self.core.context.clone();
+        let failed = fatal.clone();
         tokio::spawn(fatal.task("allowlist", admission.run(network.clone(), context.clone())));
         let changer = KeyChanger {
             network,
@@ -358,7 +365,8 @@ impl Tasks {
     }
 
     fn more_metrics(&self) -> MoreMetrics {
-        let (metrics, network) = (self.metrics.clone(), self.network.clone());
+        let metrics = self.metrics.clone();
+        let network = self.network.clone();
         let reader = self.reader.clone();
         MoreMetrics(Arc::new(move || {
             metrics.consumers(&reader.consumers().list(), reader.tip().height);
@@ -383,7 +391,9 @@ fn start_intake(
     let (submit, submitted) = mpsc::channel(intake::SUBMISSIONS_WAITING_MAX);
     let (core, messages) = mpsc::channel(core_queue::MESSAGES_WAITING_MAX);
     let Intake { reader, mempool, known, tempo, metrics, .. } = &ingest;
-    let (known, tempo, metrics) = (known.clone(), tempo.clone(), metrics.clone());
+    let known = known.clone();
+    let tempo = tempo.clone();
+    let metrics = metrics.clone();
     let sources = Sources {
         chain: reader.chain(),
         known: known.clone(),
@@ -391,7 +401,8 @@ fn start_intake(
         metrics: metrics.clone(),
     };
     let filler = ProposalAssembler::new(sources, tempo.clone(), core.clone(), fetcher.completing.clone());
-    let (reader, mempool) = (reader.clone(), mempool.clone());
+    let reader = reader.clone();
+    let mempool = mempool.clone();
     tokio::spawn(fatal.task("regossip", regossip::run(mempool.clone(), outlet.clone())));
     let ingest = ingest.start(overload, submitted, fatal)?;
     tokio::spawn(mempool_store::bring(kept, ingest.clone()));

@@ -46,7 +46,8 @@ impl MemoryKeeper {
     /// Applies the limits that do not change, and warns if the machine has less memory than the budget.
     pub(crate) fn new(budget: MemoryBudget, sources: Sources, dedicated: bool) -> Self {
         sources.reader.limit_recent_states(budget.recent_states_bytes);
-        let (metrics, mempool) = (&sources.metrics.memory, budgeted_limits(&budget));
+        let metrics = &sources.metrics.memory;
+        let mempool = budgeted_limits(&budget);
         metrics.set_budget(budget.total_bytes, &mempool);
         for (part, bytes) in [
             (Part::StoreCache, budget.store_cache_bytes),
@@ -172,7 +173,9 @@ mod tests {
 
     #[test]
     fn above_its_budget_a_node_limits_submissions_until_it_has_freed_enough() {
-        let (chain, directory, metrics) = (Chain::open(), tempfile::tempdir().unwrap(), Metrics::new());
+        let chain = Chain::open();
+        let directory = tempfile::tempdir().unwrap();
+        let metrics = Metrics::new();
         let options = Options::new(directory.path().join("index"), || Ok(genesis()));
         let index = Follower::start(chain.reader.clone(), options).unwrap();
         let cache = VerifiedTransactions::default();

@@ -69,7 +69,8 @@ impl Puller {
         let new = || [ANNOUNCEMENTS_MAX, PULLS_MAX].map(|count| Arc::new(Semaphore::new(count)));
         let [announcements, pulls] = self.places.entry(from).or_insert_with(new).clone();
         let Ok(place) = announcements.try_acquire_owned() else { return };
-        let (sources, claims) = (self.sources.clone(), self.claims.clone());
+        let sources = self.sources.clone();
+        let claims = self.claims.clone();
         self.runtime.spawn(async move {
             sources.pull(from, ids.into_inner(), urgency, &claims, &pulls).await;
             drop(place);
@@ -135,7 +136,8 @@ mod tests {
     /// Returns a fetcher of announced transactions whose mempool holds `pooled`, with its own network and two
     /// peers.
     async fn puller(chain: &Chain, pooled: Vec<Transaction>) -> (Puller, Wire, Vec<Wire>) {
-        let ((own, peers), (mempool, jobs)) = (star(2).await, Mailbox::channel());
+        let (own, peers) = star(2).await;
+        let (mempool, jobs) = Mailbox::channel();
         std::thread::spawn(move || {
             while let Ok(MempoolJob::Pooled(ids, answer)) = jobs.recv() {
                 let _ = answer.send(pooled.iter().filter(|one| ids.contains(&one.id())).cloned().collect());
@@ -159,7 +161,8 @@ mod tests {
 
     #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
     async fn only_what_has_never_arrived_is_requested_and_a_silent_source_is_passed_over() {
-        let (mut chain, all) = (Chain::open(), transactions(0..4, 200));
+        let mut chain = Chain::open();
+        let all = transactions(0..4, 200);
         chain.commit(all[..1].to_vec());
         let (mut puller, _own, mut peers) = puller(&chain, all[1..2].to_vec()).await;
         let known = puller.sources.inlet.known.clone();
@@ -178,9 +181,11 @@ mod tests {
 
     #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
     async fn one_peer_occupies_a_bounded_number_of_tasks_and_requests() {
-        let (chain, all) = (Chain::open(), transactions(0..ANNOUNCEMENTS_MAX as u64 + 1, 200));
+        let chain = Chain::open();
+        let all = transactions(0..ANNOUNCEMENTS_MAX as u64 + 1, 200);
         let (mut puller, _own, mut peers) = puller(&chain, Vec::new()).await;
-        let (peer, mut held) = (peers[0].0.local_key(), Vec::new());
+        let peer = peers[0].0.local_key();
+        let mut held = Vec::new();
         all.chunks(1).for_each(|one| puller.announced(peer, ids(one), Urgency::Repetition));
         for _ in 0..PULLS_MAX {
             held.push(request(&mut peers[0].1).await);

@@ -138,7 +138,8 @@ impl Forwarder {
         if transactions.is_empty() {
             return;
         }
-        let (bytes, now) = (transactions.iter().map(|one| one.bytes().len()).sum(), Instant::now());
+        let bytes = transactions.iter().map(|one| one.bytes().len()).sum();
+        let now = Instant::now();
         self.bucket().spend(bytes);
         let is_little = self.load.lock().unwrap_or_else(PoisonError::into_inner).add(bytes, now);
         if is_little
@@ -208,7 +209,8 @@ mod tests {
     #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
     async fn few_go_to_the_primary_and_to_all_if_they_are_not_committed_soon() {
         let [own, mut other] = pair().await;
-        let (known, core) = (VerifiedTransactions::default(), watch::channel(primary(other.0.local_key())));
+        let known = VerifiedTransactions::default();
+        let core = watch::channel(primary(other.0.local_key()));
         let courier = Forwarder::start(
             outlet(&own.0),
             core.1.clone(),
@@ -234,7 +236,8 @@ mod tests {
     /// Returns a transaction forwarder for the primary itself, without the task that gossips uncommitted
     /// batches later.
     fn unwatched(own: &Wire) -> (Forwarder, mpsc::Receiver<Alone>) {
-        let (core, (alone, sent)) = (watch::channel(primary(own.0.local_key())).1, mpsc::channel(ALONE_MAX));
+        let core = watch::channel(primary(own.0.local_key())).1;
+        let (alone, sent) = mpsc::channel(ALONE_MAX);
         let (known, tempo, load, reserved, bucket) = Default::default();
         (Forwarder { outlet: outlet(&own.0), core, known, tempo, load, alone, reserved, bucket }, sent)
     }
@@ -267,8 +270,10 @@ mod tests {
     #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
     async fn only_transactions_that_are_sent_use_up_the_pace() {
         let own = lone().await;
-        let (courier, now) = (Arc::new(unwatched(&own).0), Instant::now().into_std());
-        let (room, sent) = (|| courier.bucket().room(Some(1.0), now), transaction(0, 1));
+        let courier = Arc::new(unwatched(&own).0);
+        let now = Instant::now().into_std();
+        let room = || courier.bucket().room(Some(1.0), now);
+        let sent = transaction(0, 1);
         let before = room();
         drop(courier.reserve(5_000));
         courier.reserve(sent.bytes().len()).forward(vec![sent.clone()]);
@@ -277,7 +282,8 @@ mod tests {
 
     #[test]
     fn a_steady_load_goes_all_one_way_and_a_flood_is_forgotten() {
-        let (mut load, mut now) = (Load::default(), Instant::now());
+        let mut load = Load::default();
+        let mut now = Instant::now();
         let mut little = |count: usize, bytes: usize, every: Duration| {
             let mut one = || {
                 now += every;

@@ -49,8 +49,10 @@ mod tests {
 
     #[test]
     fn a_submission_is_rejected_as_busy_if_it_waits_too_long_or_finds_no_place() {
-        let (mut held, now, transaction, mut verdicts) =
-            (Held::default(), Instant::now(), transaction(0, 1), Vec::new());
+        let mut held = Held::default();
+        let now = Instant::now();
+        let transaction = transaction(0, 1);
+        let mut verdicts = Vec::new();
         let mut submit = || {
             let (answer, verdict) = oneshot::channel();
             verdicts.push(verdict);

@@ -203,7 +203,8 @@ impl Intake {
     ) {
         let mut doors =
             Doors { incoming, clients, kept: Vec::new(), held: Held::default(), room: self.courier.room() };
-        let (runtime, mut last) = (self.runtime.clone(), None::<Instant>);
+        let runtime = self.runtime.clone();
+        let mut last = None::<Instant>;
         let verification = Arc::new(self.verification());
         loop {
             self.metrics.busy.inc_by(doors.hold() as u64);
@@ -259,7 +260,8 @@ impl Intake {
         let room =
             self.courier.reserve(of_clients.map(|candidate| candidate.transaction.bytes().len()).sum());
         let is_small = together.signatures < ON_WORKERS_FROM && workers.is_idle_within(Duration::ZERO);
-        let (verifier, deliverer) = (Arc::clone(verification), Arc::clone(verification));
+        let verifier = Arc::clone(verification);
+        let deliverer = Arc::clone(verification);
         let span = transaction_trace::span(Stage::Verify, None);
         let verify = move || (span.in_scope(|| verifier.verify(&together)), together);
         let deliver = move |(verdicts, together): (Vec<_>, _)| deliverer.deliver(together, &verdicts, room);
@@ -282,7 +284,8 @@ impl Intake {
             together.add(transaction, None, None);
         }
         let share = doors.submissions().min(CLIENTS_SHARE);
-        let (mut peers_bytes, mut clients_bytes) = (0, 0);
+        let mut peers_bytes = 0;
+        let mut clients_bytes = 0;
         while together.signatures + share < TOGETHER_MAX
             && peers_bytes < TOGETHER_BYTES
             && let Some(delivery) = self.known.next()
@@ -313,7 +316,8 @@ impl Intake {
         let VerificationGroup { candidates, mut deliveries, signatures } = together;
         let _span = transaction_trace::span(Stage::Check, None).entered();
         transaction_trace::tell(candidates.iter().map(|candidate| &candidate.transaction), "received", None);
-        let (count, began) = (candidates.len(), Instant::now());
+        let count = candidates.len();
+        let began = Instant::now();
         let mut checked = Vec::with_capacity(candidates.len());
         for candidate in candidates {
             let terms = terms.as_ref().map_err(|error| InvalidTransaction::from(error.clone()));

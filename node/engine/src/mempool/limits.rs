@@ -59,7 +59,8 @@ pub(crate) fn check_contents(
 ) -> Result<(), InvalidTransaction> {
     check_policy(tip, transaction, tip.chain_parameters())?;
     // From protocol version 3, even a transaction without a contract call can be too large for any block (C31).
-    let (work, max) = (rules.work(transaction), tip.chain_parameters().block_work_max);
+    let work = rules.work(transaction);
+    let max = tip.chain_parameters().block_work_max;
     if work > max {
         return Err(ContractRejection::Work { work, max }.into());
     }

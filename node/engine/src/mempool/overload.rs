@@ -117,7 +117,8 @@ impl Limit<'_> {
         next: Nonce,
         claim: impl FnOnce() -> Result<Option<Claim>, InvalidTransaction>,
     ) -> Result<bool, InvalidTransaction> {
-        let (sender, nonce) = (sender_of(transaction), transaction.body().nonce);
+        let sender = sender_of(transaction);
+        let nonce = transaction.body().nonce;
         let is_behind_gap = self.gaps.precedes(sender, next, nonce, self.now);
         if (is_behind_gap || self.room == 0)
             && let Some(claim) = claim()?.filter(|claim| !claim.is_freeze())

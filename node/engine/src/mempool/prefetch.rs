@@ -51,8 +51,11 @@ mod tests {
 
     #[test]
     fn a_payment_fetches_its_receiver_and_the_balances_of_an_issued_asset() {
-        let (key, to, issued) = (SecretKey::from_seed(&[1; 32]), AccountId([2; 32]), AssetId([3; 32]));
-        let (from, state) = (key.public().into(), Recorder::default());
+        let key = SecretKey::from_seed(&[1; 32]);
+        let to = AccountId([2; 32]);
+        let issued = AssetId([3; 32]);
+        let from = key.public().into();
+        let state = Recorder::default();
         let pay = |asset| Instruction::Transfer { to, asset, amount: Amount(1), memo: Default::default() };
         let body =
             TransactionBody::new(CHAIN, from, Nonce::ZERO, vec![pay(AssetId::NATIVE), pay(issued)]).unwrap();

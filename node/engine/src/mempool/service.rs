@@ -130,7 +130,8 @@ impl MempoolService {
 
     /// Starts the mempool's thread, which runs until it receives [`MempoolJob::Stop`].
     pub(crate) fn start(self, fatal: &Fatal) -> Result<(Mailbox<MempoolJob>, JoinHandle<()>), EngineError> {
-        let ((mut mailbox, jobs), this) = (Mailbox::channel(), Arc::new(Mutex::new(self)));
+        let (mut mailbox, jobs) = Mailbox::channel();
+        let this = Arc::new(Mutex::new(self));
         let finished = mailbox.attach(&this);
         Ok((mailbox, fatal.thread("mempool", move || Self::run(&this, &jobs, finished))?))
     }
@@ -166,8 +167,8 @@ impl MempoolService {
             MempoolJob::Insert(..) => (Some(Stage::Insert), None),
             _ => (None, None),
         };
-        let (began, span) =
-            (Instant::now(), stage.map(|stage| transaction_trace::span(stage, height).entered()));
+        let began = Instant::now();
+        let span = stage.map(|stage| transaction_trace::span(stage, height).entered());
         self.work_on(job);
         if let Some(stage) = stage {
             self.links.metrics.stage(stage, began);

@@ -42,7 +42,9 @@ mod tests {
 
     #[test]
     fn a_greedy_sender_keeps_the_rate_and_a_pause_earns_only_a_small_burst() {
-        let (mut bucket, began, mut sent) = (TokenBucket::default(), Instant::now(), 0);
+        let mut bucket = TokenBucket::default();
+        let began = Instant::now();
+        let mut sent = 0;
         for ms in 0..1_000 {
             while bucket.room(Some(1e6), began + Duration::from_millis(ms)) > 0 {
                 bucket.spend(10_000);

@@ -256,7 +256,8 @@ impl VerifiedTransactions {
             let inner = self.inner();
             ids.iter().map(|id| inner.verified.get(*id).cloned()).collect()
         };
-        let (mut unverified, waiting) = (0, self.waiting());
+        let mut unverified = 0;
+        let waiting = self.waiting();
         for (id, found) in ids.iter().zip(&mut transactions).filter(|(_, found)| found.is_none()) {
             *found = waiting.get(*id).cloned();
             unverified += usize::from(found.is_some());
@@ -320,7 +321,8 @@ impl VerifiedTransactions {
     pub(crate) fn trim_proposals(&self, committed: Height, bytes_max: u64) -> u64 {
         // The copy keeps the freeing outside the lock.
         let proposed = self.inner().proposed.clone();
-        let (mut kept, mut discarded) = (0, Vec::new());
+        let mut kept = 0;
+        let mut discarded = Vec::new();
         for (hash, _, bytes) in proposed.iter().rev().filter(|(_, block, _)| block.header.height <= committed)
         {
             if kept + bytes <= bytes_max {

@@ -40,7 +40,9 @@ pub(crate) async fn run(
     let probing = async {
         loop {
             tokio::time::sleep(LOOK_EVERY).await;
-            let (seats, connected, now) = (core.borrow().seats.clone(), network.connected(), Instant::now());
+            let seats = core.borrow().seats.clone();
+            let connected = network.connected();
+            let now = Instant::now();
             let validators = network.admitted().into_iter().filter(|peer| seats.seat_of(peer.key).is_some());
             let wanted: Vec<_> =
                 validators.filter_map(|peer| Some((peer.key, peer.dialable()?.to_owned()))).collect();

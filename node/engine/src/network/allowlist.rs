@@ -57,8 +57,10 @@ impl Admission {
     pub(crate) fn new(config: &NodeConfig, reader: Reader) -> Self {
         let cards = config.genesis.members().iter();
         let genesis = cards.map(|card| (card.validator.identity, card.address.to_string())).collect();
-        let (configured, folder) = (config.configured.clone(), newcomers_folder(&config.home));
-        let (watcher, audit) = (config.peer_watcher.clone(), config.audit.clone());
+        let configured = config.configured.clone();
+        let folder = newcomers_folder(&config.home);
+        let watcher = config.peer_watcher.clone();
+        let audit = config.audit.clone();
         Self {
             configured,
             watcher,

@@ -75,7 +75,8 @@ mod tests {
 
     #[test]
     fn restarts_are_no_copies_but_an_instance_that_comes_back_is() {
-        let (mut peer, now) = (PeerReport::default(), Instant::now());
+        let mut peer = PeerReport::default();
+        let now = Instant::now();
         let mut respond = |instance| {
             peer.update(Some(Report { instance, ..Report::default() }), now);
             peer.has_copies(now)

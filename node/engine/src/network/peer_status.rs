@@ -132,8 +132,10 @@ impl Round {
 }
 
 async fn run(network: Network, said: watch::Sender<PeerStatuses>, reported: watch::Sender<Reports>) {
-    let (mut connections, mut connected) = (network.watch_connected(), Vec::new());
-    let (mut round, mut asking) = (Round::default(), JoinSet::new());
+    let mut connections = network.watch_connected();
+    let mut connected = Vec::new();
+    let mut round = Round::default();
+    let mut asking = JoinSet::new();
     let mut again = tokio::time::interval(ASK_EVERY);
     again.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
     loop {
@@ -163,7 +165,8 @@ async fn run(network: Network, said: watch::Sender<PeerStatuses>, reported: watc
 /// Requests a peer's status, health report and routes. A peer that has just started has no report yet, and is asked for
 /// its status alone.
 async fn poll(network: Network, peer: NetworkKey) -> (NetworkKey, Option<(PeerSaid, Option<Report>)>) {
-    let (began, sent) = (Instant::now(), now());
+    let began = Instant::now();
+    let sent = now();
     let Ok(answer) = timeout(PATIENCE, network.request(peer, encode(&Request::Routes).into())).await else {
         return (peer, None);
     };
@@ -183,7 +186,8 @@ fn decode_report(answer: &[u8]) -> Option<(Said, Report)> {
 
 /// Requests a peer's status. The status is `None` if the peer does not respond.
 pub(crate) async fn ask(network: Network, peer: NetworkKey) -> (NetworkKey, Option<PeerSaid>) {
-    let (began, sent) = (Instant::now(), now());
+    let began = Instant::now();
+    let sent = now();
     let answer = timeout(PATIENCE, network.request(peer, encode(&Request::Hello).into())).await;
     let round_trip = began.elapsed();
     let said = answer.ok().and_then(Result::ok).and_then(|answer| decode::<Said>(&answer).ok());

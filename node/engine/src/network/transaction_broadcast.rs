@@ -90,8 +90,8 @@ impl TransactionSender {
     /// exceeds `WHOLE_BYTES`. A validator with a send backlog is skipped.
     pub(crate) fn relay(&self, seats: &ValidatorKeys, transactions: Vec<Transaction>) {
         let Ok(batch) = Batch::new(self.send_late(transactions, seats.keys())) else { return };
-        let (ids, own): (Vec<_>, _) =
-            (batch.iter().map(Transaction::id).collect(), self.network.present_key());
+        let ids: Vec<_> = batch.iter().map(Transaction::id).collect();
+        let own = self.network.present_key();
         let whole: Bytes = encode(&Frame::Transactions(batch)).into();
         for peer in seats.keys().iter().copied().filter(|key| *key != own) {
             if whole.len() > WHOLE_BYTES {
@@ -146,7 +146,9 @@ impl TransactionSender {
 
 /// Splits transactions into as few batches as the size limit allows.
 fn batches(transactions: Vec<Transaction>) -> Vec<Batch> {
-    let (mut all, mut next, mut bytes) = (Vec::new(), Vec::new(), 0);
+    let mut all = Vec::new();
+    let mut next = Vec::new();
+    let mut bytes = 0;
     for transaction in transactions {
         let size = transaction.bytes().len() + 4;
         if bytes + size > BATCH_BYTES_MAX || next.len() == BATCH_TRANSACTIONS_MAX {

@@ -178,7 +178,8 @@ async fn a_pruning_node_keeps_blocks_until_they_are_acknowledged() {
 
 #[tokio::test]
 async fn a_failed_start_releases_the_directory() {
-    let (home, other) = (Home::new(), Home::new());
+    let home = Home::new();
+    let other = Home::new();
     let running = other.start().await;
     let taken = home.config(|settings| settings.rpc_listen = Some(running.rpc_address()));
     assert!(matches!(Node::start(taken).await, Err(EngineError::Serve(_))));
@@ -213,7 +214,8 @@ impl BlockExecutor for FailsLater {
 
 #[tokio::test]
 async fn the_node_uses_the_given_executor_and_reports_its_failure_to_the_owner() {
-    let (home, executor) = (Home::new(), Arc::new(FailsLater::default()));
+    let home = Home::new();
+    let executor = Arc::new(FailsLater::default());
     let options = Options::default().executor(Arc::clone(&executor) as Arc<dyn BlockExecutor>);
     let node = Node::start_with(home.config(|_| ()), options).await.unwrap();
     commit(&node, 0).await;

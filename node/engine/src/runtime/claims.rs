@@ -104,7 +104,8 @@ mod tests {
 
     #[tokio::test]
     async fn a_claim_waits_for_earlier_ones_on_its_keys_but_not_for_ever() {
-        let (claims, long) = (Claims::default(), Duration::from_secs(3_600));
+        let claims = Claims::default();
+        let long = Duration::from_secs(3_600);
         let [first, second, other] = [vec![1, 2], vec![2, 3], vec![4]].map(|keys| claims.claim(keys));
         assert!(first.turn(long).now_or_never().is_some() && other.turn(long).now_or_never().is_some());
         second.turn(Duration::from_millis(1)).await;

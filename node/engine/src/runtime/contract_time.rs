@@ -47,7 +47,8 @@ impl ContractTime {
 
 #[test]
 fn the_remaining_time_is_paused_during_execution_and_never_goes_back() {
-    let (time, origin) = (ContractTime::default(), monotonic());
+    let time = ContractTime::default();
+    let origin = monotonic();
     let spin = || {
         let began = monotonic();
         while monotonic() < began + Duration::from_millis(2) {}

@@ -35,12 +35,12 @@ impl Fatal {
     /// Creates the handle and the channel on which the reason for a stop arrives.
     pub(crate) fn new() -> (Self, mpsc::Receiver<String>) {
         let (reasons, reason) = mpsc::channel(1);
-        let (stopping, shortage) = (AtomicBool::new(false), watch::Sender::new(None));
+        let shortage = watch::Sender::new(None);
         (
             Self(Arc::new(Shared {
                 reasons,
                 starting: AtomicBool::new(false),
-                stopping,
+                stopping: AtomicBool::new(false),
                 anew: AtomicBool::new(false),
                 shortage,
                 storage_error: OnceLock::new(),

@@ -26,7 +26,8 @@ pub(crate) struct Mailbox<J> {
 
 impl<J> Clone for Mailbox<J> {
     fn clone(&self) -> Self {
-        let (jobs, recipient) = (self.jobs.clone(), self.recipient.clone());
+        let jobs = self.jobs.clone();
+        let recipient = self.recipient.clone();
         Self { jobs, unfinished: Arc::clone(&self.unfinished), recipient }
     }
 }
@@ -95,7 +96,8 @@ mod tests {
 
     #[test]
     fn a_small_job_overtakes_neither_a_queued_job_nor_a_running_one() {
-        let ((mut mailbox, queue), done) = (Mailbox::channel(), Arc::new(Mutex::new(Vec::new())));
+        let (mut mailbox, queue) = Mailbox::channel();
+        let done = Arc::new(Mutex::new(Vec::new()));
         let finished = mailbox.attach(&done);
         [1, 100, 2].into_iter().for_each(|job| mailbox.send_or_do(job));
         assert_eq!(queue.try_iter().inspect(|_| finished()).collect::<Vec<_>>(), [100, 2]);

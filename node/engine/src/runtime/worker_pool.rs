@@ -69,10 +69,13 @@ mod tests {
     #[test]
     fn r63_tasks_run_in_parallel_and_deliver_in_order() {
         let mut pool = WorkerPool::start("test", 3, &Fatal::new().0).unwrap();
-        let ((release, released), (computed, count)) = (bounded::<()>(0), bounded(3));
+        let (release, released) = bounded::<()>(0);
+        let (computed, count) = bounded(3);
         let (deliver, delivered) = bounded(3);
         for number in 0..3 {
-            let (released, computed, deliver) = (released.clone(), computed.clone(), deliver.clone());
+            let released = released.clone();
+            let computed = computed.clone();
+            let deliver = deliver.clone();
             let compute = move || {
                 computed.send(()).unwrap();
                 (number == 0).then(|| released.recv());

@@ -107,7 +107,8 @@ impl Bodies {
                 self.wanted.remove(&hash);
                 return;
             }
-            let (network, (answer, stored)) = (fetcher.network.clone(), oneshot::channel());
+            let network = fetcher.network.clone();
+            let (answer, stored) = oneshot::channel();
             drop(fetcher.executor.send(Job::Body(hash, answer)));
             self.asking.spawn(async move {
                 match stored.await.ok().flatten().and_then(SealedBlock::new) {
@@ -129,8 +130,10 @@ impl Fetcher {
         status: watch::Receiver<CoreStatus>,
         neighbours: watch::Receiver<PeerStatuses>,
     ) -> Self {
-        let (catching_up, is_transferring) = (Arc::new(watch::Sender::new(false)), watch::Sender::new(false));
-        let (trusted, verify_all) = (config.trust.map(|pin| pin.epoch), config.retention.verify_all);
+        let catching_up = Arc::new(watch::Sender::new(false));
+        let is_transferring = watch::Sender::new(false);
+        let trusted = config.trust.map(|pin| pin.epoch);
+        let verify_all = config.retention.verify_all;
         let is_supervised = config.clean.is_some();
         Self {
             context,
@@ -159,7 +162,8 @@ impl Fetcher {
 
     /// Runs block sync until the consensus core stops. The loop never blocks on a peer or on the core.
     async fn run(mut self, mut jobs: mpsc::Receiver<SyncJob>) {
-        let (mut asking, mut bodies) = (JoinSet::new(), Bodies::default());
+        let mut asking = JoinSet::new();
+        let mut bodies = Bodies::default();
         let mut look = tokio::time::interval(LOOK_EVERY);
         look.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         let mut follow = tokio::time::interval(FOLLOW_EVERY);

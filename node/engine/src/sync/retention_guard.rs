@@ -40,9 +40,10 @@ impl Situation {
 /// Checks whether state transfer may delete the node's blocks.
 pub(crate) fn permits(retention: &Retention, situation: Situation) -> bool {
     let Situation { tip, chain, is_stranded, is_joining } = situation;
-    let (by_count, by_time) = (retention.upkeep.retain_blocks, retention.upkeep.retain_time);
-    let (blocks, age_ms) =
-        (chain.height.0.saturating_sub(tip.height.0), chain.time.0.saturating_sub(tip.time.0));
+    let by_count = retention.upkeep.retain_blocks;
+    let by_time = retention.upkeep.retain_time;
+    let blocks = chain.height.0.saturating_sub(tip.height.0);
+    let age_ms = chain.time.0.saturating_sub(tip.time.0);
     let is_expired = !retention.upkeep.is_archive()
         && by_count.is_none_or(|retained| blocks >= retained)
         && by_time.is_none_or(|retained| u128::from(age_ms) > retained.as_millis());
@@ -127,8 +128,8 @@ mod tests {
 
     #[test]
     fn a_new_node_fetches_the_blocks_that_it_should_keep_if_a_peer_has_them() {
-        let (keeps, genesis) =
-            (retention(None, Some("10y"), None), Point { height: Height::ZERO, ..BEHIND.tip });
+        let keeps = retention(None, Some("10y"), None);
+        let genesis = Point { height: Height::ZERO, ..BEHIND.tip };
         assert!(!permits(&keeps, Situation { tip: genesis, is_joining: true, ..BEHIND }));
         assert!(permits(&keeps, Situation { tip: genesis, ..STRANDED }));
     }

@@ -123,7 +123,9 @@ impl SnapshotService {
     }
 
     pub(crate) fn start(self, config: &NodeConfig, fatal: &Fatal) -> Result<SnapshotThread, EngineError> {
-        let ((stop, rest), now, told) = (Rest::new(), Instant::now(), fatal.clone());
+        let (stop, rest) = Rest::new();
+        let now = Instant::now();
+        let told = fatal.clone();
         let scrub_interval = config.ledger.scrub_interval;
         let mut thread = Thread {
             sources: Sources::new(self.network.clone(), config),
@@ -223,7 +225,8 @@ impl Thread {
     /// Repairs damaged snapshots from peers. A snapshot that no peer can repair is rebuilt from the previous
     /// one.
     fn mend(&mut self) {
-        let (shelf, tip) = (self.with.reader.shelf(), self.with.reader.tip());
+        let shelf = self.with.reader.shelf();
+        let tip = self.with.reader.tip();
         if is_due(&mut self.files_at, FILES_EVERY)
             && let Err(error) = shelf.look_for_deleted_files()
         {

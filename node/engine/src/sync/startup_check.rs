@@ -50,9 +50,11 @@ impl StartupCheck {
     }
 
     async fn run(&self) {
-        let (began, began_ms) = (Instant::now(), clock::now());
+        let began = Instant::now();
+        let began_ms = clock::now();
         let first_height = self.reader.tip().height;
-        let (mut height, mut progress_at) = (first_height, began);
+        let mut height = first_height;
+        let mut progress_at = began;
         loop {
             let tip = self.reader.tip();
             let heights: Vec<_> = peer_status::recent(&self.neighbours.borrow())
@@ -95,7 +97,8 @@ fn is_network_established(
     reports: &Reports,
     uptime: Duration,
 ) -> bool {
-    let (size, own) = (Quorum::of(seats.keys().len()), seats.seat_of(own));
+    let size = Quorum::of(seats.keys().len());
+    let own = seats.seat_of(own);
     let is_established = |report: &&Report| {
         report.uptime_s >= uptime.as_secs() + ESTABLISHED_AFTER_S
             && report.voting.iter().filter(|voter| Some(**voter) != own).count() >= size.q()
@@ -115,7 +118,8 @@ mod tests {
         let key = |number| NetworkKey([number; 32]);
         let is_established = |reporters: &[u8], uptime_s, voting: &[u16]| {
             let voting = List::new(voting.iter().copied().map(ValidatorIndex).collect()).unwrap();
-            let (report, mut reports) = (Report { uptime_s, voting, ..Report::default() }, Reports::new());
+            let report = Report { uptime_s, voting, ..Report::default() };
+            let mut reports = Reports::new();
             for reporter in reporters {
                 reports.entry(key(*reporter)).or_default().update(Some(report.clone()), Instant::now());
             }

@@ -148,7 +148,8 @@ impl Sources {
     }
 
     fn ask(&self, (peer, ask): (NetworkKey, Ask), answers: &Answers) {
-        let (network, answers) = (self.network.clone(), answers.clone());
+        let network = self.network.clone();
+        let answers = answers.clone();
         self.runtime.spawn(async move {
             let answer = request(&network, peer, ask).await;
             let _ = answers.send(((peer, ask), answer));
@@ -175,7 +176,8 @@ impl Sources {
         let (answers, answered) = channel();
         self.network.connected().into_iter().for_each(|peer| self.ask((peer, Ask::Offer), &answers));
         drop(answers);
-        let (mut offers, mut until) = (Offers::new(), Instant::now() + PATIENCE);
+        let mut offers = Offers::new();
+        let mut until = Instant::now() + PATIENCE;
         while Instant::now() < until && rest.none().is_continue() {
             match answered.recv_timeout(LOOK_EVERY) {
                 Ok(((peer, _), answer)) => {
@@ -207,13 +209,15 @@ impl Sources {
     ) -> Result<Result<(), Option<String>>, LedgerError> {
         let trust =
             self.trust.filter(|pin| pin.epoch > epoch).unwrap_or(Pin { epoch, set: validators.hash() });
-        let (witnesses, mut failed) = (self.witnesses((epoch, validators)), None);
+        let witnesses = self.witnesses((epoch, validators));
+        let mut failed = None;
         for choice in choices {
             let is_vouched = witnesses.vouch_for(&choice);
             if !is_vouched && self.are_all_slow(&choice) || !is_wanted(&choice, None) {
                 continue;
             }
-            let (height, began) = (choice.id.height.0, Instant::now());
+            let height = choice.id.height.0;
+            let began = Instant::now();
             let transfer = Transfer::new(shelf, choice.clone(), Some(trust), self.reserve_bytes);
             let why = match self.run(transfer, rest, |header| is_wanted(&choice, header))? {
                 Outcome::Done => {
@@ -253,8 +257,11 @@ impl Sources {
         rest: &Rest,
         mut is_wanted: impl FnMut(Option<&Header>) -> bool,
     ) -> Result<Outcome, LedgerError> {
-        let ((answers, answered), pace) = (channel(), &mut || rest.none());
-        let (mut meter, mut reviewed_at, mut was_proven) = (RateMeter::default(), Instant::now(), false);
+        let (answers, answered) = channel();
+        let pace = &mut || rest.none();
+        let mut meter = RateMeter::default();
+        let mut reviewed_at = Instant::now();
+        let mut was_proven = false;
         while pace().is_continue() {
             // The requests go first, because the review may take a round trip.
             while let Some(asked) = transfer.next(Instant::now()) {
@@ -361,7 +368,8 @@ mod tests {
 
     /// Offers of one snapshot at height 500 by these peers, each with the first block that it has.
     fn offers(peers: &[(u8, u64)]) -> Offers {
-        let (height, table) = (Height(500), [0; 32]);
+        let height = Height(500);
+        let table = [0; 32];
         let base = BaseId { height, epoch: Epoch::ZERO, bytes: 1, ranges: 1, table, ends: table };
         let offer = |first| Offer { first: Height(first), bases: List::new(vec![base]).unwrap() };
         peers.iter().map(|(peer, first)| (NetworkKey([*peer; 32]), offer(*first))).collect()
@@ -369,7 +377,8 @@ mod tests {
 
     #[test]
     fn observers_do_not_count_towards_the_agreeing_offers() {
-        let (chain, witnesses) = (Chain::open(), witnesses(true));
+        let chain = Chain::open();
+        let witnesses = witnesses(true);
         let chosen = |peers: &[(u8, u64)]| {
             witnesses.choices(chain.reader.shelf(), Need::Behind(Height::ZERO), &offers(peers)).len()
         };
@@ -378,7 +387,8 @@ mod tests {
 
     #[test]
     fn a_node_that_is_behind_asks_for_offers_once_enough_validators_are_connected() {
-        let (start, mut enough_since) = (Instant::now(), None);
+        let start = Instant::now();
+        let mut enough_since = None;
         let mut are_connected = |peers: &[u8], after: Duration| {
             let peers: Vec<_> = peers.iter().map(|peer| NetworkKey([*peer; 32])).collect();
             witnesses(true).are_connected(&peers, &mut enough_since, start + after)
@@ -392,12 +402,15 @@ mod tests {
 
     #[test]
     fn a_review_requests_offers_only_if_they_can_change_its_result() {
-        let (chain, tip) = (Chain::open(), Height::ZERO);
-        let (one, two) = (offers(&[(1, 400)]), offers(&[(1, 400), (2, 400)]));
+        let chain = Chain::open();
+        let tip = Height::ZERO;
+        let one = offers(&[(1, 400)]);
+        let two = offers(&[(1, 400), (2, 400)]);
         let with_archive = offers(&[(1, 400), (2, 400), (9, 1)]);
         for witnesses in [witnesses(true), witnesses(false)] {
             let choose = |offers: &Offers| witnesses.choices(chain.reader.shelf(), Need::Stuck(tip), offers);
-            let (unvouched, vouched) = (choose(&one).remove(0), choose(&two).remove(0));
+            let unvouched = choose(&one).remove(0);
+            let vouched = choose(&two).remove(0);
             assert!(witnesses.review(&vouched, || panic!("a needless round trip"), |_| true));
             let is_stranded = |offers: &Offers| witnesses.is_stranded(offers, tip, false);
             assert!(witnesses.review(&vouched, || two.clone(), is_stranded));

@@ -22,7 +22,8 @@ pub(crate) fn start(
         config.audit.start().map_err(EngineError::system("cannot start the thread of the audit log"))?;
 
     let monitor = ApiMonitor::new(config.audit.clone());
-    let (shown, others) = (monitor.clone(), view.metrics.clone());
+    let shown = monitor.clone();
+    let others = view.metrics.clone();
     view.metrics = MoreMetrics(Arc::new(move || (others.0)() + &shown.text()));
     Ok((monitor, thread))
 }

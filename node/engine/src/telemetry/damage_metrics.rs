@@ -45,7 +45,8 @@ impl DamageMetrics {
 
     /// Records the known damage and the scrub's progress. This does no I/O.
     pub(crate) fn set(&self, reader: &Reader) {
-        let (damage, scrub) = (reader.journal_damage(), reader.scrub());
+        let damage = reader.journal_damage();
+        let scrub = reader.scrub();
         let set_aside = damage.set_aside_up_to.unwrap_or_default().0.saturating_sub(reader.tip().height.0);
         self.files_found.inner().fetch_max(reader.damaged_files_found(), Ordering::Relaxed);
         self.damaged_segments.set(damage.segments.cast_signed());

@@ -164,10 +164,8 @@ impl Collector for NetworkMetrics {
         let help = "Connections between other nodes that this node currently relays.";
         let metric = encoder.encode_descriptor("p2p_circuits", help, None, MetricType::Gauge)?;
         ConstGauge::new(self.circuits as i64).encode(metric)?;
-        let (name, help) = (
-            "p2p_waiting",
-            "Largest amount of received data from any single peer that is waiting to be processed.",
-        );
+        let name = "p2p_waiting";
+        let help = "Largest amount of received data from any single peer that is waiting to be processed.";
         let metric = encoder.encode_descriptor(name, help, Some(&Unit::Bytes), MetricType::Gauge)?;
         ConstGauge::new(self.most_waiting as i64).encode(metric)
     }

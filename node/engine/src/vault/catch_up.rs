@@ -89,7 +89,8 @@ mod tests {
     /// Returns whether the node counts as caught up after each step, which is a time in seconds, the peers'
     /// reports and the node's own height.
     fn verdicts<const N: usize>(steps: [(u64, Seen, u64); N]) -> [bool; N] {
-        let (mut catch_up, start) = (CatchUp::default(), Instant::now());
+        let mut catch_up = CatchUp::default();
+        let start = Instant::now();
         steps.map(|(at, seen, tip)| catch_up.is_current(seen, Height(tip), start + Duration::from_secs(at)))
     }
 
@@ -140,7 +141,8 @@ mod tests {
         };
         let target = |validators, me: Option<u16>, highest, peers| {
             let validators = vec![Presence::default(); validators];
-            let (me, highest) = (me.map(ValidatorIndex), Height(highest));
+            let me = me.map(ValidatorIndex);
+            let highest = Height(highest);
             Seen::of(&NodeStatus { validators, me, highest, peers, ..NodeStatus::default() }).target
         };
         let outdated = peer(1, TimestampMs(0));

@@ -45,7 +45,9 @@ pub(crate) async fn start(
     };
     let handle = running.as_ref().map(RunningVault::vault).map_err(Clone::clone);
     let handle = NodeVault { organisation: vault.organisation, vault: handle };
-    let (shown, others, limit) = (handle.clone(), view.metrics.clone(), vault.writer_bytes_max);
+    let shown = handle.clone();
+    let others = view.metrics.clone();
+    let limit = vault.writer_bytes_max;
     view.metrics = MoreMetrics(Arc::new(move || (others.0)() + &metrics::text(&shown.figures(), limit)));
     Ok((running.ok(), Some(handle)))
 }
@@ -89,10 +91,12 @@ async fn open(
 }
 
 fn host(config: &Arc<NodeConfig>, view: &NodeView) -> LedgerHost {
-    let (audit, config) = (config.audit.clone(), Arc::clone(config));
+    let audit = config.audit.clone();
+    let config = Arc::clone(config);
     let genesis = move || config.genesis_state().map_err(|error| error.to_string());
-    let (reader, status, catch_up) =
-        (view.reader.clone(), view.status.clone(), Mutex::new(CatchUp::default()));
+    let reader = view.reader.clone();
+    let status = view.status.clone();
+    let catch_up = Mutex::new(CatchUp::default());
     let is_current = move || {
         let seen = catch_up::Seen::of(&status.borrow());
         let mut catch_up = catch_up.lock().unwrap_or_else(PoisonError::into_inner);

@@ -62,7 +62,8 @@ impl ChainEnd {
         terms: SealPolicy,
         progress: &mut dyn Progress,
     ) -> Result<Self, GovernanceError> {
-        let (tip, liars) = (old.opened.ledger.tip().clone(), usize::from(terms.liars));
+        let tip = old.opened.ledger.tip().clone();
+        let liars = usize::from(terms.liars);
         let mut survivors = Survivors::new(old.context()?, &epoch::committed(&tip));
         for (path, seal) in &remains.seals {
             survivors

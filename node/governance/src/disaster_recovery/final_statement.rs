@@ -48,8 +48,10 @@ pub fn seal_keys(old: &OldChain, keys: &Path) -> Result<Vec<String>, GovernanceE
             rename(&path, &path.with_extension("seal")).map_err(GovernanceError::file("rename", &path))?;
         }
     }
-    let (context, tip) = (old.context()?, old.opened.ledger.tip().certificate.as_ref());
-    let (mut sealed, mut left) = (Vec::new(), Vec::new());
+    let context = old.context()?;
+    let tip = old.opened.ledger.tip().certificate.as_ref();
+    let mut sealed = Vec::new();
+    let mut left = Vec::new();
     for hot in HotKeyFiles::found(keys)? {
         let path = hot.path(KeyKind::Consensus);
         let lost = |why: &str| {
@@ -97,7 +99,8 @@ pub fn seal_keys(old: &OldChain, keys: &Path) -> Result<Vec<String>, GovernanceE
 }
 
 fn replace_key(hot: &HotKeyFiles, seal: &Seal) -> Result<(), GovernanceError> {
-    let (path, record) = (hot.path(KeyKind::Consensus), hot.record());
+    let path = hot.path(KeyKind::Consensus);
+    let record = hot.record();
     if hot.consensus().reference().is_some() {
         let copy = path.with_extension(TO_DESTROY);
         SecretFile::erase(&copy)?;
@@ -174,7 +177,8 @@ fn rename(from: &Path, to: &Path) -> io::Result<()> {
 /// # Errors
 /// Fails if a statement cannot be read.
 pub fn kept_seal(keys: &Path, chain: ChainId) -> Result<Option<Seal>, GovernanceError> {
-    let (mut words, mut blocks) = (Vec::new(), BTreeMap::new());
+    let mut words = Vec::new();
+    let mut blocks = BTreeMap::new();
     for path in consensus_files(keys, "seal")? {
         let seal = read_seal(&path)?;
         if seal.chain == chain {

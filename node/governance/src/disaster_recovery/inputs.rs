@@ -168,7 +168,8 @@ impl OldChain {
         name: &Path,
         progress: &mut dyn Progress,
     ) -> Result<String, GovernanceError> {
-        let (ledger, total) = (&mut self.opened.ledger, archive.metadata().map_or(0, |file| file.len()));
+        let ledger = &mut self.opened.ledger;
+        let total = archive.metadata().map_or(0, |file| file.len());
         let before = ledger.tip().height.0;
         let cut = match import(ledger, BufReader::new(archive), total, progress) {
             Ok(_) => "",
@@ -178,7 +179,8 @@ impl OldChain {
             }
             Err(error) => return Err(GovernanceError::in_file(name, error)),
         };
-        let (name, tip) = (name.display(), ledger.tip().height.0);
+        let name = name.display();
+        let tip = ledger.tip().height.0;
         Ok(format!("imported {name}: the ledger advanced from height {before} to {tip}{cut}"))
     }
 

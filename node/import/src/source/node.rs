@@ -70,7 +70,8 @@ impl Node {
             .http_status_as_error(false)
             .max_redirects(0)
             .proxy(None);
-        let (agent, url) = (ureq::Agent::from(config.build()), url.to_owned());
+        let agent = ureq::Agent::from(config.build());
+        let url = url.to_owned();
         Self(Box::new(move |request| {
             if !url.starts_with("http://") && !url.starts_with("https://") {
                 return Err(ImportError::Node("the URL must start with http:// or https://".to_owned()));

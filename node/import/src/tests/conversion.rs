@@ -57,12 +57,14 @@ fn import(snapshot: Snapshot, choices: &Choices, admin: Address) -> Result<(Stat
     let cards = vec![member::create(home.path(), "bank", "127.0.0.1:26601", None).unwrap()];
     let roles =
         vec![GenesisAccount { roles: Roles::ADMIN, ..GenesisAccount::member(admin.account(), Amount(0)) }];
-    let (contracts, time) = (ContractSettings::new(ContractMode::Open, 4242), snapshot.genesis_time());
+    let contracts = ContractSettings::new(ContractMode::Open, 4242);
+    let time = snapshot.genesis_time();
     let plain = Genesis::merge(cards.clone(), roles, Parameters::default(), "moved", time)
         .and_then(|genesis| genesis.with_contracts(contracts))
         .unwrap();
     let mut choices = choices.clone();
-    let (survey, mut file) = (snapshot.survey(&mut choices)?, Vec::new());
+    let survey = snapshot.survey(&mut choices)?;
+    let mut file = Vec::new();
     let source =
         snapshot.write((&choices, &survey), &plain, &[Setting::CodeBytesMax(50_000)], &mut file, &|_| {})?;
     assert!(source.is_import());
@@ -75,7 +77,8 @@ fn import(snapshot: Snapshot, choices: &Choices, admin: Address) -> Result<(Stat
 #[test]
 fn the_new_chain_has_the_sources_state_and_continues_its_block_numbers() {
     let (state, survey) = import(read(DUMP, true).unwrap(), &Choices::default(), BANK).unwrap();
-    let (bank, customer) = (90_000 * 10_u128.pow(18), 200 * 10_u128.pow(18));
+    let bank = 90_000 * 10_u128.pow(18);
+    let customer = 200 * 10_u128.pow(18);
     assert_eq!(state.of(BANK), Some((7, bank, Roles::ADMIN | Roles::MEMBER)));
     assert_eq!(state.of(CUSTOMER), Some((0, customer, Roles::MEMBER)));
     assert_eq!(state.of(CONTRACT), Some((0, 0, Roles::NONE)));
@@ -104,7 +107,8 @@ fn the_new_chain_has_the_sources_state_and_continues_its_block_numbers() {
 #[test]
 fn every_misfit_is_listed_and_needs_an_explicit_replacement() {
     let [rich, half, other_half, large, delegated, old] = [1, 2, 3, 4, 5, 6].map(|byte| Address([byte; 20]));
-    let (reserved, touched) = (Address([0xff; 20]), format!("0x{}fe", "f".repeat(38)).parse().unwrap());
+    let reserved = Address([0xff; 20]);
+    let touched = format!("0x{}fe", "f".repeat(38)).parse().unwrap();
     let snapshot = with_accounts([
         (rich, json!({ "balance": format!("0x{}", "f".repeat(64)) })),
         (half, json!({ "balance": (1_u128 << 127).to_string() })),
@@ -139,7 +143,8 @@ fn every_misfit_is_listed_and_needs_an_explicit_replacement() {
 #[test]
 fn one_replacement_covers_all_accounts_of_a_group() {
     let [large, kept, delegated] = [1, 2, 3].map(|byte| Address([byte; 20]));
-    let (reserved, oversized) = (Address([0xff; 20]), json!({ "nonce": 1, "code": "00".repeat(131_073) }));
+    let reserved = Address([0xff; 20]);
+    let oversized = json!({ "nonce": 1, "code": "00".repeat(131_073) });
     let snapshot = with_accounts([
         (large, oversized.clone()),
         (kept, oversized),
@@ -171,7 +176,8 @@ fn a_key_that_has_sent_transactions_cannot_be_dropped() {
 
 #[test]
 fn large_code_and_the_sources_own_preinstalled_contracts_are_kept() {
-    let (large, code) = (Address([1; 20]), vec![0x5b; 40_000]);
+    let large = Address([1; 20]);
+    let code = vec![0x5b; 40_000];
     let snapshot = with_accounts([
         (large, json!({ "code": hex::encode(&code) })),
         (MULTICALL3, json!({ "nonce": 4, "code": "0x00" })),
@@ -186,7 +192,8 @@ fn large_code_and_the_sources_own_preinstalled_contracts_are_kept() {
 
 #[test]
 fn only_the_keys_on_an_allowlist_may_send() {
-    let (unused, admin) = (Address([1; 20]), Address([2; 20]));
+    let unused = Address([1; 20]);
+    let admin = Address([2; 20]);
     let allowlist = format!("nodes-allowlist = []\naccounts-allowlist = [\"{BANK}\", \"{unused}\"]");
     let (state, _) =
         import(with_accounts([]), &choices(&json!({}), Some(&allowlist)).unwrap(), admin).unwrap();
@@ -223,7 +230,8 @@ fn a_notice_counts_all_accounts_and_lists_the_first() {
 fn a_mistyped_key_is_rejected_or_pointed_out() {
     let list = |address: &str| choices(&json!({}), Some(&format!("accounts-allowlist = [\"{address}\"]")));
     assert!(failure(list(&BANK.checksummed().replacen('a', "b", 1))).contains("checksum"));
-    let (unknown, admin) = (Address([1; 20]), Address([2; 20]));
+    let unknown = Address([1; 20]);
+    let admin = Address([2; 20]);
     let mut choices = list(&unknown.to_string()).unwrap().with_roles([admin]);
     let notices = found(&with_accounts([]).survey(&mut choices).unwrap().notices);
     assert!(notices.contains(&("excluded_keys".to_owned(), vec![BANK])), "{notices:?}");

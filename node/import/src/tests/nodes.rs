@@ -83,8 +83,10 @@ struct Scripted {
 
 impl Scripted {
     fn new(script: Script, is_traced: bool) -> Self {
-        let (calls, requests_left) = (Rc::<RefCell<Vec<String>>>::default(), Rc::new(Cell::new(usize::MAX)));
-        let (log, left) = (Rc::clone(&calls), Rc::clone(&requests_left));
+        let calls = Rc::<RefCell<Vec<String>>>::default();
+        let requests_left = Rc::new(Cell::new(usize::MAX));
+        let log = Rc::clone(&calls);
+        let left = Rc::clone(&requests_left);
         let respond = move |call: &Value| {
             let method = call["method"].as_str().unwrap();
             log.borrow_mut().push(method.to_owned());

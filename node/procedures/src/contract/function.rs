@@ -111,7 +111,9 @@ impl FunctionCall {
 
     /// Runs the call on the node without a transaction, with `from` as `msg.sender`. The result has no proof.
     pub fn read(&self, session: &Session, from: Option<Address>, at: At) -> Result<ContractReadView, Error> {
-        let (node, address, call) = (&session.node, self.address, &self.call);
+        let node = &session.node;
+        let address = self.address;
+        let call = &self.call;
         let mut request =
             ContractRead::new(address, Bytes::new(call.data.clone()).map_err(bad("the arguments"))?);
         (request.from, request.height) = (from, at);

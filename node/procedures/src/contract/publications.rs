@@ -122,7 +122,8 @@ impl Publications {
         // Skipping the stored entries lets a publication resume after an interruption.
         let missing: Vec<_> =
             entries.into_iter().zip(stored).filter(|((_, new), old)| old.as_ref() != Some(new)).collect();
-        let (session, written) = (&self.session, missing.len());
+        let session = &self.session;
+        let written = missing.len();
         for (((key, value), _), number) in missing.into_iter().zip(1..) {
             session.user.progress(&format!("writing data entry {number} of {written}"));
             commit(session, account, signers, Instruction::PutData { namespace: account, key, value })?;
@@ -135,7 +136,8 @@ impl Publications {
     /// Removes the account's publication from the state.
     pub fn unpublish(&self, account: AccountId, signers: &[OpenKey]) -> Result<(), Error> {
         let head = self.head(account)?.ok_or_else(|| {
-            let (account, address) = (visible(account), self.address.checksummed());
+            let account = visible(account);
+            let address = self.address.checksummed();
             Error::Usage(format!("{account} has published nothing for {address}. Check --key"))
         })?;
         // The head goes last, so that another call finds the remaining entries after an interruption.

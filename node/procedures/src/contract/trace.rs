@@ -20,7 +20,8 @@ const INDENTED_LEVELS: usize = 24;
 
 /// Describes the trace of the transaction `id`. It reads that transaction from the node to number its steps.
 pub fn trace_text(node: &Client, id: TransactionId, trace: &TraceView, abi: &Abi) -> String {
-    let (mut lines, hidden) = (Vec::new(), unnumbered_steps(node, id).unwrap_or_default());
+    let mut lines = Vec::new();
+    let hidden = unnumbered_steps(node, id).unwrap_or_default();
     for step in &trace.steps {
         let sender = step.frames.first().map(|frame| format!(", from {}", frame.from.checksummed()));
         let index = step.step as usize;

@@ -113,7 +113,8 @@ impl Inbox<'_> {
         if !reviewed.review.state.is_open() {
             return Ok(());
         }
-        let (id, payer) = (reviewed.review.id, reviewed.review.payer);
+        let id = reviewed.review.id;
+        let payer = reviewed.review.payer;
         let references = reviewed.request.references().into_iter().map(folded).collect();
         let shared =
             |other: &PaymentRequest| shared_reference(other, &references).filter(|_| other.id() != id);

@@ -100,7 +100,8 @@ impl Board {
             (Self::Directory(board), _) => Ok(board.post(request, &*keys_source(session))?),
             (Self::Server(board), _) => Ok(board.post(request)?),
             (Self::Public, Some(key)) => {
-                let (keys, json) = (std::slice::from_ref(key), request.to_json());
+                let keys = std::slice::from_ref(key);
+                let json = request.to_json();
                 chain_board::post(
                     session,
                     key.public().into(),
@@ -159,7 +160,8 @@ fn read_public(
         );
     };
     let keys = payer_keys(session, payer)?;
-    let (mut requests, ignored) = (BTreeMap::new(), Cell::new(0_usize));
+    let mut requests = BTreeMap::new();
+    let ignored = Cell::new(0_usize);
     let parse = |post: Vec<u8>| {
         let copy = PaymentRequest::from_json(&post).ok().filter(|copy| copy.payer() == payer);
         ignored.set(ignored.get() + usize::from(copy.is_none()));

@@ -81,7 +81,8 @@ pub struct Listing {
 impl Inbox<'_> {
     /// Lists the board's requests, and moves those aside that are proven to be finished.
     pub fn list(&self, selection: Selection) -> Result<Listing, Error> {
-        let (mut listing, mut seen) = (Listing::default(), BTreeSet::new());
+        let mut listing = Listing::default();
+        let mut seen = BTreeSet::new();
         let Some(board) = &self.board else { return Ok(listing) };
         self.session.chain_id(None, "the request")?;
         let shelves: &[_] = if selection.all { &[Shelf::Open, Shelf::Finished] } else { &[Shelf::Open] };

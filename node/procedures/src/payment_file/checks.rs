@@ -63,7 +63,8 @@ impl PaymentFile {
 
     /// Waits briefly for pending transactions. Sending their rows again would be safe, but would add failed transactions.
     fn await_pending(&self, session: &Session) -> Result<(), Error> {
-        let (account, began) = (session.sdk()?.account_at(self.payer, Vec::new()), Instant::now());
+        let account = session.sdk()?.account_at(self.payer, Vec::new());
+        let began = Instant::now();
         let mut nonces = run(account.pending_nonces())?;
         let end = nonces.pending_nonce;
         while nonces.nonce < end && began.elapsed() < PENDING_PATIENCE {
@@ -96,7 +97,8 @@ impl PaymentFile {
     pub fn check_keys(&self, session: &Session, keys: &[PublicKey]) -> Result<(), Error> {
         const ADVICE: &str =
             "To let the others approve the whole file, pass --board. Or give more keys with --key";
-        let (payer, address) = (self.payer_account(session)?, name(self.payer));
+        let payer = self.payer_account(session)?;
+        let address = name(self.payer);
         if let Some(key) = keys.iter().find(|key| !is_key_of(&payer, self.payer, **key)) {
             let key = signer_name(*key);
             return reject(format!(

@@ -69,7 +69,8 @@ impl Header {
                 candidates = with_addresses;
             }
         }
-        let (row, name) = (self.record.number, role.name());
+        let row = self.record.number;
+        let name = role.name();
         match candidates[..] {
             [column] => self.columns.push((role, column)),
             [] if matches!(role, Role::Asset | Role::Memo) => {}

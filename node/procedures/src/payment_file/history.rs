@@ -85,7 +85,8 @@ fn payments_in_block(
     payer: AccountId,
     height: Height,
 ) -> Result<BTreeMap<IdempotencyKey, TransactionId>, Error> {
-    let (sdk, height) = (session.sdk()?, At::Height(height));
+    let sdk = session.sdk()?;
+    let height = At::Height(height);
     // The block can also have failed attempts to pay a reference.
     let receipts = run(sdk.block(BlockResults { height, prove: true }))?.value.receipts;
     let successes = receipts.iter().filter(|result| result.receipt.status == block::Outcome::Success);

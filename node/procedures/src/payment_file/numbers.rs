@@ -158,7 +158,8 @@ impl Notation {
 
     /// Converts a number to the smallest units of an asset. It is never rounded.
     pub(super) fn read(self, number: &Number, unit: &Unit) -> Result<Amount, String> {
-        let (mark, digits) = (self.mark.unwrap_or(DecimalMark::Point), excerpt(number.digits));
+        let mark = self.mark.unwrap_or(DecimalMark::Point);
+        let digits = excerpt(number.digits);
         let Some(plain) = number.plain(mark) else {
             let source = if self.is_given { "--decimal-mark names" } else { "other rows have" };
             return Err(format!(

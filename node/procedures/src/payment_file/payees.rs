@@ -57,7 +57,8 @@ impl PaymentFile {
         let is_open =
             payees.len() > receivers.len() && ask(&session.node, &ConsensusParams::new())?.value.open;
         for row in due() {
-            let (to, receiver) = (row.payment.to, receivers.get(&row.payment.to));
+            let to = row.payment.to;
+            let receiver = receivers.get(&row.payment.to);
             let refusal = match receiver {
                 Some(receiver) => receiver.refusal(row.payment.asset),
                 None if hidden.contains(&to) => refusal_of_hidden(row, is_open, options),

@@ -36,7 +36,9 @@ impl PaymentFile {
             .check_first_signature(self.payer, &Vec::from_iter(keys.iter().map(OpenKey::public))))?;
         self.write_result_before_sending(result)?;
         let account = session.sdk()?.account_at(self.payer, signers(keys));
-        let (total, mut progressed, mut has_failed) = (self.due(), Instant::now(), false);
+        let total = self.due();
+        let mut progressed = Instant::now();
+        let mut has_failed = false;
         while self.due() > 0 {
             if stop.load(Ordering::Relaxed) {
                 return reject("the command was interrupted. Repeat it to pay the remaining rows");
@@ -103,7 +105,8 @@ impl Row {
     fn record(&mut self, result: Result<Receipt, quorate_sdk::Error>) -> Result<(), Error> {
         let error = match result {
             Ok(Receipt { committed, repeated, .. }) => {
-                let (height, transaction) = (committed.height, Some(committed.id));
+                let height = committed.height;
+                let transaction = Some(committed.id);
                 self.outcome = Outcome::Paid { height, transaction, is_earlier: repeated };
                 return Ok(());
             }

@@ -103,7 +103,8 @@ impl PaymentFile {
     /// Returns the payer, the count and the totals, which the user should see before anything is signed.
     pub fn summary(&self) -> String {
         let mut lines = vec![("payer", name(self.payer)), ("payments", self.rows.len().to_string())];
-        let (totals, due) = (self.totals(), self.rows.iter().filter(|row| row.is_to_pay()).count());
+        let totals = self.totals();
+        let due = self.rows.iter().filter(|row| row.is_to_pay()).count();
         for total in &totals {
             let id = if total.asset == AssetId::NATIVE {
                 String::new()
@@ -206,7 +207,8 @@ impl PaymentFile {
     }
 
     fn result_cells(&self, row: &Row, outcome: &Outcome) -> [String; RESULT_COLUMNS.len()] {
-        let (payment, unit) = (&row.payment, &self.units[&row.payment.asset]);
+        let payment = &row.payment;
+        let unit = &self.units[&row.payment.asset];
         let text = |text: &[u8]| Csv::text_cell(&display_text(text));
         [
             row.number.to_string(),

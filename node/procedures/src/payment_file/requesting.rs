@@ -48,7 +48,8 @@ impl PaymentFile {
         keys: &[OpenKey],
     ) -> Result<Requests<'a>, Error> {
         let is_public = matches!(board, Board::Public);
-        let (inbox, mut found) = (Inbox::new(session, Some(board), Some(self.payer)), Vec::new());
+        let inbox = Inbox::new(session, Some(board), Some(self.payer));
+        let mut found = Vec::new();
         let references: BTreeSet<_> = self.rows.iter().map(|row| row.payment.reference.clone()).collect();
         let folded_references: BTreeSet<_> = references.iter().map(folded).collect();
         let shares_a_row = |request: &PaymentRequest| {
@@ -78,7 +79,8 @@ impl PaymentFile {
 
     /// Updates the open rows from a request's state. `is_ready` says that this run is going to submit the request.
     fn follow(&mut self, reviewed: &Reviewed, is_ready: bool) {
-        let (id, review) = (reviewed.short_id(), &reviewed.review);
+        let id = reviewed.short_id();
+        let review = &reviewed.review;
         let payments = reviewed.request.payments().iter().zip(&review.payments);
         let payments: BTreeMap<_, _> =
             payments.map(|(payment, shown)| (folded(&payment.reference), (payment, shown.state))).collect();

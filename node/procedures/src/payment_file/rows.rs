@@ -85,7 +85,8 @@ impl PaymentFile {
         if let Some(line) =
             sheet.lines.iter().find(|line| sheet.table.is_encoding_guessed() && !line.memo.is_ascii())
         {
-            let (row, memo) = (line.number, excerpt(&line.memo));
+            let row = line.number;
+            let memo = excerpt(&line.memo);
             self.warnings.push(format!(
                 "the file is read as Windows-1252, so the memo in row {row} is {memo}. If that is wrong, pass --encoding"
             ));
@@ -95,7 +96,8 @@ impl PaymentFile {
             .iter()
             .find(|line| cells::may_lack_letters(&line.memo, sheet.table.is_encoding_guessed()))
         {
-            let (row, memo) = (line.number, excerpt(&line.memo));
+            let row = line.number;
+            let memo = excerpt(&line.memo);
             self.warnings.push(format!(
                 "the memo in row {row} is {memo}, and a paid memo cannot be corrected. If the question mark has replaced a \
                  letter, save the original as CSV UTF-8"

@@ -143,7 +143,9 @@ pub fn propose(
     changes: &Changes<'_>,
 ) -> Result<(TermsFile, String), Error> {
     let (chain_id, chains) = chains_of(session)?;
-    let (mut previous, mut previous_signatures, mut joining) = (None, Vec::new(), TimestampMs::ZERO);
+    let mut previous = None;
+    let mut previous_signatures = Vec::new();
+    let mut joining = TimestampMs::ZERO;
     if let Some(id) = id {
         let unknown = Error::Usage(format!("the chain has no collection {id}. Check --collection and --rpc"));
         let found = match read(session, CollectionOf::new(id)) {

@@ -59,9 +59,17 @@ impl<'a> Draft<'a> {
     pub fn new(public: &'a Client, collection: CollectionId) -> Result<Self, Error> {
         let first = json!(CollectionRecords::new(collection, None, None));
         let head = public.save_proof(CollectionRecords::METHOD, first)?;
-        let (proof, disclosure) = (head.proof()?, Disclosure::default());
+        let proof = head.proof()?;
         let height = proof.block.header.height;
-        let mut draft = Self { public, collection, head, height, records: Vec::new(), disclosure, bytes: 0 };
+        let mut draft = Self {
+            public,
+            collection,
+            head,
+            height,
+            records: Vec::new(),
+            disclosure: Disclosure::default(),
+            bytes: 0,
+        };
         draft.records = draft.list(&proof)?;
         Ok(draft)
     }
@@ -77,7 +85,8 @@ impl<'a> Draft<'a> {
         let collection = self.collection;
         let first = CollectionRecords::new(collection, None, None).replay(head).map_err(ClientError::from)?;
         let mut page = first.ok_or_else(|| Error::Usage(format!("there is no collection {collection}")))?;
-        let (mut commitments, mut at) = (Vec::new(), At::Height(self.height));
+        let mut commitments = Vec::new();
+        let mut at = At::Height(self.height);
         loop {
             commitments.extend(page.records.iter().map(|record| record.commitment));
             if page.next.is_none() {
@@ -118,7 +127,9 @@ impl<'a> Draft<'a> {
         if let Some(unknown) = unknown.first() {
             return reject(format!("the collection has no record {unknown}. Check --only"));
         }
-        let (mut wanted, mut unopened, mut found) = (&records[..], BTreeMap::new(), BTreeSet::new());
+        let mut wanted = &records[..];
+        let mut unopened = BTreeMap::new();
+        let mut found = BTreeSet::new();
         while let Ok(batch) = List::new(wanted.iter().take(OPEN_RECORDS_MAX).copied().collect()) {
             let mut call = PrivateOpen::new(self.collection, batch, chosen.clone());
             (call.retained, call.min_height) = (retained, Some(self.height));

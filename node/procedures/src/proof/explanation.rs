@@ -171,7 +171,8 @@ pub fn explain_disclosure(verified: &Verified<Value>) -> Option<Explanation> {
     text += "\n";
     if complete {
         let withheld = records.iter().filter(|record| record.hidden.is_none()).count();
-        let (count, opened) = (records.len(), records.len() - withheld);
+        let count = records.len();
+        let opened = records.len() - withheld;
         text += &format!(
             "The list is complete at height {height}. Records: {count}, with disclosed fields: {opened}, withheld: {withheld}.\n"
         );
@@ -235,7 +236,8 @@ fn quoted(field: &DisclosedField) -> String {
 /// Describes a verified proof of a file in a shared folder (a directory tree stored on the ledger). Returns
 /// `None` for any other value.
 pub fn file_in_words(value: &Value) -> Option<String> {
-    let (file, signers) = (FileView::deserialize(value).ok()?, value["signers"].as_array()?);
+    let file = FileView::deserialize(value).ok()?;
+    let signers = value["signers"].as_array()?;
     let time = TimestampMs(value["written_ms"].as_u64()?).utc();
     let form = if file.encrypted { ", encrypted" } else { "" };
     let rows = [

@@ -17,7 +17,8 @@ use std::path::Path;
 /// Returns what each kind of signer must sign for a transaction file, as text and as JSON.
 pub fn message(file: &TransactionFile) -> (String, Value) {
     let bytes = file.signing_bytes();
-    let (text, challenge) = (wallet_message(&bytes), passkey_challenge(&bytes));
+    let text = wallet_message(&bytes);
+    let challenge = passkey_challenge(&bytes);
     let secp256k1 = hex::encode(wallet_message_hash(&bytes).0);
     let p256 = hex::encode(signing_digest(&bytes).0);
     let json = json!({

@@ -226,7 +226,8 @@ impl<'a> StepBuilder<'a> {
     }
 
     fn announce(&self, operation: &Operation) -> Result<(), Error> {
-        let (user, units) = (&self.session.user, self.units);
+        let user = &self.session.user;
+        let units = self.units;
         let force = |asset, amount, from: String, to| {
             let amount = units.exactly(asset, amount);
             user.progress(&format!("forcing a transfer of {amount} from {from} to {}", name(to)));
@@ -239,7 +240,8 @@ impl<'a> StepBuilder<'a> {
                 force(asset, amount, format!("the hold {hold}"), to);
             }
             Operation::CreateHold { asset, amount, beneficiary, deadline_ms, .. } => {
-                let (amount, deadline) = (units.exactly(asset, amount), deadline_ms.utc());
+                let amount = units.exactly(asset, amount);
+                let deadline = deadline_ms.utc();
                 user.progress(&format!("holding {amount} for {} until {deadline}", name(beneficiary)));
                 if deadline_ms.0.saturating_sub(now().0) > YEAR_MS {
                     let warning = format!(

@@ -30,7 +30,8 @@ pub fn describe(
     sent: Result<Sent, Error>,
     abi: Option<&Abi>,
 ) -> Result<(String, Value, Option<Error>), Error> {
-    let (node, steps) = (&session.node, &body.instructions[..]);
+    let node = &session.node;
+    let steps = &body.instructions[..];
     let report_repetition = || {
         let key = IdempotencyKey::of(body).map(|(key, _)| key.to_string()).unwrap_or_default();
         session.user.progress(&format!("the payment {key:?} was made before, so it is not made again"));

@@ -45,7 +45,8 @@ fn moves(step: &Step, account: AccountId, units: &Units) -> Option<String> {
         }
         Instruction::CreateAsset { symbol, decimals, supply, .. } => {
             let unit = Unit::new(symbol, *decimals);
-            let (id, supply) = (asset_id(actor, symbol), unit.count(*supply));
+            let id = asset_id(actor, symbol);
+            let supply = unit.count(*supply);
             format!(
                 "creating the asset {} with the id {id}, and giving {supply} to {}",
                 unit.symbol,

@@ -275,7 +275,8 @@ fn sending(nonce: Option<Nonce>, wait: bool) -> Sending {
 
 /// Tells the user after one second what is being waited for, unless the result is dropped first.
 fn announce_wait(session: &Session, id: TransactionId) -> Result<mpsc::Sender<()>, Error> {
-    let ((done, waits), user) = (mpsc::channel::<()>(), session.user.clone());
+    let (done, waits) = mpsc::channel::<()>();
+    let user = session.user.clone();
     let tell = move || {
         if waits.recv_timeout(Duration::from_secs(1)) == Err(RecvTimeoutError::Timeout) {
             user.progress(&format!(

@@ -87,8 +87,8 @@ mod tests {
 
     #[test]
     fn a_memo_is_hex_and_has_a_text_form() {
-        let (text, hex) =
-            (transfer(r#""memo_text": "2027""#).unwrap(), transfer(r#""memo": "0x32303237""#).unwrap());
+        let text = transfer(r#""memo_text": "2027""#).unwrap();
+        let hex = transfer(r#""memo": "0x32303237""#).unwrap();
         let steps = crate::amounts::Units::unknown().read_steps(&[text, hex], Default::default()).unwrap();
         assert_eq!(steps[0], steps[1]);
         let directory = tempfile::tempdir().unwrap();

@@ -44,7 +44,9 @@ pub(super) fn read(path: &Path, chain: &ChainState) -> Result<Approved, Error> {
         ));
     }
     if read.chain_id != chain.id {
-        let (who, other, chain) = (read.validator, read.chain_id, chain.id);
+        let who = read.validator;
+        let other = read.chain_id;
+        let chain = chain.id;
         return reject(format!(
             "the approval of {who} is for chain {other}, but the node runs chain {chain}. Check the file \
              and --rpc"

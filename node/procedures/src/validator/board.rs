@@ -95,7 +95,8 @@ impl<'a> Poster<'a> {
                 bytes.len()
             ));
         }
-        let (listing, mut attempt) = (Listing::new(bytes, expires_ms), 1);
+        let listing = Listing::new(bytes, expires_ms);
+        let mut attempt = 1;
         loop {
             let before = self.contents()?;
             let mut groups = self.listing_steps(before.as_deref(), listing, is_obsolete)?;
@@ -126,7 +127,8 @@ impl<'a> Poster<'a> {
     ) -> Result<Vec<Vec<Instruction>>, Error> {
         let namespace = self.account;
         let listed: Contents = before.and_then(|value| decode(value).ok()).unwrap_or_default();
-        let (mut kept, mut groups) = (Vec::new(), Vec::new());
+        let mut kept = Vec::new();
+        let mut groups = Vec::new();
         for old in listed.iter().filter(|old| old.digest != new.digest) {
             if old.expires_ms > now() && !is_obsolete(old)? {
                 kept.push(*old);
@@ -148,7 +150,8 @@ impl<'a> Poster<'a> {
                 visible(namespace)
             ));
         };
-        let (key, value) = (self.topic.contents_key(), encode(&contents));
+        let key = self.topic.contents_key();
+        let value = encode(&contents);
         if before != Some(&value[..]) {
             let digest = before.map(|value| Digest(blake3::hash(value).into()));
             groups.push(vec![
@@ -162,7 +165,8 @@ impl<'a> Poster<'a> {
 
     /// Returns the steps that write the pieces of a post which are not stored yet.
     fn piece_steps(&self, listing: &Listing, bytes: &[u8]) -> Result<Vec<Vec<Instruction>>, Error> {
-        let (namespace, keys) = (self.account, self.topic.piece_keys(listing));
+        let namespace = self.account;
+        let keys = self.topic.piece_keys(listing);
         let stored = values(&self.own, namespace, &keys)?;
         let mut groups = Vec::new();
         for ((key, piece), stored) in keys.into_iter().zip(bytes.chunks(DATA_VALUE_BYTES_MAX)).zip(stored) {

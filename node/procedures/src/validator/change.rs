@@ -47,7 +47,8 @@ pub(super) fn begin(session: &Session) -> Result<ChainState, Error> {
 /// Waits until a node that has already responded has caught up, and queries the chain's state. It fails with the
 /// message `no_peers` if the node has no peer after `patience`.
 fn catch_up(session: &Session, patience: Duration, no_peers: &str) -> Result<ChainState, Error> {
-    let (node, user) = (&session.node, &*session.user);
+    let node = &session.node;
+    let user = &*session.user;
     let mut began = Instant::now();
     // After a restart, the node needs time to connect again.
     wait(user, || match node.status().inspect_err(|_| began = Instant::now())? {
@@ -72,7 +73,8 @@ fn retry_for<T>(
     user: &dyn User,
     mut query: impl FnMut() -> Result<T, Error>,
 ) -> Result<T, Error> {
-    let (began, mut told) = (Instant::now(), false);
+    let began = Instant::now();
+    let mut told = false;
     loop {
         match query() {
             Err(Error::Client(error)) if error.is_transient() && began.elapsed() < patience => {
@@ -92,7 +94,8 @@ pub(super) fn wait(
     user: &dyn User,
     mut lacks: impl FnMut() -> Result<Option<String>, Error>,
 ) -> Result<(), Error> {
-    let (mut told, mut at) = (String::new(), Instant::now());
+    let mut told = String::new();
+    let mut at = Instant::now();
     while let Some(what) = patiently(user, &mut lacks)? {
         if what != told && at.elapsed() >= TELL_EVERY {
             user.progress(&format!("waiting for {what}"));
@@ -152,8 +155,10 @@ impl Change<'_> {
         key: &OpenKey,
         before: &ChainState,
     ) -> Result<Changed, Error> {
-        let (node, user) = (&session.node, &*session.user);
-        let (began, mut looking) = (Instant::now(), Instant::now());
+        let node = &session.node;
+        let user = &*session.user;
+        let began = Instant::now();
+        let mut looking = Instant::now();
         let chain = loop {
             let asked = Instant::now();
             let (heard, chain, next) = patiently(user, || {
@@ -232,7 +237,8 @@ pub fn join(
     pin: &SecretSource,
 ) -> Result<Changed, Error> {
     let card = member::load_card(&member::card_path(home))?;
-    let (name, consensus) = (&*card.validator.name, card.validator.consensus);
+    let name = &*card.validator.name;
+    let consensus = card.validator.consensus;
     let consensus_key = open_consensus_key(home, consensus, pin)?;
     retry_for(NEW_NODE_PATIENCE, &*session.user, || Ok(session.node.status()?))?;
     let mut chain = catch_up(session, NEW_NODE_PATIENCE, NOT_ADMITTED)?;
@@ -255,7 +261,8 @@ pub fn join(
     };
     if approvals.is_empty() && !is_made(&chain) {
         // A node that has just connected does not know yet that it lacks the blocks with the approvals.
-        let (began, silent) = (Instant::now(), session.clone().reporting(()));
+        let began = Instant::now();
+        let silent = session.clone().reporting(());
         wait(&*session.user, || {
             let is_missing = read_approvals(&ChainState::ask(&session.node)?, &silent).is_err();
             Ok((is_missing && began.elapsed() < LOOK_FOR)
@@ -263,7 +270,8 @@ pub fn join(
         })?;
         chain = catch_up(session, LOOK_FOR, NOT_ADMITTED)?;
     }
-    let (mut files, mut excused) = (Vec::new(), Vec::new());
+    let mut files = Vec::new();
+    let mut excused = Vec::new();
     if !is_made(&chain) {
         excused = identities(&chain, without)?;
         files = patiently(&*session.user, || read_approvals(&chain, session))?;

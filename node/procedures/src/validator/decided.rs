@@ -84,10 +84,12 @@ impl Decided {
         let subject = Subject::of(instruction).ok_or_else(none)?;
         let since = chain.governance().approved_after(subject)?;
         let now = now();
-        let (mut counting, mut stale) = (BTreeMap::<_, Approval>::new(), BTreeSet::new());
+        let mut counting = BTreeMap::<_, Approval>::new();
+        let mut stale = BTreeSet::new();
         for (path, file) in files {
             if Subject::of(&file.instruction) != Some(subject) {
-                let (one, other) = (first.display(), path.display());
+                let one = first.display();
+                let other = path.display();
                 return reject(format!(
                     "{one} and {other} approve different proposals. Pass the approvals of one proposal at \
                      a time"
@@ -176,7 +178,8 @@ impl Decided {
         chain: &ChainState,
         without: &[String],
     ) -> Result<Option<String>, Error> {
-        let (without, began) = (identities(chain, without)?, Instant::now());
+        let without = identities(chain, without)?;
+        let began = Instant::now();
         loop {
             let reachable = Reachability::ask(chain)?;
             let is_any_unknown =

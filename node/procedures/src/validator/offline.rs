@@ -192,7 +192,8 @@ pub fn sign(
     let trust = trust.check_kept()?;
     let (mut trusted, _) = trust.load()?;
     if file.chain_id != trusted.chain() {
-        let (other, own) = (file.chain_id, trusted.chain());
+        let other = file.chain_id;
+        let own = trusted.chain();
         return Err(Error::in_file(
             path,
             format!("this proposal is for chain {other}, but the genesis document is for {own}"),

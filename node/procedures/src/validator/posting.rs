@@ -95,8 +95,8 @@ impl<'a> Posting<'a> {
         let Some(validator) = self.chain.set.get(approval.seat) else {
             return reject("the approval is not by a current validator");
         };
-        let (bytes, governance) =
-            (encode_post(validator.identity, subject, approval), self.chain.governance());
+        let bytes = encode_post(validator.identity, subject, approval);
+        let governance = self.chain.governance();
         if !governance.is_valid_post(&bytes, now())? {
             return reject(format!(
                 "the approval of {} was not posted, because it is not valid now. It is over 30 days old or dated in the \

@@ -58,7 +58,8 @@ fn check_age(chain: &ChainState, seat: &Validator) -> Result<(), Error> {
 /// would create.
 fn check_owner(home: &Path) -> Result<(), Error> {
     let owner = home.join("keys").metadata().or_else(|_| home.metadata());
-    let (owner, user) = (owner.map_err(Error::file("inspect", home))?.uid(), rustix::process::geteuid());
+    let owner = owner.map_err(Error::file("inspect", home))?.uid();
+    let user = rustix::process::geteuid();
     if !user.is_root() || owner == user.as_raw() {
         return Ok(());
     }
@@ -135,7 +136,8 @@ pub fn renew(
     place: Option<KeyPlace>,
     pin: &SecretSource,
 ) -> Result<(Changed, Renewed), Error> {
-    let (chain, user) = (change::begin(session)?, &*session.user);
+    let chain = change::begin(session)?;
+    let user = &*session.user;
     let genesis = chain.genesis_in(home)?;
     check_owner(home)?;
     let own = Member::load(&chain, identity, Some(home), pin)?;
@@ -143,7 +145,8 @@ pub fn renew(
     check_keys_belong_here(home, chain.id, old)?;
     own.check_home(&chain)?;
     let place = place_for(&chain, home, place)?;
-    let (name, was_at) = (old.name.to_string(), validator_address(&chain.seat(old.identity)?, &genesis));
+    let name = old.name.to_string();
+    let was_at = validator_address(&chain.seat(old.identity)?, &genesis);
     let address = member::dialled(&name, address.unwrap_or(&was_at))?;
     user.progress(&table(&[
         ("new keys for", format!("{name} at {}", &*address)),

@@ -156,7 +156,8 @@ fn check_new_parameters<S>(
     rules: u16,
     chain: &Governance<'_, S>,
 ) -> Result<(), Error> {
-    let (current, version) = (&chain.parameters, chain.rules.version);
+    let current = &chain.parameters;
+    let version = chain.rules.version;
     if (parameters, rules) == (current, version) {
         return reject("nothing would change, because the chain already has these settings");
     }

@@ -37,7 +37,9 @@ mod tests {
     #[test]
     fn a_member_key_approves_a_setting_like_a_secret_key() {
         let file = KeyFile::generate(KeyKind::Identity);
-        let (chain, seat, time) = (ChainId([7; 32]), ValidatorIndex(2), TimestampMs(9));
+        let chain = ChainId([7; 32]);
+        let seat = ValidatorIndex(2);
+        let time = TimestampMs(9);
         for setting in [Setting::ExplicitConsent(true), Setting::BlockIntervalMs(1_000)] {
             let approval = approve_setting(&file.clone().into(), setting, chain, seat, time).unwrap();
             assert_eq!(approval, setting.approve(chain, seat, time, file.secret()));

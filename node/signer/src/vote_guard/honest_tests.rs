@@ -98,7 +98,8 @@ impl Network {
     fn start(&mut self, node: usize) {
         let lost = if self.random.random_bool(0.25) { self.random.random_range(0..300_u64) } else { 0 };
         let height = self.nodes[node].ledger_height.saturating_sub(lost);
-        let (context, tip) = (self.context_after(height), self.tip(height));
+        let context = self.context_after(height);
+        let tip = self.tip(height);
         let ancestors = self.chain.range(height.saturating_sub(64)..height);
         let ancestors = ancestors.map(|(_, (block, _))| (block.height(), block.hash(), RESULT));
         let is_open = |block: &&SealedBlock| {
@@ -234,7 +235,8 @@ impl Network {
 
 #[test]
 fn r10_r12_r14_an_honest_core_is_never_refused() {
-    let (mut signed, mut highest) = (HashSet::new(), 0_u64);
+    let mut signed = HashSet::new();
+    let mut highest = 0_u64;
     for seed in 0..4 {
         let mut network = Network::new(seed);
         for _ in 0..15_000 {

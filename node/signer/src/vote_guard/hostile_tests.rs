@@ -41,7 +41,8 @@ fn vote(epoch: u64, view: u64, height: u64, block: u8) -> PrepareVote {
 /// Returns a signing request of one kind whose slot and content follow from `vote`, and the record that would cover it.
 fn request(kind: Domain, vote: PrepareVote) -> (Signable, Record) {
     let PrepareVote { epoch, view, height, block } = vote;
-    let (signer, result) = (ValidatorIndex(0), ResultHash(block.0));
+    let signer = ValidatorIndex(0);
+    let result = ResultHash(block.0);
     let committed = CommitClaim { view: None, height: Height::ZERO, block, result };
     let prepared = Some(PrepareClaim { view: View::ZERO, height, block });
     let claims = ViewChangeClaims { epoch, target: view, committed, prepared };
@@ -92,14 +93,17 @@ fn any_vote(random: &mut StdRng, log: &DurableState) -> PrepareVote {
 
 #[test]
 fn r37_no_sequence_of_records_requests_and_restarts_yields_two_signatures_for_a_slot() {
-    let (mut signed_kinds, mut refused_kinds) = (BTreeSet::new(), BTreeSet::new());
+    let mut signed_kinds = BTreeSet::new();
+    let mut refused_kinds = BTreeSet::new();
     for seed in 0..8 {
-        let (mut random, disk) = (StdRng::seed_from_u64(seed), MemDisk::new(seed));
+        let mut random = StdRng::seed_from_u64(seed);
+        let disk = MemDisk::new(seed);
         let mut guard = restart(&disk);
         let mut slots: BTreeMap<_, Signable> = BTreeMap::new();
         for _ in 0..2_000 {
             let log = guard.journal.remembered();
-            let (vote, next_epoch) = (any_vote(&mut random, log), log.epoch.next());
+            let vote = any_vote(&mut random, log);
+            let next_epoch = log.epoch.next();
             let index = random.random_range(0..KINDS.len());
             let (what, record) = request(KINDS[index], vote);
             match random.random_range(0..100_u8) {

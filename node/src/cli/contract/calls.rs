@@ -146,7 +146,8 @@ pub(super) fn read(args: &ReadArgs, output: Output) -> Result<(), CliError> {
 }
 
 pub(super) fn trace(args: &TraceArgs, output: Output) -> Result<(), CliError> {
-    let (abi, node) = (args.abis.read()?, args.node.client()?);
+    let abi = args.abis.read()?;
+    let node = args.node.client()?;
     let trace = node.trace_tx(args.id).map_err(|error| explain_pruned(error.into(), &node))?;
     if output.is_json() {
         return Ok(output.answer("", &trace_json(&trace, &abi))?);

@@ -56,7 +56,8 @@ pub(crate) struct LogsArgs {
 }
 
 pub(super) fn run(args: &ProveArgs, output: Output) -> Result<(), CliError> {
-    let (layout, session) = (args.layout.read()?, args.proof.source.session()?);
+    let layout = args.layout.read()?;
+    let session = args.proof.source.session()?;
     let height = args.moment.height(&session)?;
     let proven = match &args.variable {
         Some(path) => prove::variable(&session, args.address, layout.as_ref(), path, height)?,

@@ -77,7 +77,8 @@ pub(super) fn publish(args: &PublishArgs, output: Output) -> Result<(), CliError
     };
     let PublisherArgs { address, keys, account, unlocking, source } = &args.publisher;
     let keys = open_keys(keys, unlocking)?;
-    let (account, contract) = (sender(*account, &keys)?, open(source, *address, output)?);
+    let account = sender(*account, &keys)?;
+    let contract = open(source, *address, output)?;
     let (check, meaning) = contract.check(&publication, &args.artifact, args.allow_mismatch)?;
     let (bytes, written) = contract.publish(account, &keys, &publication, &args.artifact)?;
     let page = format!("/explorer/contracts/{}/source", address.checksummed());

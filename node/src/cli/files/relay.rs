@@ -175,7 +175,8 @@ pub(super) fn serve(args: &ServeArgs, output: Output) -> Result<(), CliError> {
         runtime.block_on(async {
             let signals = stop_signals()?;
             let (stopped, stop) = tokio::sync::oneshot::channel();
-            let (mut nfs_server, stop) = (tokio::task::JoinSet::new(), async { drop(stop.await) });
+            let mut nfs_server = tokio::task::JoinSet::new();
+            let stop = async { drop(stop.await) };
             let (address, webdav) = dav::bind(relay.clone(), args.listen, password.as_deref(), stop).await.map_err(refused(args.listen))?;
             let mut rows = vec![("WebDAV, browser", format!("http://{address}/"))];
             let mut nfs_path = None;

@@ -20,7 +20,8 @@ pub(crate) struct ManArgs {
 
 pub(crate) fn run(ManArgs { out }: &ManArgs, root: Command, output: Output) -> Result<(), CliError> {
     fs::create_dir_all(out).map_err(CliError::file("create the directory", out))?;
-    let (commands, sections) = (visible_commands(root), sections());
+    let commands = visible_commands(root);
+    let sections = sections();
     for command in &commands {
         let name = full_name(command);
         let path = out.join(format!("{}.1", name.replace(' ', "-")));

@@ -136,7 +136,8 @@ fn repair(home: &Path, output: Output) -> Result<(), CliError> {
 }
 
 fn export(args: &ExportArgs, output: Output) -> Result<(), CliError> {
-    let (range, to_stdout) = (Range { from: args.from, to: args.to_height }, is_piped(&args.to));
+    let range = Range { from: args.from, to: args.to_height };
+    let to_stdout = is_piped(&args.to);
     let exported =
         StoppedLedger::new(&args.home.home)?.export(&args.to, range, args.resume, &Terminal::new(output));
     if to_stdout && matches!(&exported, Err(CliError::LedgerTool(error)) if is_of_closed_pipe(error)) {
@@ -144,7 +145,8 @@ fn export(args: &ExportArgs, output: Output) -> Result<(), CliError> {
         return Ok(());
     }
     let exported = exported?;
-    let (first, last) = (exported.first, exported.last);
+    let first = exported.first;
+    let last = exported.last;
     let mut rows = vec![
         ("archive", args.to.display().to_string()),
         ("heights", format!("{first} to {last}")),

@@ -116,7 +116,8 @@ impl Sender {
     ) -> Result<(), CliError> {
         let session = session.reporting(terminal);
         let committed = tx::commit(&session, self.account, &self.keys, instruction)?;
-        let (id, height) = (committed.id, committed.height);
+        let id = committed.id;
+        let height = committed.height;
         let is_verified = session.trust.is_some();
         terminal.output.progress(&format!(
             "committed at height {height} in transaction {id}{}",

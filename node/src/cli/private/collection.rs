@@ -134,7 +134,8 @@ pub(super) fn run(command: &CollectionCommand, output: Output) -> Result<(), Cli
             let mut call = ListCollections::default();
             call.member = *member;
             let line = |CollectionRow { id, terms, records, .. }: &CollectionRow| {
-                let (version, members) = (terms.version, terms.members.len());
+                let version = terms.version;
+                let members = terms.members.len();
                 format!("{id}  {version:>7}  {members:>7}  {records:>9}  {}", quote(&terms.name))
             };
             let heading = format!("{:64}  version  members    records  name", "collection");

@@ -140,7 +140,8 @@ pub(super) fn disclose(args: &DiscloseArgs, output: Output) -> Result<(), CliErr
         for (reason, records) in &unopened {
             output.progress(&format!("warning: records withheld with the reason {reason}: {records}"));
         }
-        let (count, height) = (draft.records.len(), draft.height);
+        let count = draft.records.len();
+        let height = draft.height;
         let opened = draft.save(path)?;
         (result["records"], result["disclosed"]) = (json!(count), json!(opened));
         (result["unopened"], result["height"]) = (json!(unopened), json!(height));
@@ -184,7 +185,8 @@ fn print_exports(
 pub(super) fn import(args: &ImportArgs, output: Output) -> Result<(), CliError> {
     let vault = args.vault.client()?;
     let mut import = Import::open(&vault, &args.file, &args.identity)?;
-    let (collection, imported) = (import.collection, import.run());
+    let collection = import.collection;
+    let imported = import.run();
     let mut result = json!({ "collection": collection, "complete": imported.is_ok() });
     let mut rows = vec![("collection", collection.to_string())];
     let mut failed = 0;

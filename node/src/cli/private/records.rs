@@ -230,7 +230,8 @@ pub(super) fn get(args: &GetArgs, output: Output) -> Result<(), CliError> {
         if output.is_json() {
             output.answer("", &json!(record))?;
         }
-        let (commitment, cause) = (args.commitment, obstacle(&record));
+        let commitment = args.commitment;
+        let cause = obstacle(&record);
         return reject(format!("cannot read the record {commitment}: {cause}"));
     };
     if let Some(name) = &args.field {
@@ -280,7 +281,8 @@ pub(super) fn list(args: &ListArgs, output: Output) -> Result<(), CliError> {
     call.after = args.after;
     call.min_height = args.min_height.map(Height);
     let mut all = PrivateListView::default();
-    let (mut listed, mut unexamined) = (0, 0);
+    let mut listed = 0;
+    let mut unexamined = 0;
     vault::list(&vault, call, args.limit.unwrap_or(u64::MAX), |page| {
         listed += page.records.len();
         unexamined += page.unexamined.len();

@@ -92,7 +92,8 @@ impl Source {
             let (at, text) = text(&session.node.ask(&call)?.split().0, &session)?;
             return Ok(output.text(&format!("{text}unverified, created {} ago", age(at)))?);
         };
-        let (height, at) = (found.height, found.timestamp_ms);
+        let height = found.height;
+        let at = found.timestamp_ms;
         let text = if output.is_json() { String::new() } else { text(&found.value, &session)?.1 };
         let json = query::verified_json(&found);
         Ok(output.answer(&format!("{text}proven for height {height}, created {} ago", age(at)), &json)?)

@@ -110,7 +110,8 @@ pub(crate) fn receipt(answer: &TransactionAnswer) -> String {
 }
 
 pub(super) fn transaction(answer: &TransactionAnswer, units: &Units) -> String {
-    let (committed, said) = (&answer.committed, &answer.transaction);
+    let committed = &answer.committed;
+    let said = &answer.transaction;
     let mut rows = vec![
         ("id", committed.id.to_string()),
         ("height", committed.height.to_string()),
@@ -237,7 +238,8 @@ pub(super) fn validators(set: &ValidatorsView) -> String {
         ("quorum", format!("{} of {}; {} may be faulty", set.quorum, set.total, set.faulty_max)),
     ];
     for seat in &set.validators {
-        let (validator, index) = (&seat.validator, seat.index);
+        let validator = &seat.validator;
+        let index = seat.index;
         rows.push(("validator", format!("{index}  {}  {}", &*validator.name, validator.consensus)));
     }
     table(&rows)

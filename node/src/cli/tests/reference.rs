@@ -150,7 +150,8 @@ fn the_command_reference_matches_the_program() {
 fn settings() -> Vec<(&'static str, String)> {
     let source = include_str!("../../../config/src/config_file.rs");
     let (_, rest) = source.split_once("pub struct ConfigFile {\n").unwrap();
-    let (mut settings, mut comment) = (Vec::new(), String::new());
+    let mut settings = Vec::new();
+    let mut comment = String::new();
     for line in rest.lines().take_while(|line| *line != "}").map(str::trim) {
         if let Some(text) = line.strip_prefix("///") {
             comment += if text.is_empty() { "\n\n" } else { text };

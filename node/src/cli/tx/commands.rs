@@ -444,7 +444,8 @@ impl InstructionCommand {
                     Some(path) => read_bytes(path, FileKind::DATA_VALUE)?,
                     None => value.clone().unwrap_or_default().into_bytes(),
                 };
-                let (key, value) = (key(data_key)?, Bytes::new(value).map_err(bad("the data entry"))?);
+                let key = key(data_key)?;
+                let value = Bytes::new(value).map_err(bad("the data entry"))?;
                 Instruction::PutData { namespace: namespace.unwrap_or(sender), key, value }
             }
             Self::Delete { ref data_key, namespace, .. } => {

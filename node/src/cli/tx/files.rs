@@ -84,7 +84,8 @@ pub(crate) enum FileCommand {
 }
 
 pub(super) fn run(command: &FileCommand, output: Output) -> Result<(), CliError> {
-    let (user, mut reviewed) = (Terminal::new(output), None);
+    let user = Terminal::new(output);
+    let mut reviewed = None;
     let (path, file) = match command {
         FileCommand::Sign { file: path, keys, unlocking, online, abis, node } => {
             let mut file = read(path)?;

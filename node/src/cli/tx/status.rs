@@ -83,7 +83,8 @@ pub(super) fn skip_nonces(args: &SkipArgs, output: Output) -> Result<(), CliErro
     }
     let view = session.node.ask(&PendingNonce { address })?;
     let nonces = args.nonce.map_or_else(|| view.stuck(), |nonce| vec![Nonce(nonce)]);
-    let (mut lines, mut skipped) = (Vec::new(), Vec::new());
+    let mut lines = Vec::new();
+    let mut skipped = Vec::new();
     for nonce in nonces {
         let id = sender.skip_nonce(nonce)?;
         lines.push(format!("used nonce {nonce} with the empty transaction {id}"));

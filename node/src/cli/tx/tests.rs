@@ -30,9 +30,11 @@ fn every_amount_option_reads_the_table() {
     let units = Units::of(&session).unwrap();
     let builder = StepBuilder::new(&session, &units, AccountId::default());
     let mut parser = TxCommand::augment_subcommands(Command::new("tx"));
-    let (account, contract) = ("ab".repeat(32), format!("0x{}", "11".repeat(20)));
+    let account = "ab".repeat(32);
+    let contract = format!("0x{}", "11".repeat(20));
     for row in table["amounts"].as_array().unwrap() {
-        let (text, symbol) = (row["text"].as_str().unwrap(), row["asset"].as_str().unwrap());
+        let text = row["text"].as_str().unwrap();
+        let symbol = row["asset"].as_str().unwrap();
         let decimals = &table["decimals"][symbol];
         let label = json!({ "issuer": account, "symbol": symbol, "decimals": decimals });
         let label: AssetLabel = serde_json::from_value(label).unwrap();

@@ -62,7 +62,8 @@ pub(super) fn list(args: &ProposalsArgs, output: Output) -> Result<(), CliError>
     if let Some(id) = &args.id {
         return show_proposal(&session, id, output);
     }
-    let (proposals, chain) = (pending(&session)?, ChainState::ask(&session.node)?);
+    let proposals = pending(&session)?;
+    let chain = ChainState::ask(&session.node)?;
     let texts: Vec<_> = proposals.iter().map(|proposal| described(&chain, proposal)).collect();
     let text = if texts.is_empty() { "No proposal is pending.".to_owned() } else { texts.join("\n") };
     Ok(output.answer(&text, &json!({ "proposals": proposals }))?)
@@ -117,7 +118,8 @@ pub(crate) fn approve_proposal(
 
 pub(super) fn post(args: &PostArgs, output: Output) -> Result<(), CliError> {
     let session = args.node.checked_session()?.reporting(Terminal::new(output));
-    let (chain, key) = (ChainState::ask(&session.node)?, Unlocking::default().open(&args.key)?);
+    let chain = ChainState::ask(&session.node)?;
+    let key = Unlocking::default().open(&args.key)?;
     let signed =
         Posting::new(&session, &chain, &key, &args.without).file(&args.file, args.home.as_deref())?;
     report_posted(&session, &chain, &signed, None, output)
@@ -148,7 +150,8 @@ pub(super) fn report_posted(
 
     let mut text = format!("{}\nThe approval is on the chain's board.\n", table(&rows));
     if let Instruction::ChangeSeat { card: Some(card), .. } = proposal {
-        let (name, options) = (&*card.validator.name, command_line(&signed.start_with));
+        let name = &*card.validator.name;
+        let options = command_line(&signed.start_with);
         text += &format!(
             "Send genesis.json to {name}, which starts its node with:\n  quorate node --home DIR {options}\n"
         );

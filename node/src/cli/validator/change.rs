@@ -117,12 +117,14 @@ pub(super) fn renew(args: &RenewArgs, output: Output) -> Result<(), CliError> {
     let RenewArgs { home, identity, address, place, sender } = args;
     let (key, session) = sender.open(output)?;
     interruption::listen()?;
-    let (place, pin) = (place.consensus()?, sender.unlocking.pin());
+    let place = place.consensus()?;
+    let pin = sender.unlocking.pin();
     let (changed, node) =
         validator::renew(&session, &key, home, identity.as_deref(), address.as_deref(), place, &pin)?;
     let mut json = json!({ "validator": changed.validator.name, "start_with": node.start_with });
     let next = if let Some(options) = &node.start_with {
-        let (home, options) = (quoted(home), command_line(options));
+        let home = quoted(home);
+        let options = command_line(options);
         if node.needs_signer {
             format!(
                 "Start the signer and the node. The node votes once it has caught up:\n  \
@@ -153,7 +155,9 @@ fn report(
     mut json: Value,
     output: Output,
 ) -> Result<(), CliError> {
-    let (name, set, pin) = (&*changed.validator.name, &changed.after.set, changed.after.pin);
+    let name = &*changed.validator.name;
+    let set = &changed.after.set;
+    let pin = changed.after.pin;
     json["epoch"] = json!(pin.epoch);
     json["trust"] = json!(pin);
     json["validators"] = json!(set.quorum().n());
@@ -183,7 +187,8 @@ pub(super) fn seal(SealArgs { home, keys, out }: &SealArgs, output: Output) -> R
         output.progress(&format!("warning: one consensus key could not sign a statement: {why}"));
     }
     not_destroyed.iter().for_each(|why| output.progress(&format!("warning: {why}")));
-    let (set, quorum) = (&tip.validators, tip.validators.quorum());
+    let set = &tip.validators;
+    let quorum = tip.validators.quorum();
     let keys: Vec<_> = seal.words.iter().map(|word| word.key).collect();
     let seat = set.validators().iter().find(|seat| keys.contains(&seat.consensus));
     let prepared =

@@ -61,7 +61,8 @@ pub(super) fn export(args: &ExportArgs, output: Output) -> Result<(), CliError> 
 }
 
 pub(super) fn sign(args: &SignArgs, output: Output) -> Result<(), CliError> {
-    let (trust, user) = (args.anchors.with(&args.genesis)?, Terminal { output, yes: args.yes });
+    let trust = args.anchors.with(&args.genesis)?;
+    let user = Terminal { output, yes: args.yes };
     let pin = SecretSource::default();
     let signed = offline::sign(&args.file, &args.identity, &pin, trust, args.out.clone(), &user)?;
     let text = format!(

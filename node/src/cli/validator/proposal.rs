@@ -88,8 +88,10 @@ pub(super) fn approve(args: &ApproveArgs, output: Output) -> Result<(), CliError
 
 /// Prints an approval that is only in a file, and the next steps.
 fn report_file(chain: &ChainState, signed: &Signed, output: Output) -> Result<(), CliError> {
-    let (wanted, out) = (signed.proposal(), signed.file.clone().unwrap_or_default());
-    let (needed, mut next) = (chain.set.quorum().q(), Vec::new());
+    let wanted = signed.proposal();
+    let out = signed.file.clone().unwrap_or_default();
+    let needed = chain.set.quorum().q();
+    let mut next = Vec::new();
     next.push(format!(
         "Post this file on the chain's board with:\n  \
          quorate validator post {0} --key ACCOUNT.json\n\
@@ -98,7 +100,8 @@ fn report_file(chain: &ChainState, signed: &Signed, output: Output) -> Result<()
         quoted(&out)
     ));
     if let Instruction::ChangeSeat { card: Some(card), .. } = wanted {
-        let (name, options) = (&*card.validator.name, command_line(&signed.start_with));
+        let name = &*card.validator.name;
+        let options = command_line(&signed.start_with);
         next.push(format!(
             "Send this file and genesis.json to {name}, which starts its node with:\n  \
              quorate node --home DIR {options}"

@@ -46,10 +46,12 @@ fn recoveries(view: &RecoveryView) -> String {
 
 pub(super) fn run(node: &NodeAddress, output: Output) -> Result<(), CliError> {
     let chain = ChainState::ask(&node.client()?)?;
-    let (genesis, heard) = (chain.genesis()?, Reachability::ask(&chain)?);
+    let genesis = chain.genesis()?;
+    let heard = Reachability::ask(&chain)?;
     let recovery = chain.node.ask(&RecoveryOf {}).ok();
     let mut lines = vec![["index", "name", "address", "age of keys", "program", "voting"].map(str::to_owned)];
-    let (mut seats, mut oldest) = (Vec::new(), now());
+    let mut seats = Vec::new();
+    let mut oldest = now();
     for (index, validator) in chain.set.seats() {
         let seat = chain.seat(validator.identity)?;
         let [taken, made] = [seat.taken_ms, seat.changed_ms].map(|time| time.max(genesis.timestamp_ms()));
@@ -75,7 +77,8 @@ pub(super) fn run(node: &NodeAddress, output: Output) -> Result<(), CliError> {
     // R55: two break-ins that are further apart than twice the life of a key never meet in one set.
     let window_ms = 2 * now().0.saturating_sub(oldest.0);
     let window = span(window_ms);
-    let (size, start) = (chain.set.quorum(), chain.first_start()?);
+    let size = chain.set.quorum();
+    let start = chain.first_start()?;
     let mut rows = vec![
         ("quorum", describe_quorum(&chain.set)),
         (

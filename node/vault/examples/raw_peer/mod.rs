@@ -44,7 +44,8 @@ fn records(
     commitments: &[Commitment],
     contents_of: impl Fn(Commitment) -> Option<Contents>,
 ) -> List<Fetched, 0, FETCH_RECORDS_MAX> {
-    let (mut answers, mut bytes) = (Vec::new(), 0);
+    let mut answers = Vec::new();
+    let mut bytes = 0;
     for commitment in commitments {
         let payload = contents_of(*commitment).and_then(|contents| Payload::of(&encode(&contents)));
         bytes += payload.as_ref().map_or(0, |payload| payload.0.len());

@@ -56,7 +56,8 @@ async fn main() -> Result {
 }
 
 async fn measure(chain: SyntheticChain, directory: &Path, base_port: u16, whole_scrub: bool) -> Result {
-    let (records, mut search) = (chain.records, PrivateList::new(chain.collection));
+    let records = chain.records;
+    let mut search = PrivateList::new(chain.collection);
     let mut settings = Settings::new(directory, organisation(READER), vault_key(READER));
     settings.scrub_pause = Duration::ZERO;
     let started = Instant::now();
@@ -65,7 +66,8 @@ async fn measure(chain: SyntheticChain, directory: &Path, base_port: u16, whole_
     wait_for(&vault, |figures| figures.stored == records).await?;
     report(records, "fetched", started)?;
 
-    let (started, mut found) = (Instant::now(), 0);
+    let started = Instant::now();
+    let mut found = 0;
     search.matching = Some(Fields([("number".to_owned(), records.to_string().into())].into()));
     loop {
         let page = vault.list(search.clone()).await?;

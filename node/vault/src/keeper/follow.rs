@@ -92,7 +92,8 @@ impl Keeper {
     }
 
     fn apply_blocks(&mut self, applied: Height) -> Result<()> {
-        let (mut changes, mut height) = (Vec::new(), applied);
+        let mut changes = Vec::new();
+        let mut height = applied;
         while height < self.tip.height
             && height.0 - applied.0 < ROUND_BLOCKS_MAX
             && changes.len() < ROUND_CHANGES
@@ -211,7 +212,8 @@ impl Keeper {
         entry: &CollectionEntry,
         has_skipped_blocks: bool,
     ) -> Result<()> {
-        let (own, known) = (self.directory.own, self.directory.collections.get(&id));
+        let own = self.directory.own;
+        let known = self.directory.collections.get(&id);
         let reads_since = entry.terms.member(own).map(|member| member.since_ms);
         match known {
             None if reads_since.is_none() => return Ok(()),

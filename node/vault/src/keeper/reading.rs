@@ -138,7 +138,9 @@ impl Keeper {
         mut visit: impl FnMut(Record) -> Result<bool>,
     ) -> Result<Option<u64>> {
         let records = self.store.records_after(self.known(id)?.row, after, limit + 1)?;
-        let (mut last, mut bytes, mut has_room) = (after, 0, true);
+        let mut last = after;
+        let mut bytes = 0;
+        let mut has_room = true;
         for (examined, record) in (0..).zip(records) {
             if !has_room || examined == limit || bytes >= EXAMINED_BYTES {
                 return Ok(Some(last));
@@ -162,7 +164,8 @@ impl Keeper {
                 .all(|(name, value)| contents.value(name) == Some(&value.0))
         };
         let examined = if wanted.is_some() || call.current { EXAMINED_RECORDS_MAX } else { limit.into() };
-        let (mut page, mut bytes) = (PrivateListView::default(), 0);
+        let mut page = PrivateListView::default();
+        let mut bytes = 0;
         let next = self.page(call.collection, call.after, examined, |mut record| {
             let contents = self.served(&mut record, false)?;
             if contents.as_ref().is_none_or(is_match) {
@@ -196,7 +199,8 @@ impl Keeper {
     }
 
     pub(crate) fn export(&self, id: CollectionId, after: u64) -> Result<PrivateExportView> {
-        let (mut page, mut bytes) = (PrivateExportView::default(), 0);
+        let mut page = PrivateExportView::default();
+        let mut bytes = 0;
         let view = self.directory.view(self.chain, &self.known(id)?.terms);
         let next = self.page(id, after, PRIVATE_PAGE_MAX.into(), |mut record| {
             if let Some(contents) = self.served(&mut record, true)? {
@@ -272,7 +276,9 @@ impl Keeper {
         if readers.is_empty() {
             return Ok(not_shared());
         }
-        let (mut answers, mut sent, mut room) = (Vec::new(), Vec::new(), PART_BYTES_MAX);
+        let mut answers = Vec::new();
+        let mut sent = Vec::new();
+        let mut room = PART_BYTES_MAX;
         for commitment in commitments {
             let Some((time_ms, encoded)) = self.read_for(collection, &readers, *commitment)? else {
                 answers.push(Fetched::Absent);

@@ -85,7 +85,8 @@ impl Keeper {
     }
 
     fn local_status(&self, id: CollectionId, collection: &Collection) -> Result<LocalStatus> {
-        let (terms, totals) = (&collection.terms, self.store.totals_of_collection(collection.row)?);
+        let terms = &collection.terms;
+        let totals = self.store.totals_of_collection(collection.row)?;
         let mut status = CollectionStatus::default();
         (status.collection, status.name, status.version) = (id, terms.name.to_string(), terms.version);
         status.member = self.directory.is_member(terms);

@@ -61,7 +61,8 @@ impl Keeper {
             } else if messages.recv_many(&mut batch, ROUND_JOBS_MAX).await == 0 {
                 return;
             }
-            let (mut jobs, mut is_second_over) = (Vec::new(), false);
+            let mut jobs = Vec::new();
+            let mut is_second_over = false;
             for message in batch {
                 match message {
                     Message::Job(job) => jobs.push(job),

@@ -42,7 +42,8 @@ impl Keeper {
         replaces: Option<Commitment>,
         until_ms: Option<TimestampMs>,
     ) -> Result<WritePlan> {
-        let (id, own) = (record.collection(), self.directory.own);
+        let id = record.collection();
+        let own = self.directory.own;
         let terms = &self.shared(id)?.terms;
         if !terms.member(own).is_some_and(|member| member.writes) {
             return Err(VaultError::NotWriter(id));
@@ -55,7 +56,8 @@ impl Keeper {
         let latest = self.latest_deadline();
         let until_ms = until_ms.unwrap_or(TimestampMs(now.0.saturating_add(DEFAULT_DEADLINE_MS)).min(latest));
         if until_ms <= now || until_ms > latest {
-            let (from, to) = (now.utc(), latest.utc());
+            let from = now.utc();
+            let to = latest.utc();
             return Err(VaultError::Invalid(if now < latest {
                 format!("the deadline `until_ms` must be between {from} and {to}")
             } else {
@@ -65,9 +67,11 @@ impl Keeper {
             }));
         }
         self.check_space(own, record.encoded().len(), true)?;
-        let (version, commitment) = (terms.version, record.commitment());
+        let version = terms.version;
+        let commitment = record.commitment();
         let claim = StorageClaim { collection: id, version, commitment, actor, replaces, until_ms };
-        let (members, view) = (self.directory.contacts(terms), self.directory.view(self.chain, terms));
+        let members = self.directory.contacts(terms);
+        let view = self.directory.view(self.chain, terms);
         let is_recent = |replaced_ms: TimestampMs| replaced_ms.0.abs_diff(self.host.now().0) < UNSETTLED_MS;
         let unsettled = members
             .iter()
@@ -102,7 +106,8 @@ impl Keeper {
         contents_bytes: usize,
         is_pending: bool,
     ) -> Result<()> {
-        let (totals, bytes) = (self.store.totals_of_writer(writer)?, charged_bytes(contents_bytes));
+        let totals = self.store.totals_of_writer(writer)?;
+        let bytes = charged_bytes(contents_bytes);
         if totals.bytes.saturating_add(bytes) > self.settings.writer_bytes_max {
             return Err(VaultError::StorageLimit(writer, "writer_bytes_max"));
         }
@@ -155,7 +160,8 @@ impl Keeper {
     pub(crate) fn check_offer(&self, from: PublicKey, offer: &Offer) -> Result<Option<Refusal>> {
         let Offer { claim, writer, bytes, .. } = *offer;
         let collection = self.shared(claim.collection)?;
-        let (terms, directory) = (&collection.terms, &self.directory);
+        let terms = &collection.terms;
+        let directory = &self.directory;
         let is_writer = terms.member(writer).is_some_and(|member| member.writes)
             && directory.is_active(writer)
             && directory.lists(writer, from);

@@ -48,7 +48,8 @@ async fn p15_terms_without_the_members_signatures_add_no_reader() {
     let next = Terms { version: 2, ..terms(0..3, 1) };
     for case in 0..6 {
         let (mut world, id) = World::with_collection(3, 2, 2).await;
-        let (record, chain) = (world.write(0, id, "1").await, world.chain.id);
+        let record = world.write(0, id, "1").await;
+        let chain = world.chain.id;
         let forged = match case {
             0 => entry(chain, id, &next, &[1, 2]),
             1 => entry(chain, id, &next, &[0, 2]),
@@ -73,7 +74,8 @@ async fn p15_terms_without_the_members_signatures_add_no_reader() {
 #[tokio::test(start_paused = true)]
 async fn p15_signed_terms_count_only_before_their_deadline_and_with_a_majority() {
     let (mut world, id) = World::with_collection(3, 2, 2).await;
-    let (record, chain) = (world.write(0, id, "1").await, world.chain.id);
+    let record = world.write(0, id, "1").await;
+    let chain = world.chain.id;
     let expired = Terms { version: 2, until_ms: TimestampMs(1), ..terms(0..3, 1) };
     for forged in [
         entry(chain, id, &expired, &[0, 1, 2]),
@@ -103,7 +105,8 @@ async fn p15_a_vault_exchanges_nothing_in_a_collection_that_its_organisation_nev
 async fn p15_a_descriptor_without_its_organisations_signature_adds_no_key() {
     let (mut world, id) = World::with_collection(3, 2, 2).await;
     let record = world.write(0, id, "1").await;
-    let (claimed, own) = (descriptor(1, 9, &[world.key(2)]), descriptor(2, 9, &[world.key(2)]));
+    let claimed = descriptor(1, 9, &[world.key(2)]);
+    let own = descriptor(2, 9, &[world.key(2)]);
     for (descriptor, chain, signer) in
         [(&claimed, world.chain.id, 2), (&claimed, ChainId([9; 32]), 1), (&own, world.chain.id, 2)]
     {
@@ -272,7 +275,8 @@ async fn p16_a_revoked_key_gets_nothing_and_its_successor_gets_everything() {
 #[tokio::test(start_paused = true)]
 async fn p16_a_newcomer_gets_the_records_from_its_since_ms() {
     let (world, id) = World::with_collection(3, 2, 2).await;
-    let (old, new) = (world.write(0, id, "1").await, world.write(0, id, "2").await);
+    let old = world.write(0, id, "1").await;
+    let new = world.write(0, id, "2").await;
     let since_ms = world.get(0, id, new).await.time_ms.unwrap();
     world.amend_member(id, 2, |member| member.since_ms = since_ms);
     settle().await;

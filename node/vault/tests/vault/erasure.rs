@@ -18,7 +18,8 @@ use std::time::Duration;
 
 /// Returns a simulated network with a collection of three member organisations and one private record.
 async fn with_record(change: impl FnOnce(&mut Terms)) -> (World, CollectionId, Commitment) {
-    let (world, mut first) = (World::new(3), terms(0..3, 3));
+    let world = World::new(3);
+    let mut first = terms(0..3, 3);
     change(&mut first);
     let id = world.create(first);
     settle().await;
@@ -142,7 +143,8 @@ async fn p22_an_old_copy_of_the_ledger_does_not_bring_an_erased_record_back() {
 async fn p22_the_database_from_before_an_erasure_is_useless_with_the_keys_from_after_it() {
     let (mut world, id, erased) = with_record(|_| ()).await;
     let kept = world.write(0, id, "kept").await;
-    let (before, height) = (world.sites[1].image(), world.chain.height());
+    let before = world.sites[1].image();
+    let height = world.chain.height();
     world.erase(0, id, erased).await;
     settle().await;
     let mut mixed = before.clone();

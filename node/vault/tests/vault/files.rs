@@ -47,7 +47,8 @@ async fn p21_the_files_are_private_and_contain_no_name_value_or_seed() {
         PrivatePut::new(id, Fields::from_iter([("marker-of-a-name", "marker-of-a-value")]), account(0));
     let record = world.commit(world.vault(0).put(call).await.unwrap());
     let seed = *world.vault(1).get_contents(PrivateGet::new(id, record)).await.unwrap().1.unwrap().seed();
-    let (image, directory) = (world.sites[1].image(), world.sites[1].settings.directory.clone());
+    let image = world.sites[1].image();
+    let directory = world.sites[1].settings.directory.clone();
     let contains = |wanted: &[u8]| {
         image
             .values()
@@ -91,7 +92,8 @@ async fn a_vault_refuses_files_that_do_not_belong_together_or_have_a_newer_forma
     let (mut world, id) = World::with_collection(2, 2, 2).await;
     world.write(0, id, "1").await;
     world.sites[0].stop().await;
-    let (image, keys) = (world.sites[0].image(), OsStr::new(KEYS));
+    let image = world.sites[0].image();
+    let keys = OsStr::new(KEYS);
     for wrong in [Vec::new(), image[keys][..63].to_vec(), world.sites[1].image()[keys].clone()] {
         fs::write(world.sites[0].settings.directory.join(keys), wrong).unwrap();
         assert!(start_error(&mut world, 0).contains("`record-keys`"));
@@ -210,7 +212,8 @@ async fn a_record_with_a_damaged_key_is_kept_until_it_is_erased() {
         world.sites[0].restart_from(&image).await;
         settle().await;
         assert_eq!(world.state(0, id, record).await, state);
-        let (figures, missing) = (world.vault(0).figures(), u64::from(state == RecordState::NotFetched));
+        let figures = world.vault(0).figures();
+        let missing = u64::from(state == RecordState::NotFetched);
         assert_eq!((figures.stored, figures.missing), (1 - missing, missing));
     }
     world.erase(0, id, record).await;

@@ -54,7 +54,8 @@ async fn a_vault_survives_mutated_requests_and_serves_no_stranger() {
     assert!(!responses.iter().any(|response| matches!(response, Response::Refused(_))), "{responses:?}");
 
     let runs = std::env::var("QUORATE_FUZZ_RUNS").map_or(DEFAULT_RUNS, |text| text.parse().unwrap());
-    let (mut random, mut accepted) = (StdRng::seed_from_u64(1), 0);
+    let mut random = StdRng::seed_from_u64(1);
+    let mut accepted = 0;
     for run in 0..runs {
         canonical::<Response>(&mutate(&encode(&responses[run % responses.len()]), &mut random));
         let bytes = mutate(&encode(&requests[run % requests.len()]), &mut random);

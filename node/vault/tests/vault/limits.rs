@@ -130,7 +130,8 @@ async fn four_reads_run_at_a_time_and_the_1025th_call_is_refused() {
 async fn clients_write_at_most_16_mib_at_a_time() {
     let (world, id) = World::with_collection(1, 1, 1).await;
     // These writes hold their share until they are dropped, although the vault refuses them.
-    let (vault, unknown) = (world.vault(0), CollectionId([1; 32]));
+    let vault = world.vault(0);
+    let unknown = CollectionId([1; 32]);
     let mut writes =
         begin(4, || vault.put(PrivatePut::new(unknown, fields(vec![0; (4 << 20) - 100]), account(0))));
     assert_eq!(world.put(0, id, vec![0; 401]).await, Err(VaultError::Busy));
@@ -169,7 +170,8 @@ async fn a_round_runs_256_jobs_before_it_applies_new_blocks() {
     let (world, _) = World::with_collection(1, 1, 1).await;
     // No tick may be among the jobs.
     tokio::time::sleep(Duration::from_millis(7)).await;
-    let (vault, before) = (world.vault(0), world.chain.height());
+    let vault = world.vault(0);
+    let before = world.chain.height();
     let status = || {
         let chain = Arc::clone(&world.chain);
         vault.status(PrivateStatus::default(), move |_| {
@@ -212,7 +214,9 @@ async fn a_page_has_1000_records_and_a_search_examines_5000() {
     // The entries are forged, because writing this many records would take seconds.
     for number in 1..=5_001_u64 {
         let record = Commitment(std::array::from_fn(|index| number.to_le_bytes()[index % 8]));
-        let (writer, time_ms, none) = (organisation(0), TimestampMs(0), Commitment::NONE);
+        let writer = organisation(0);
+        let time_ms = TimestampMs(0);
+        let none = Commitment::NONE;
         let entry = RecordEntry {
             number,
             previous: none,

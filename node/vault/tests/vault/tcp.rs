@@ -73,11 +73,14 @@ async fn put(
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn p16_members_exchange_records_over_tcp_and_refuse_a_strangers_connection() {
-    let (addresses, directory) = (free_addresses(), scratch_directory());
+    let addresses = free_addresses();
+    let directory = scratch_directory();
     let path = |name: &str| directory.path().join(name);
     // The stranger's own copy of the chain has a collection with the first member, so its vault keeps dialling.
-    let (world, fork) = (chain_with(&addresses), chain_with(&addresses));
-    let (id, strangers) = (world.create(terms(0..2, 2)), fork.create(terms([0, 2], 2)));
+    let world = chain_with(&addresses);
+    let fork = chain_with(&addresses);
+    let id = world.create(terms(0..2, 2));
+    let strangers = fork.create(terms([0, 2], 2));
     // A failed start releases its port at once.
     std::fs::write(path("no directory"), "").unwrap();
     assert!(try_start(&world, 0, &path("no directory"), addresses[0]).await.is_err());
@@ -118,10 +121,13 @@ async fn vaults_that_cannot_dial_each_other_exchange_records_through_a_relay() {
     let address = free.find(|address| TcpListener::bind(address).is_ok()).unwrap();
     // No vault answers at the published addresses.
     let closed = TcpListener::bind(ANY_PORT).unwrap();
-    let (world, directory) = (chain_with(&[closed.local_addr().unwrap(); 2]), scratch_directory());
-    let (id, key) = (world.create(terms(0..2, 2)), vault_key(5));
+    let world = chain_with(&[closed.local_addr().unwrap(); 2]);
+    let directory = scratch_directory();
+    let id = world.create(terms(0..2, 2));
+    let key = vault_key(5);
     let relay = VaultRelay::listen(&key, world.chain.id, address).await.unwrap();
-    let (node, organisations) = (Node::new(&world.chain), [organisation(0), organisation(1)]);
+    let node = Node::new(&world.chain);
+    let organisations = [organisation(0), organisation(1)];
     let exchange = async {
         let mut vaults = Vec::new();
         for index in 0..2 {
@@ -150,7 +156,8 @@ async fn vaults_that_cannot_dial_each_other_exchange_records_through_a_relay() {
 
 #[tokio::test]
 async fn a_vault_whose_port_is_taken_releases_its_files() {
-    let (world, directory) = (World::new(0), scratch_directory());
+    let world = World::new(0);
+    let directory = scratch_directory();
     let taken = TcpListener::bind(ANY_PORT).unwrap();
     assert!(try_start(&world, 0, directory.path(), taken.local_addr().unwrap()).await.is_err());
     start(&world, 0, directory.path(), ANY_PORT).await.stop().await;
@@ -159,7 +166,8 @@ async fn a_vault_whose_port_is_taken_releases_its_files() {
 #[tokio::test]
 async fn a_vault_that_is_dropped_with_a_full_queue_releases_its_files_although_a_handle_remains() {
     let published = TcpListener::bind(ANY_PORT).unwrap();
-    let (world, directory) = (chain_with(&[published.local_addr().unwrap()]), scratch_directory());
+    let world = chain_with(&[published.local_addr().unwrap()]);
+    let directory = scratch_directory();
     world.create(terms(0..1, 1));
     let running = start(&world, 0, directory.path(), ANY_PORT).await;
     let vault = running.vault();

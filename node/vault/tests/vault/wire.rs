@@ -37,7 +37,9 @@ fn check<T: BorshSerialize + BorshDeserialize + PartialEq + Debug>(value: T, exp
 
 #[test]
 fn requests_have_these_bytes() {
-    let (collection, commitment, actor) = (COLLECTION, RECORD, AccountId([0xac; 32]));
+    let collection = COLLECTION;
+    let commitment = RECORD;
+    let actor = AccountId([0xac; 32]);
     let claim =
         StorageClaim { collection, version: 2, commitment, actor, replaces: None, until_ms: TimestampMs(9) };
     for (contents, bytes) in [(None, "00"), (Payload::of(b"ab"), "01 02000000 6162")] {

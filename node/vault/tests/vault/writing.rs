@@ -201,7 +201,8 @@ async fn p8_a_vault_refuses_to_replace_a_record_that_is_not_current() {
 async fn p19_a_pending_record_stays_until_a_block_is_later_than_all_its_receipts() {
     let (world, id) = World::with_collection(2, 2, 2).await;
     let early = offer(&world, 0, id, &contents("1"));
-    let (record, mut late) = (early.claim.commitment, early.clone());
+    let record = early.claim.commitment;
+    let mut late = early.clone();
     late.claim.until_ms.0 += 60_000;
     for one in [late, early] {
         assert!(matches!(send(&world, 0, 1, one).await, Response::Receipt(_)));

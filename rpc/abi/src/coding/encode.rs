@@ -35,7 +35,8 @@ fn length(number: usize) -> [u8; 32] {
 fn join(parts: Vec<(bool, Vec<u8>)>) -> Vec<u8> {
     let heads: usize =
         parts.iter().map(|(is_dynamic, bytes)| if *is_dynamic { 32 } else { bytes.len() }).sum();
-    let (mut head, mut tail) = (Vec::new(), Vec::new());
+    let mut head = Vec::new();
+    let mut tail = Vec::new();
     for (is_dynamic, bytes) in parts {
         if is_dynamic {
             head.extend(length(heads + tail.len()));
@@ -131,7 +132,8 @@ fn composite(text: &str) -> Option<Value> {
 
 /// Finds the first comma outside of brackets and quotes, or else the end.
 fn part_end(text: &str) -> Option<usize> {
-    let (mut at, mut depth) = (0, 0_usize);
+    let mut at = 0;
+    let mut depth = 0_usize;
     while let Some(byte) = text.as_bytes().get(at) {
         match byte {
             b',' if depth == 0 => break,

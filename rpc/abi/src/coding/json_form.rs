@@ -74,7 +74,8 @@ pub(super) fn write(item: &Item) -> Value {
 
 fn write_params(params: &[Param], is_event: bool) -> Value {
     let one = |param: &Param| {
-        let (mut json, mut base) = (json!({ "name": param.name }), &param.kind);
+        let mut json = json!({ "name": param.name });
+        let mut base = &param.kind;
         while let Type::Array(element, _) = base {
             base = element;
         }

@@ -90,7 +90,8 @@ impl Type {
     /// Applies array suffixes such as `[2][]`.
     pub(super) fn with_suffixes(mut self, suffixes: &str) -> Result<Self, AbiError> {
         let malformed = || AbiError::new(format!("{} is not a valid array size", quoted(suffixes)));
-        let (mut rest, mut depth) = (suffixes, self.depth());
+        let mut rest = suffixes;
+        let mut depth = self.depth();
         while !rest.is_empty() && depth <= TYPE_DEPTH_MAX {
             let (digits, after) =
                 rest.strip_prefix('[').and_then(|rest| rest.split_once(']')).ok_or_else(malformed)?;

@@ -162,7 +162,8 @@ impl Layout {
     }
 
     fn evaluate(&self, path: &str, known: &[(Word, Word)]) -> Result<(Variable, Vec<Word>), AbiError> {
-        let (mut reader, parsed) = (Reader::new(&self.types, known), path::parse(path)?);
+        let mut reader = Reader::new(&self.types, known);
+        let parsed = path::parse(path)?;
         let (place, kind, value) = reader.read(&self.variables, &parsed)?;
         let (_, _, value_types) =
             Reader::new(&self.types, known).of_types().read(&self.variables, &parsed)?;
@@ -172,7 +173,9 @@ impl Layout {
                 quoted(path)
             )));
         }
-        let (path, kind, assumption) = (path.to_owned(), kind.to_owned(), self.assumption);
+        let path = path.to_owned();
+        let kind = kind.to_owned();
+        let assumption = self.assumption;
         Ok((
             Variable { path, kind, slot: place.slot, offset: place.offset, value, value_types, assumption },
             reader.needed,

@@ -229,8 +229,8 @@ impl<'a> Reader<'a> {
     fn bytes(&mut self, place: Place<'_>) -> Result<Vec<u8>, AbiError> {
         let length = self.byte_length(place)?;
         self.spend(length)?;
-        let (mut slot, mut bytes) =
-            (if length < 32 { place.slot } else { Word::keccak(&place.slot.0) }, Vec::new());
+        let mut slot = if length < 32 { place.slot } else { Word::keccak(&place.slot.0) };
+        let mut bytes = Vec::new();
         while bytes.len() < length {
             bytes.extend(self.load(slot)?.unwrap_or_default().0);
             slot = number::add(slot, Word::from(1));

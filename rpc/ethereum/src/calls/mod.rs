@@ -95,7 +95,8 @@ fn lowest_gas(simulation: &Simulation<'_>) -> Result<u64> {
     let intrinsic = intrinsic_gas(call.input, call.to.is_none(), &call.access_list);
     let is_plain = first.gas_spent == intrinsic;
     let mut guess = if is_plain { first.gas_spent } else { (first.gas_spent + CALL_STIPEND) * 64 / 63 };
-    let (mut too_low, mut enough) = (first.gas_spent.saturating_sub(1), call.gas);
+    let mut too_low = first.gas_spent.saturating_sub(1);
+    let mut enough = call.gas;
     while enough.saturating_sub(too_low) > enough / ESTIMATE_PRECISION {
         guess = guess.min(too_low.midpoint(enough));
         if suffices(guess)? {
@@ -142,7 +143,8 @@ pub(crate) async fn fill_transaction(
     client: IpAddr,
     request: CallRequest,
 ) -> Result<Value> {
-    let (given, chain_id) = (request.transaction.clone(), context.chain.chain_id()?);
+    let given = request.transaction.clone();
+    let chain_id = context.chain.chain_id()?;
     let kind = match given.r#type {
         Some(Quantity(kind @ 0..=2)) => kind,
         Some(_) => return Err(Error::rejected("transaction type not supported")),

@@ -38,7 +38,8 @@ impl TransactionRequest {
     }
 
     pub(super) fn call(&self, gas: u64) -> Call<'_> {
-        let (sender, value) = (self.from.unwrap_or_default(), self.value.unwrap_or_default().0);
+        let sender = self.from.unwrap_or_default();
+        let value = self.value.unwrap_or_default().0;
         let mut call = Call::new(sender, self.to, value, gas, self.input());
         call.nonce = self.nonce.map(|nonce| nonce.0);
         let entries = self.access_list.iter().flatten();

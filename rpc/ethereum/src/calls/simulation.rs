@@ -49,7 +49,8 @@ impl<'a> Simulation<'a> {
         request: &'a CallRequest,
         deadline: Deadline,
     ) -> Result<Self> {
-        let (parameters, mut state) = (view.state.parameters()?, Overlay::new(view.state, deadline));
+        let parameters = view.state.parameters()?;
+        let mut state = Overlay::new(view.state, deadline);
         let mut environment = environment(context, view, request, &parameters, &mut state)?;
         if let Some(limit) = &request.limit {
             state.hide_other_balances(limit, &context.chain.reader);

@@ -166,7 +166,8 @@ impl Chain {
         block: &CommittedBlock,
         detail: Detail,
     ) -> Result<BlockObject> {
-        let (header, summary) = (&block.block.header, self.summaries.of(block));
+        let header = &block.block.header;
+        let summary = self.summaries.of(block);
         let transactions = match detail {
             Detail::Header => None,
             Detail::Hashes => Some(json(&summary.hashes)?),

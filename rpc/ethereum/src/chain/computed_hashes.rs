@@ -41,7 +41,8 @@ mod tests {
 
     #[test]
     fn the_least_recently_used_hash_is_forgotten() {
-        let (hashes, hash) = (ComputedHashes::default(), |n: u64| Word::from(u128::from(n)));
+        let hashes = ComputedHashes::default();
+        let hash = |n: u64| Word::from(u128::from(n));
         let last = COMPUTED_HASHES_MAX as u64;
         (0..last).for_each(|n| hashes.remember(hash(n), Height(n)));
         assert_eq!(hashes.height_of(hash(0)), Some(Height(0)));

@@ -67,7 +67,8 @@ impl Filters {
         getrandom::fill(&mut id.0[16..]).map_err(Error::internal)?;
         // Some libraries treat an id as bytes and others as a number, so it must not start with a zero.
         id.0[16] |= 0x80;
-        let (mut table, now) = (self.table(), Instant::now());
+        let mut table = self.table();
+        let now = Instant::now();
         table.retain(|_, installed| installed.expiry > now);
         let own = table.values().filter(|installed| installed.client == client).count();
         if table.len() >= FILTERS_MAX || own >= FILTERS_MAX / 2 {
@@ -86,7 +87,8 @@ impl Filters {
 
     /// Returns a filter and extends its lifetime.
     fn get(&self, id: BigQuantity) -> Result<SharedFilter> {
-        let (mut table, now) = (self.table(), Instant::now());
+        let mut table = self.table();
+        let now = Instant::now();
         let installed =
             table.get_mut(&id.0).filter(|installed| installed.expiry > now).ok_or_else(not_found)?;
         installed.expiry = now + FILTER_LIFETIME;
@@ -109,10 +111,12 @@ impl Filters {
         client: IpAddr,
         id: BigQuantity,
     ) -> Result<Json> {
-        let (filter, shared) = (self.get(id)?, Arc::clone(context));
+        let filter = self.get(id)?;
+        let shared = Arc::clone(context);
         match &mut *filter.lock().await {
             Filter::Logs(criteria, position) => {
-                let (criteria, start) = (Arc::clone(criteria), *position);
+                let criteria = Arc::clone(criteria);
+                let start = *position;
                 let job =
                     move |deadline| new_logs(&shared.chain, &criteria, start, Budget::of_query(deadline));
                 let (logs, end) = context.log_queries.run(client, job).await?;

@@ -59,7 +59,8 @@ struct Scan<'a> {
 impl Scan<'_> {
     /// Collects the logs up to the block `last`, or until the budget is used. It always makes progress.
     fn run(&mut self, chain: &Chain, last: Height) -> Result<()> {
-        let (index, (addresses, topics)) = (chain.index(last), self.criteria.indexed_values());
+        let index = chain.index(last);
+        let (addresses, topics) = self.criteria.indexed_values();
         // Each value costs a lookup, which does not pay for the few new blocks of a filter or subscription.
         let is_long = last.0.saturating_sub(self.position.height.0) > (addresses.len() + topics.len()) as u64;
         let mut candidates = is_long.then(|| index.log_blocks(addresses, topics)).flatten();
@@ -84,7 +85,8 @@ impl Scan<'_> {
 
     /// Collects the remaining matching logs of a block. Returns `false` if one of them exceeds the budget.
     fn finish_block(&mut self, block: &CommittedBlock) -> Result<bool> {
-        let (start, mut place) = (self.position.log_index, None);
+        let start = self.position.log_index;
+        let mut place = None;
         for one in shown(block).filter(|one| one.first_log_index + one.log_count > start) {
             let mut hash = None;
             for (log, index) in one.logs().zip(one.first_log_index..) {
@@ -147,7 +149,8 @@ fn query(chain: &Chain, criteria: &Criteria, deadline: Deadline) -> Result<Json>
         BlockId::Number(number) => head.height_of(number),
         _ => chain.resolve(head, id)?.ok_or_else(|| Error::rejected("unknown block")),
     };
-    let (first, last) = (height(criteria.from)?, height(criteria.to)?);
+    let first = height(criteria.from)?;
+    let last = height(criteria.to)?;
     let (addresses, topics) = criteria.indexed_values();
     check_range(head, first, last, chain.has_history() && addresses.len() + topics.len() > 0)?;
     let whole_block = Budget { logs: usize::MAX, bytes: usize::MAX, deadline };
@@ -183,7 +186,8 @@ fn check_range(head: Head, first: Height, last: Height, is_indexed: bool) -> Res
 /// Builds the error for an oversized log query. It suggests the range from `first` to the block before `end`,
 /// in the form that indexers parse.
 fn too_large(cause: &str, head: Head, first: Height, end: Height) -> Error {
-    let (from, to) = (head.number_of(first), head.number_of(Height(end.0.saturating_sub(1)).max(first)));
+    let from = head.number_of(first);
+    let to = head.number_of(Height(end.0.saturating_sub(1)).max(first));
     Error::limit(format!("{cause}. Try with this block range [{from:#x}, {to:#x}]"))
         .with_data(serde_json::json!({ "from": Quantity(from), "to": Quantity(to) }))
 }

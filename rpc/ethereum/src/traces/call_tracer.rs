@@ -73,7 +73,8 @@ impl<'a> CallObject<'a> {
 
 /// Numbers the logs of each frame in the order in which they were emitted, starting at `first`.
 fn log_indexes(frames: &[Frame], first: usize) -> Vec<Vec<usize>> {
-    let (mut indexes, mut next) = (vec![Vec::new(); frames.len()], first..);
+    let mut indexes = vec![Vec::new(); frames.len()];
+    let mut next = first..;
     let mut number_until = |frame: usize, position: u32| {
         let rest = frames[frame].logs.iter().skip(indexes[frame].len());
         indexes[frame].extend(next.by_ref().take(rest.take_while(|log| log.position <= position).count()));
@@ -94,7 +95,8 @@ fn log_indexes(frames: &[Frame], first: usize) -> Vec<Vec<usize>> {
 
 /// Returns the tree of frames whose first one is the root. `first_log` is the index in its block of the first log.
 pub(super) fn tree(frames: &[Frame], first_log: usize, config: TracerConfig) -> Result<Json> {
-    let (mut text, mut depth) = (Vec::new(), None);
+    let mut text = Vec::new();
+    let mut depth = None;
     let close = |text: &mut Vec<u8>, levels: u32| {
         text.push(b'}');
         text.extend(b"]}".repeat(levels as usize));
@@ -123,7 +125,8 @@ pub(super) fn tree(frames: &[Frame], first_log: usize, config: TracerConfig) -> 
 /// The root is the frame of its only instruction that runs in the EVM. If it has none or several, or logs
 /// from asset transfers outside the EVM, the root is a frame for the transaction itself.
 pub(super) fn of_transaction(shown: &Shown<'_>, mut view: TraceView) -> Vec<Frame> {
-    let (mut native_logs, mut calls) = (Vec::new(), 0);
+    let mut native_logs = Vec::new();
+    let mut calls = 0;
     for event in shown.receipt.events.iter() {
         if matches!(event, Event::ContractRan { .. }) {
             calls += 1;

@@ -39,7 +39,8 @@ fn render_committed(format: Format, shown: &Shown<'_>, replayed: Replayed) -> Re
 }
 
 pub(crate) async fn transaction(tracer: &Tracer, client: IpAddr, params: &Params<'_>) -> Result<Json> {
-    let (hash, format) = (params.required(0)?, Format::parse(params, 1)?);
+    let hash = params.required(0)?;
+    let format = Format::parse(params, 1)?;
     let job = move |replayer: &Replayer, deadline| {
         let missing = || Error::rejected("transaction not found");
         let (head, record) = replayer.chain.find_by_any_hash(hash)?.ok_or_else(missing)?;
@@ -81,7 +82,8 @@ fn trace_block(replayer: &Replayer, height: Height, format: Format, deadline: De
 }
 
 pub(crate) async fn call(context: &Arc<Context>, client: IpAddr, params: &Params<'_>) -> Result<Json> {
-    let (request, format) = (CallRequest::parse_traced(params)?, Format::parse(params, 2)?);
+    let request = CallRequest::parse_traced(params)?;
+    let format = Format::parse(params, 2)?;
     calls::simulate(context, client, request, move |simulation| {
         let (recorded, opcodes, failure) = simulation.trace(format.opcodes())?;
         let mut frames = frames::convert(recorded, failure.is_some())?;

@@ -52,7 +52,8 @@ fn run(
     if request.address.is_none() {
         environment.mode = ContractMode::Open;
     }
-    let (sender, value) = (request.from.unwrap_or_default(), Word::from(request.value.0));
+    let sender = request.from.unwrap_or_default();
+    let value = Word::from(request.value.0);
     let gas = request.gas.unwrap_or(TRANSACTION_GAS_MAX).min(TRANSACTION_GAS_MAX);
     let call = Call::new(sender, request.address, value, gas, &request.input);
     let run = replayer.evm.run(&Overlay::new(view.state, deadline), &environment, &call);

@@ -34,7 +34,8 @@ async fn parts(explorer: &Explorer) -> Result<Html, ExplorerError> {
 }
 
 fn view(seen: &ConsensusView, tip: &Tip, me: Option<ValidatorIndex>) -> Html {
-    let (present, all) = (seen.present.len(), tip.validators.validators().len());
+    let present = seen.present.len();
+    let all = tip.validators.validators().len();
     let own = match me.map(|me| seen.present.contains(&me)) {
         None => html! { "an observer, which does not vote" },
         Some(true) if !seen.voting => html! { (voting(true)) ", currently for a change of the view" },

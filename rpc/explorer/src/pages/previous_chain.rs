@@ -186,8 +186,8 @@ pub(crate) async fn block(
         .parse()
         .map(Height)
         .map_err(|_| ExplorerError::BadParameters("the block height must be a whole number".to_owned()))?;
-    let (last, from) =
-        (predecessor(&explorer)?.last.height, query.from.unwrap_or(0).try_into().unwrap_or(usize::MAX));
+    let last = predecessor(&explorer)?.last.height;
+    let from = query.from.unwrap_or(0).try_into().unwrap_or(usize::MAX);
     let shared = explorer.clone();
     let render = move |past| block_body(&shared.labels(), &past, last, from);
     let body = read(&explorer, move |history| Ok(history.block(height)?.map(render))).await?;
@@ -200,7 +200,8 @@ fn block_body(
     last: Height,
     from: usize,
 ) -> Html {
-    let (header, height) = (&block.header, block.header.height);
+    let header = &block.header;
+    let height = block.header.height;
     let facts = layout::facts(&[
         ("Hash", full(&block.hash().to_string())),
         ("Parent hash", full(&header.parent.to_string())),
@@ -233,7 +234,8 @@ pub(crate) async fn old_transaction(
     let id: TransactionId = parse_id("id", &id)?;
     let shared = explorer.clone();
     let body = move |PastBlock { block, receipts, .. }| {
-        let (height, at) = (block.header.height, block.header.timestamp_ms);
+        let height = block.header.height;
+        let at = block.header.timestamp_ms;
         let mut all = (0..).zip(block.transactions.into_inner().into_iter().zip(receipts));
         let (index, (transaction, receipt)) = all.find(|(_, (transaction, _))| transaction.id() == id)?;
         Some(transaction::body(

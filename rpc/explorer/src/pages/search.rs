@@ -37,7 +37,8 @@ pub(crate) async fn page(
     UrlQuery(query): UrlQuery<SearchQuery>,
 ) -> Result<Response, PageError> {
     let text = query.q.trim().to_owned();
-    let (sought, shared) = (text.clone(), explorer.clone());
+    let sought = text.clone();
+    let shared = explorer.clone();
     let mut found =
         explorer.read(move |reader| find(reader, &shared.names, &sought, shared.config.search_time)).await?;
     if let (None, Ok(Digest(hash))) = (&found, text.to_ascii_lowercase().parse()) {
@@ -245,7 +246,8 @@ fn by_seat(
     time: Duration,
     is_it: impl Fn(&Validator) -> bool,
 ) -> Result<Option<String>, ExplorerError> {
-    let (began, last) = (Instant::now(), reader.tip().epoch);
+    let began = Instant::now();
+    let last = reader.tip().epoch;
     for epoch in (0..=last.0).rev().map(Epoch) {
         if reader.validators_of(epoch)?.is_some_and(|set| set.validators().iter().any(&is_it)) {
             return Ok(Some(if epoch == last {

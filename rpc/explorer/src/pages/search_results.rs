@@ -73,7 +73,9 @@ impl Results {
             Ok(directory) => directory,
             Err(error) => return self.sections.push(notice("Cannot search the names of accounts", &error)),
         };
-        let (part, shared, is_complete) = (text.to_lowercase(), explorer.clone(), directory.is_complete);
+        let part = text.to_lowercase();
+        let shared = explorer.clone();
+        let is_complete = directory.is_complete;
         let search = move |_: &_| {
             let labels = shared.labels();
             let has_part = |name: &AccountNameView| name.to_string().to_lowercase().contains(&part);

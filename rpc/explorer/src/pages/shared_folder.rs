@@ -93,7 +93,8 @@ pub(crate) async fn page(
     UrlQuery(filters): UrlQuery<Filters>,
 ) -> Result<Html, PageError> {
     let for_listing = filters.clone();
-    let (folder, asked) = (parse_id("folder", &address)?, path.clone());
+    let folder = parse_id("folder", &address)?;
+    let asked = path.clone();
     let look = move |reader: &Reader| {
         let (number, inode, height) = find(reader, folder, &asked)?;
         let is_directory = inode.kind == Kind::Directory;
@@ -195,7 +196,8 @@ fn file(
     inode: &Inode,
     height: Height,
 ) -> Result<Html, ExplorerError> {
-    let (contents, path) = (&inode.contents, path.to_string());
+    let contents = &inode.contents;
+    let path = path.to_string();
     let rows = [
         (
             "Size",

@@ -296,7 +296,8 @@ fn movements(labels: &Labels<'_>, statement: &Statement, slice: &Slice<'_>) -> H
         ]
     };
     let before = |line: &Line| {
-        let (after, moved) = (line.balance.0, line.amount.0);
+        let after = line.balance.0;
+        let moved = line.amount.0;
         Amount(if line.credit { after.saturating_sub(moved) } else { after.saturating_add(moved) })
     };
     let top = if slice.is_first {

@@ -124,7 +124,8 @@ fn origin(
     at: Option<TimestampMs>,
     link: fn(Height) -> Html,
 ) -> Html {
-    let (transaction, body) = (&record.transaction, record.transaction.body());
+    let transaction = &record.transaction;
+    let body = record.transaction.body();
     let is_carrier = |key: &PublicKey| steps.carried_for.is_some() && AccountId::from(*key) == body.account;
     let signers = transaction.signers().filter(|key| !is_carrier(key));
     let mut rows = vec![

@@ -51,7 +51,8 @@ async fn parts(explorer: &Explorer) -> Result<Html, ExplorerError> {
 }
 
 fn epoch(tip: &Tip) -> Html {
-    let (set, quorum) = (&tip.validators, tip.validators.quorum());
+    let set = &tip.validators;
+    let quorum = tip.validators.quorum();
     let size = html! {
         (quorum.q()) " of " (count(set.validators().len(), "validator")) " must sign each block. The chain tolerates "
         (count(quorum.f(), "faulty validator")) "."
@@ -73,7 +74,8 @@ fn participation(tip: &Tip, blocks: &[BlockSigners], sets: &ValidatorSets) -> Ht
     }
     let row = |seat: &Validator| {
         // Match validators by identity key, because their other keys and their index can change.
-        let (mut signed, mut proposed) = (Vec::new(), 0);
+        let mut signed = Vec::new();
+        let mut proposed = 0;
         for run in blocks.chunk_by(|one, other| one.epoch == other.epoch) {
             let Some((index, _)) = sets.get(&run[0].epoch).and_then(|set| set.seat_of(seat.identity)) else {
                 break;

@@ -141,7 +141,8 @@ impl Transport for Route<'_> {
 /// Logs a warning about an uncommitted transaction after `TELL_AFTER`, unless the returned guard is dropped
 /// first.
 fn tell_later(transaction: &Transaction) -> mpsc::Sender<()> {
-    let ((done, waits), id) = (mpsc::channel::<()>(), transaction.id());
+    let (done, waits) = mpsc::channel::<()>();
+    let id = transaction.id();
     apart(move || {
         if waits.recv_timeout(TELL_AFTER) == Err(mpsc::RecvTimeoutError::Timeout) {
             tracing::warn!(

@@ -39,7 +39,8 @@ impl Writers {
         trusted: LightClient,
         patience: Duration,
     ) -> Result<AccountId> {
-        let (nodes, first_key) = (Nodes::new(nodes, trusted, patience)?, SecretKey::generate());
+        let nodes = Nodes::new(nodes, trusted, patience)?;
+        let first_key = SecretKey::generate();
         let account = AccountId::from(first_key.public());
         let keys = List::new(self.keys.iter().map(|key| AccountKey { key: *key, weight: 1 }).collect());
         let steps = Folder::first_change_for(recipients)?;
@@ -64,7 +65,8 @@ impl Writers {
 
 impl Nodes {
     fn transact(&self, key: &SecretKey, instructions: &[Instruction], otherwise: &str) -> Result<()> {
-        let (account, deadline) = (AccountId::from(key.public()), Instant::now() + self.patience);
+        let account = AccountId::from(key.public());
+        let deadline = Instant::now() + self.patience;
         let failed = |why: &dyn std::fmt::Display| FileError::Node(format!("{otherwise}: {why}"));
         while Instant::now() < deadline {
             let found = self.once(|node| node.client.account(account)).map_err(|error| failed(&error))?;

@@ -39,8 +39,9 @@ impl Nodes {
     fn attestations(&self, challenge: Digest) -> mpsc::Receiver<(usize, SignedAttestation)> {
         let (answer, answers) = mpsc::channel();
         for (place, node) in self.all.iter().enumerate() {
-            let (answer, client, attesting) =
-                (answer.clone(), node.client.clone(), Arc::clone(&node.attesting));
+            let answer = answer.clone();
+            let client = node.client.clone();
+            let attesting = Arc::clone(&node.attesting);
             if Arc::strong_count(&attesting) <= UNANSWERED {
                 apart(move || {
                     if let Ok(signed) = client.ask(&AttestSettled { challenge }) {
@@ -73,11 +74,13 @@ impl Chain {
     }
 
     fn has_reached_quorum(&self) -> bool {
-        let (challenge, trusted, mut reached) =
-            (Digest(rand::random()), self.nodes.trusted(), BTreeSet::new());
+        let challenge = Digest(rand::random());
+        let trusted = self.nodes.trusted();
+        let mut reached = BTreeSet::new();
         let Ok(set) = trusted.validators(trusted.epoch()) else { return false };
         for (place, signed) in self.nodes.attestations(challenge) {
-            let (node, attested) = (&self.nodes.all[place], signed.attestation);
+            let node = &self.nodes.all[place];
+            let attested = signed.attestation;
             if attested.epoch > trusted.epoch() {
                 // Learn the new validator set for the next attempt.
                 let _ = self.nodes.verifying(node, VerifyingClient::learn_all);

@@ -99,12 +99,19 @@ impl Chain {
     /// Fails if the account is not a shared folder, or if the nodes cannot provide what the settings require.
     pub fn open(settings: Settings) -> Result<Arc<Self>> {
         let Settings { folder, nodes, trusted, keys, strict, patience } = settings;
-        let (nodes, cache, sender) =
-            (Nodes::new(nodes, trusted, patience)?, Mutex::default(), Sender::default());
+        let nodes = Nodes::new(nodes, trusted, patience)?;
         let standing = Mutex::new(Standing { signers: Err(FileError::NotWriter), space: Space::default() });
         let transaction_bytes_max = AtomicUsize::new(TRANSACTION_BYTES_BEFORE_V3);
-        let chain =
-            Arc::new(Self { folder, nodes, keys, strict, cache, standing, sender, transaction_bytes_max });
+        let chain = Arc::new(Self {
+            folder,
+            nodes,
+            keys,
+            strict,
+            cache: Mutex::default(),
+            standing,
+            sender: Sender::default(),
+            transaction_bytes_max,
+        });
         let (height, mark) = chain.nodes.once(|node| chain.proven(node, &[Key::Mark]))?;
         if !matches!(&mark[..], [Some(mark)] if mark.value == MARK || mark.value == MARK_ENCRYPTED) {
             return Err(FileError::Node(format!(
@@ -297,7 +304,8 @@ impl Store for Chain {
     }
 
     fn earlier_chunks(&self, wanted: &[(Key, Digest)]) -> Result<Vec<Option<Vec<u8>>>> {
-        let (mut found, floor) = (vec![None; wanted.len()], lock(&self.cache).floor());
+        let mut found = vec![None; wanted.len()];
+        let floor = lock(&self.cache).floor();
         // Nodes keep the latest 32 states by default.
         for height in [1, 2, 4, 8, 16, 30].map(|back| Height(floor.0.saturating_sub(back))) {
             found = fill(found.into_iter().map(|bytes| bytes.map(Some)).collect(), wanted, |some| {

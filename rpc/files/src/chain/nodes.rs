@@ -38,7 +38,8 @@ impl Node {
     /// As [`Client::with_access`].
     pub fn new(url: &str, access: Access) -> Result<Self, ClientError> {
         let client = Client::with_access(url, access)?;
-        let (client, for_commits) = (client.within(READ_TIMEOUT)?, client.within(COMMIT_TIMEOUT)?);
+        let for_commits = client.within(COMMIT_TIMEOUT)?;
+        let client = client.within(READ_TIMEOUT)?;
         Ok(Self {
             url: url.to_owned(),
             client,
@@ -120,7 +121,8 @@ impl Nodes {
         &self,
         mut call: impl FnMut(&Node) -> Result<T, ClientError>,
     ) -> Result<T, Failures> {
-        let (first, mut failures) = (self.current(), Vec::new());
+        let first = self.current();
+        let mut failures = Vec::new();
         for place in (first..).take(self.all.len()).map(|place| place % self.all.len()) {
             let node = &self.all[place];
             match call(node) {

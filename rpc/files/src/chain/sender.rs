@@ -73,7 +73,8 @@ impl Chain {
         let mut turn = lock(&self.sender.turn);
         let before = lock(&self.cache).floor();
         while Instant::now() < deadline && !changes.is_empty() {
-            let (known, mut reserved) = (turn.next.take(), Vec::new());
+            let known = turn.next.take();
+            let mut reserved = Vec::new();
             let (transactions, sender) = match turn.unsettled.take_if(|(sent, _)| sent == changes) {
                 Some((_, transactions)) => (transactions, None),
                 None => {
@@ -123,7 +124,8 @@ impl Chain {
         deadline: Instant,
         may_exist: bool,
     ) -> Result<Vec<Option<Executed>>> {
-        let (mut all, mut required) = (Vec::<Option<Executed>>::new(), BTreeSet::new());
+        let mut all = Vec::<Option<Executed>>::new();
+        let mut required = BTreeSet::new();
         let mut later_success = None;
         for (place, change) in changes.iter().enumerate().rev() {
             // A part of an upload needs no proof of its own if a later success has required the slot that it wrote.

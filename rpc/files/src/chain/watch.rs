@@ -18,7 +18,8 @@ use std::time::Duration;
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 
 pub(super) fn start(chain: &Arc<Chain>, height: Height) -> std::io::Result<()> {
-    let (listener, looker) = (Arc::downgrade(chain), Arc::downgrade(chain));
+    let listener = Arc::downgrade(chain);
+    let looker = Arc::downgrade(chain);
     Builder::new().name("events".into()).spawn(move || listen(&listener, height))?;
     let look = move || {
         sleep(LOOK_EVERY);

@@ -94,7 +94,8 @@ impl DavFile for Download {
 
     fn read_bytes(&mut self, count: usize) -> FsFuture<'_, Bytes> {
         async move {
-            let (handle, position) = (Arc::clone(&self.handle), self.position);
+            let handle = Arc::clone(&self.handle);
+            let position = self.position;
             let bytes = self.request.run(move |_| handle.read(position, count)).await?;
             self.position += bytes.len() as u64;
             // The library would send zeros for what is missing.
@@ -135,7 +136,9 @@ pub(super) struct Put {
 
 impl Put {
     pub(super) fn begin(request: Request, upload: Upload, options: &OpenOptions) -> Box<dyn DavFile> {
-        let (upload, appends, announced) = (Some(upload), options.append, options.size);
+        let upload = Some(upload);
+        let appends = options.append;
+        let announced = options.size;
         Box::new(Self { request, upload, appends, position: 0, announced, received: 0, done: None })
     }
 }

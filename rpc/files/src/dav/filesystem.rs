@@ -56,7 +56,8 @@ impl Request {
 
 /// Lists a directory's names with their attributes. Entries that are removed in the meantime are left out.
 pub(super) fn listing(relay: &Relay, directory: InodeNumber) -> Result<Vec<(Name, Attributes)>> {
-    let (folder, children) = (relay.folder(), relay.folder().list(directory)?);
+    let folder = relay.folder();
+    let children = relay.folder().list(directory)?;
     let mut all = Vec::new();
     for some in children.chunks(1024) {
         folder.foresee(some);
@@ -113,7 +114,8 @@ impl DavFileSystem for Request {
             });
         }
         self.named(path, move |request, place| {
-            let (relay, conditions) = (&request.relay, request.conditions()?);
+            let relay = &request.relay;
+            let conditions = request.conditions()?;
             match (relay.number(place.directory, &place.name)?.is_some(), options.create, options.create_new)
             {
                 (true, _, true) => return Err(FileError::Exists),

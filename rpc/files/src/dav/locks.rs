@@ -109,9 +109,11 @@ impl DavLockSystem for Request {
         is_shared: bool,
         is_deep: bool,
     ) -> LsFuture<'_, Result<DavLock, DavLock>> {
-        let (owner, asked) = (owner.map(owner_text).unwrap_or_default(), path.clone());
+        let owner = owner.map(owner_text).unwrap_or_default();
+        let asked = path.clone();
         let taken = self.with_names(path, move |request, names| {
-            let (is_deep, ends_ms) = (is_deep && request.is_directory(names), end_of(timeout));
+            let is_deep = is_deep && request.is_directory(names);
+            let ends_ms = end_of(timeout);
             let lease = Lease {
                 token: rand::random(),
                 path: joined(names),
@@ -147,7 +149,8 @@ impl DavLockSystem for Request {
         token: &str,
         timeout: Option<Duration>,
     ) -> LsFuture<'_, Result<DavLock, ()>> {
-        let (token, asked) = (token.to_owned(), path.clone());
+        let token = token.to_owned();
+        let asked = path.clone();
         let renewed = self.with_names(path, move |request, names| {
             let Some(lease) = request.lease(names, &token)? else { return Ok(None) };
             let lease = Lease { ends_ms: end_of(timeout), ..lease };
@@ -166,8 +169,8 @@ impl DavLockSystem for Request {
         is_deep: bool,
         tokens: &[String],
     ) -> LsFuture<'_, Result<(), DavLock>> {
-        let (tokens, asked): (Vec<_>, _) =
-            (tokens.iter().filter_map(|text| parse_token(text)).collect(), path.clone());
+        let tokens: Vec<_> = tokens.iter().filter_map(|text| parse_token(text)).collect();
+        let asked = path.clone();
         let rival = self.with_names(path, move |request, names| {
             let folder = request.relay.folder();
             if is_condition {
@@ -190,10 +193,9 @@ impl DavLockSystem for Request {
     }
 
     fn discover(&self, path: &DavPath) -> LsFuture<'_, Vec<DavLock>> {
-        let (all, asked) = (
-            self.with_names(path, |request, names| request.relay.folder().leases(&joined(names), false)),
-            path.clone(),
-        );
+        let all =
+            self.with_names(path, |request, names| request.relay.folder().leases(&joined(names), false));
+        let asked = path.clone();
         all.map(move |all| all.iter().flatten().map(|lease| shown(lease, &asked)).collect()).boxed()
     }
 
@@ -203,7 +205,8 @@ impl DavLockSystem for Request {
         let names = names(path).ok().filter(|names| *names == self.names);
         let released = self.run(move |request| {
             let (Some(names), folder) = (names, request.relay.folder()) else { return Ok(()) };
-            let (path, mut released) = (joined(&names), Ok::<_, FileError>(()));
+            let path = joined(&names);
+            let mut released = Ok::<_, FileError>(());
             for lease in folder.leases(&path, request.is_directory(&names)).unwrap_or_default() {
                 released = released.and_then(|()| {
                     if lease.path.starts_with(&path) { folder.release_lease(&lease) } else { Ok(()) }

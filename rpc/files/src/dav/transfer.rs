@@ -25,7 +25,8 @@ impl Facts {
             Err(FileError::NotFound) => None,
             target => Some(target?),
         };
-        let (conditions, is_directory) = (self.conditions()?, |one: &Attributes| one.kind == Kind::Directory);
+        let conditions = self.conditions()?;
+        let is_directory = |one: &Attributes| one.kind == Kind::Directory;
         if self.method == "MOVE" {
             return self.replace(self.place(&self.names)?, &source, &place, target, conditions);
         } else if source.kind == Kind::File && target.is_none_or(|target| target.kind == Kind::File) {
@@ -79,7 +80,9 @@ impl Facts {
 
     /// Copies an inode with everything below it to a free name, and returns the copy's inode.
     fn copy_tree(&self, source: InodeNumber, to: &Place) -> Result<InodeNumber> {
-        let (folder, mut waiting, mut top) = (self.relay.folder(), vec![(source, to.clone())], None);
+        let folder = self.relay.folder();
+        let mut waiting = vec![(source, to.clone())];
+        let mut top = None;
         while let Some((number, place)) = waiting.pop() {
             let Attributes { kind, mode, .. } = folder.attributes(number)?;
             let copy = if kind == Kind::Directory {

@@ -28,7 +28,8 @@ impl Batch {
     /// Appends a change, unless the result would not fit into a transaction of `bytes_max` bytes, or its
     /// conditions contradict the earlier steps. An empty batch accepts a change of any size.
     pub(super) fn try_add(&mut self, change: &Change, bytes_max: usize) -> bool {
-        let (mut steps, mut after) = (self.steps.clone(), self.after.clone());
+        let mut steps = self.steps.clone();
+        let mut after = self.after.clone();
         for step in change {
             match step {
                 Step::Require(key, wanted) => match after.insert(*key, *wanted) {

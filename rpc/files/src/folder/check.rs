@@ -33,7 +33,8 @@ impl Folder {
     /// # Errors
     /// Fails if no node responds. Damage is listed in the report and is not an error.
     pub fn check(&self, mut progress: impl FnMut(&Report)) -> Result<Report> {
-        let (mut report, mut all) = (Report::default(), blake3::Hasher::new());
+        let mut report = Report::default();
+        let mut all = blake3::Hasher::new();
         let mut seen = HashSet::from([InodeNumber::ROOT]);
         let mut waiting = vec![(String::new(), InodeNumber::ROOT)];
         while let Some((above, directory)) = waiting.pop() {

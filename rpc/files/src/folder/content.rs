@@ -67,7 +67,8 @@ impl Content {
         } else if data.is_empty() {
             return Ok(());
         }
-        let (start, end) = (offset as usize, offset as usize + data.len());
+        let start = offset as usize;
+        let end = offset as usize + data.len();
         for edge in [start, end].into_iter().filter(|edge| edge % CHUNK_BYTES != 0) {
             self.load(folder, edge / CHUNK_BYTES..edge / CHUNK_BYTES + 1)?;
         }
@@ -123,7 +124,8 @@ impl Content {
         reads_ahead: bool,
     ) -> Result<Vec<u8>> {
         let range = within(self.len(), offset, count);
-        let (mut bytes, mut at) = (Vec::with_capacity(range.len()), range.start);
+        let mut bytes = Vec::with_capacity(range.len());
+        let mut at = range.start;
         while at < range.end {
             let place = at / CHUNK_BYTES;
             let end = match self.chunks.range(place..).next() {

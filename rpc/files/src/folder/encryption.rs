@@ -140,7 +140,8 @@ impl Folder {
         let stored = self.keys.age("file")?.encrypt(plain)?;
         if let Some(old) = old.filter(|old| old.is_encrypted()) {
             let header = self.stored(old, 0..CHUNK_BYTES.min(old.contents.size as usize), false)?;
-            let (before, after) = (count_recipients(&header), count_recipients(&stored));
+            let before = count_recipients(&header);
+            let after = count_recipients(&stored);
             if after < before {
                 return Err(FileError::Encrypted(format!(
                     "the file has {before} recipients, but this relay would encrypt it for {after}. Add the others with \

@@ -32,7 +32,8 @@ type Read<'a> = &'a dyn Fn(Span) -> Result<Vec<u8>>;
 fn spans(size: u64) -> Vec<Span> {
     let covered =
         if size <= FILE_BYTES_MIN { 0 } else { (size - 1) / CHUNK_BYTES as u64 * CHUNK_BYTES as u64 };
-    let (mut all, mut start) = (Vec::new(), 0);
+    let mut all = Vec::new();
+    let mut start = 0;
     let mut length = size.div_ceil(SUBTREES).next_power_of_two().max(SUBTREE_BYTES_MIN);
     while start < covered {
         while start + length > covered {
@@ -69,7 +70,8 @@ fn root(known: &Known, size: u64, read: Read<'_>) -> Result<Digest> {
 
 /// Returns the verified BLAKE3 subtrees of a file version that `content` has not changed.
 fn unchanged(folder: &Folder, base: &Version, content: &Content) -> Result<Known> {
-    let (spans, (values, rest)) = (spans(base.contents.size), base.tree.as_chunks::<32>());
+    let spans = spans(base.contents.size);
+    let (values, rest) = base.tree.as_chunks::<32>();
     let is_unchanged = |(start, end): &Span| content.is_unchanged(*start as usize..*end as usize);
     if values.len() != spans.len() || !rest.is_empty() || !spans.iter().any(is_unchanged) {
         return Ok(Known::new());

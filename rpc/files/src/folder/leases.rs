@@ -166,8 +166,10 @@ mod tests {
 
     #[test]
     fn a_full_table_refuses_a_lease_until_one_is_released() {
-        let (relay, owner) = (relay(&empty()), "x".repeat(TABLE_BYTES_MAX / 2));
-        let (path, ends_ms) = ("/f".to_owned(), TimestampMs(u64::MAX));
+        let relay = relay(&empty());
+        let owner = "x".repeat(TABLE_BYTES_MAX / 2);
+        let path = "/f".to_owned();
+        let ends_ms = TimestampMs(u64::MAX);
         let first = Lease { token: 1, path, is_exclusive: false, is_deep: false, ends_ms, owner };
         let second = Lease { token: 2, ..first.clone() };
         assert_eq!(relay.folder().take_lease(&first), Ok(None));

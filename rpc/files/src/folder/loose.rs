@@ -129,7 +129,8 @@ impl Attempt<'_> {
         let mut keys = match what {
             What::Upload { .. } => return Err(FileError::Stale),
             What::Abandoned { generation, chunks } => {
-                let (piece, chunks) = (Piece { generation, digest: Digest::default() }, usize::from(chunks));
+                let piece = Piece { generation, digest: Digest::default() };
+                let chunks = usize::from(chunks);
                 let lists = (0..chunks.div_ceil(PIECES_IN_LIST)).map(|place| piece.as_list(inode, place));
                 (0..chunks).map(|place| piece.as_chunk(inode, place)).chain(lists).collect()
             }

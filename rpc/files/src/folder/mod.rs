@@ -267,7 +267,8 @@ impl Folder {
 
     fn attributes_in(&self, attempt: &mut Attempt<'_>, number: InodeNumber) -> Result<Attributes> {
         let (inode, mut height) = attempt.inode(number)?.ok_or(FileError::NotFound)?;
-        let (mut tag, mut modified_ms) = (inode.contents.generation, inode.modified_ms);
+        let mut tag = inode.contents.generation;
+        let mut modified_ms = inode.modified_ms;
         if inode.kind == Kind::Directory {
             let top = Key::Bucket(number, 1);
             let names_height = attempt.get(top)?.ok_or(FileError::Damaged(top))?.written;
@@ -280,8 +281,9 @@ impl Folder {
             (PENDING, _) => inode.clock_ms,
             _ => self.store.time_of(height)?.unwrap_or(inode.clock_ms),
         };
-        let (size, mode, modified_ms) =
-            (inode.contents.length(), inode.mode & 0o777, modified_ms.unwrap_or(changed_ms));
+        let size = inode.contents.length();
+        let mode = inode.mode & 0o777;
+        let modified_ms = modified_ms.unwrap_or(changed_ms);
         Ok(Attributes { number, kind: inode.kind, size, mode, modified_ms, changed_ms, tag })
     }
 

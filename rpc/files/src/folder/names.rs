@@ -91,7 +91,8 @@ impl Attempt<'_> {
     /// Returns the numbers of all name buckets (data entries) of an empty directory, deepest last. Fails if
     /// the directory is not empty.
     fn empty_buckets(&mut self, directory: InodeNumber) -> Result<Vec<u32>> {
-        let (mut numbers, mut next) = (vec![1], 0);
+        let mut numbers = vec![1];
+        let mut next = 0;
         while let Some(&number) = numbers.get(next) {
             match self.bucket(directory, number)? {
                 Bucket::Split => numbers.extend([2 * number, 2 * number + 1]),
@@ -185,7 +186,8 @@ impl Move {
     fn apply(&self, attempt: &mut Attempt<'_>) -> Result<Dropped> {
         let Self { from, to, .. } = self;
         let moved = attempt.child(from.directory, &from.name)?.filter(|child| child.inode == self.moved);
-        let (moved, replaced) = (moved.ok_or(FileError::NotFound)?, attempt.child(to.directory, &to.name)?);
+        let moved = moved.ok_or(FileError::NotFound)?;
+        let replaced = attempt.child(to.directory, &to.name)?;
         if replaced.is_some() && !self.may_replace {
             return Err(FileError::Exists);
         }
@@ -226,8 +228,10 @@ impl Folder {
         conditions: &Conditions,
         durability: &Durability,
     ) -> Result<InodeNumber> {
-        let (number, Place { directory: parent, name }) = (new_number(), place.clone());
-        let (conditions, behind) = (conditions.clone(), durability.clone());
+        let number = new_number();
+        let Place { directory: parent, name } = place.clone();
+        let conditions = conditions.clone();
+        let behind = durability.clone();
         let other_name =
             matches!(durability, Durability::Behind(_)).then(|| conflict_name(&name, "conflict copy"));
         let is_queued = Arc::new(AtomicBool::new(false));
@@ -260,7 +264,8 @@ impl Folder {
         durability: &Durability,
     ) -> Result<()> {
         self.shrink(place)?;
-        let (Place { directory, name }, conditions) = (place.clone(), conditions.clone());
+        let Place { directory, name } = place.clone();
+        let conditions = conditions.clone();
         self.commit(durability, move |attempt| {
             let child = attempt.child(directory, &name)?.ok_or(FileError::NotFound)?;
             check_kind(&child, is_directory)?;

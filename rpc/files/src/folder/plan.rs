@@ -33,15 +33,18 @@ impl Plan {
         let (digest, tree) = hash_tree::compute(folder, content)?;
         let contents =
             Contents { generation, size: content.len(), digest, plain_size, pieces: List::default() };
-        let (has_lists, count) = (contents.has_lists(), contents.chunks());
+        let has_lists = contents.has_lists();
+        let count = contents.chunks();
         let tree = if plain_size.is_some() { Vec::new() } else { tree };
         let mut plan =
             Self { version: Version { number, contents, tree }, fresh: Vec::new(), dropped: Vec::new() };
         let old_lists =
             old.filter(|old| old.contents.has_lists()).map_or(&[][..], |old| &old.contents.pieces);
-        let (mut pieces, mut dropped_lists) = (Vec::new(), Vec::new());
+        let mut pieces = Vec::new();
+        let mut dropped_lists = Vec::new();
         for at in 0..count.max(old.map_or(0, |old| old.contents.chunks())).div_ceil(PIECES_IN_LIST) {
-            let (first, old_list) = (at * PIECES_IN_LIST, old_lists.get(at).copied());
+            let first = at * PIECES_IN_LIST;
+            let old_list = old_lists.get(at).copied();
             let list = if has_lists && old_list.is_some() && is_same(content, first, PIECES_IN_LIST) {
                 old_list
             } else {
@@ -72,7 +75,8 @@ impl Plan {
         old: Option<&Version>,
         first: usize,
     ) -> Result<Vec<Piece>> {
-        let (number, places) = (self.version.number, first..first + PIECES_IN_LIST);
+        let number = self.version.number;
+        let places = first..first + PIECES_IN_LIST;
         let before = old.map(|old| folder.pieces(old, places.clone())).transpose()?.unwrap_or_default();
         let mut after = Vec::new();
         for place in first..places.end.min(self.version.contents.chunks()) {
@@ -99,7 +103,8 @@ impl Plan {
 /// `content` is based.
 fn is_same(content: &Content, first: usize, count: usize) -> bool {
     let end_in = |length: u64| ((first + count) * CHUNK_BYTES).min(length as usize);
-    let (start, end) = (first * CHUNK_BYTES, end_in(content.len()));
+    let start = first * CHUNK_BYTES;
+    let end = end_in(content.len());
     start < end
         && content.base.as_ref().is_some_and(|base| end_in(base.contents.size) == end)
         && content.is_unchanged(start..end)

@@ -149,7 +149,8 @@ impl Queue {
                 Ok(change) if !change.is_empty() => {
                     self.start(&mut state)?;
                     state.last_id += 1;
-                    let (id, mut overlay) = (state.last_id, lock(&self.overlay));
+                    let id = state.last_id;
+                    let mut overlay = lock(&self.overlay);
                     overlay.add(id, &change);
                     match mode {
                         Mode::Awaited => state.urgent = id,
@@ -268,7 +269,9 @@ impl Queue {
         };
         let state = wait(state, LINGER, &|state| state.urgent < first && self.has_room(state));
         let bytes_max = self.store.transaction_bytes_max();
-        let (mut counts, mut batches, mut is_open) = (Vec::new(), Vec::<Batch>::new(), false);
+        let mut counts = Vec::new();
+        let mut batches = Vec::<Batch>::new();
+        let mut is_open = false;
         for one in state.pending.iter().take_while(|one| !one.change.is_empty()) {
             let may_share = one.tries < SHARED_TRIES && one.mode != Mode::Upload;
             if !(is_open
@@ -318,8 +321,10 @@ impl Queue {
         let mut stall = outcomes.iter().find_map(|outcome| outcome.clone().err().filter(is_stall));
         let outcomes = counts.iter().zip(outcomes);
         let mut outcomes = outcomes.flat_map(|(count, outcome)| vec![(outcome, *count > 1); *count]);
-        let (overlay, mut finished) = (Mutex::default(), Vec::new());
-        let (view, mut unreadable) = (View { overlay: &overlay, ..self.writers_view() }, None);
+        let overlay = Mutex::default();
+        let mut finished = Vec::new();
+        let view = View { overlay: &overlay, ..self.writers_view() };
+        let mut unreadable = None;
         for mut one in std::mem::take(&mut state.pending) {
             match outcomes.next() {
                 Some((Ok(()), _)) => {
@@ -358,8 +363,8 @@ impl Queue {
                 state.pending.push_back(one);
             }
         }
-        let (mut overlay, mut shown) =
-            (overlay.into_inner().unwrap_or_else(PoisonError::into_inner), lock(&self.overlay));
+        let mut overlay = overlay.into_inner().unwrap_or_else(PoisonError::into_inner);
+        let mut shown = lock(&self.overlay);
         overlay.acknowledged = shown.acknowledged;
         *shown = overlay;
         drop(shown);

@@ -77,7 +77,8 @@ impl Folder {
         let lists = places.start / PIECES_IN_LIST..places.end.div_ceil(PIECES_IN_LIST);
         let wanted =
             |at: usize| (contents.pieces[at].as_list(version.number, at), contents.pieces[at].digest);
-        let (wanted, mut all): (Vec<_>, _) = (lists.clone().map(wanted).collect(), Vec::new());
+        let wanted: Vec<_> = lists.clone().map(wanted).collect();
+        let mut all = Vec::new();
         for ((at, bytes), (key, _)) in lists.zip(self.fetch(version, &wanted)?).zip(wanted) {
             all.extend(contents.listed(at, &bytes).ok_or(FileError::Damaged(key))?);
         }

@@ -42,8 +42,17 @@ pub(crate) struct Transfer {
 
 impl Transfer {
     pub(crate) fn new(folder: &Folder, number: InodeNumber) -> Self {
-        let (folder, generation, failure) = (folder.clone(), rand::random(), Arc::default());
-        Self { folder, number, generation, slot: None, sent: BTreeMap::new(), next_place: 0, failure }
+        let folder = folder.clone();
+        let generation = rand::random();
+        Self {
+            folder,
+            number,
+            generation,
+            slot: None,
+            sent: BTreeMap::new(),
+            next_place: 0,
+            failure: Arc::default(),
+        }
     }
 
     /// Returns the number of chunks in one transaction, which is four from protocol version 3 and two before.
@@ -118,7 +127,9 @@ impl Transfer {
                 done: done + 1,
             };
             let after = Loose { inode: self.number, since_ms: now(), what };
-            let (pieces, written, failure) = (some.to_vec(), after.clone(), Arc::clone(&self.failure));
+            let pieces = some.to_vec();
+            let written = after.clone();
+            let failure = Arc::clone(&self.failure);
             let work = move |attempt: &mut Attempt<'_>| {
                 if attempt.loose(slot)? != before {
                     return Err(FileError::Stale);
@@ -143,7 +154,9 @@ impl Transfer {
     /// Returns the work that removes the uploaded chunks. If it fails, a later cleanup of abandoned uploads
     /// removes them.
     fn clean_up(&mut self) -> Option<impl FnOnce() + Send + use<>> {
-        let ((slot, _), folder, own) = (self.slot.take()?, self.folder.clone(), self.generation);
+        let (slot, _) = self.slot.take()?;
+        let folder = self.folder.clone();
+        let own = self.generation;
         let is_own =
             move |loose: &Loose| matches!(loose.what, What::Upload { generation, .. } if generation == own);
         Some(move || drop(folder.queue.barrier().and_then(|()| folder.sweep_slot(slot, is_own))))

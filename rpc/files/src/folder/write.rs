@@ -46,14 +46,27 @@ pub(crate) struct Target {
 
 impl Target {
     pub(crate) fn new_file(place: &Place) -> Self {
-        let (number, place, marks, conditions) =
-            (super::new_number(), Some(place.clone()), Marks::default(), Conditions::default());
-        Self { number, kind: Kind::File, place, old: None, marks, conditions }
+        let number = super::new_number();
+        let place = Some(place.clone());
+        Self {
+            number,
+            kind: Kind::File,
+            place,
+            old: None,
+            marks: Marks::default(),
+            conditions: Conditions::default(),
+        }
     }
 
     pub(crate) fn replacing(old: Version, place: Option<Place>) -> Self {
-        let (marks, conditions) = (Marks::default(), Conditions::default());
-        Self { number: old.number, kind: Kind::File, place, old: Some(old), marks, conditions }
+        Self {
+            number: old.number,
+            kind: Kind::File,
+            place,
+            old: Some(old),
+            marks: Marks::default(),
+            conditions: Conditions::default(),
+        }
     }
 
     /// Checks all preconditions of the write, and returns the inode as it is before the write.
@@ -90,7 +103,8 @@ struct Publication {
 
 impl Publication {
     fn apply(&self, attempt: &mut Attempt<'_>) -> Result<Dropped> {
-        let (&Target { number, marks, kind, .. }, version) = (&self.target, &self.plan.version);
+        let &Target { number, marks, kind, .. } = &self.target;
+        let version = &self.plan.version;
         // A node may have denied a transaction that it has committed.
         if attempt.tries > 0
             && attempt.inode(number)?.is_some_and(|(inode, _)| inode.contents == version.contents)
@@ -135,7 +149,8 @@ impl Folder {
         durability: &Durability,
     ) -> Result<Version> {
         self.store.may_write()?;
-        let (recipients, old) = (self.recipients()?, target.old.as_ref());
+        let recipients = self.recipients()?;
+        let old = target.old.as_ref();
         // Fail before anything is read, encrypted or uploaded.
         self.reading(|attempt| target.check(attempt, &recipients))?;
         let (stored, plain_size) = if self.encrypts_with(&recipients, old)? {
@@ -160,7 +175,9 @@ impl Folder {
             }
             let version = plan.version.clone();
             let outcome = upload(&mut transfer, &mut plan).and_then(|()| {
-                let (target, recipients, slot) = (target.clone(), recipients.clone(), transfer.slot.clone());
+                let target = target.clone();
+                let recipients = recipients.clone();
+                let slot = transfer.slot.clone();
                 let publication = Publication { target, plan, recipients, slot, clock_ms: now() };
                 self.commit(durability, move |attempt| publication.apply(attempt))
             });

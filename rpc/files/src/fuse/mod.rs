@@ -218,7 +218,8 @@ const fn file_type(kind: Kind) -> FileType {
 
 /// Converts attributes to FUSE's form. The user who mounted the folder owns every file.
 fn attr(attributes: &Attributes) -> FileAttr {
-    let (mtime, ctime) = (system_time(attributes.modified_ms), system_time(attributes.changed_ms));
+    let mtime = system_time(attributes.modified_ms);
+    let ctime = system_time(attributes.changed_ms);
     FileAttr {
         ino: INodeNo(attributes.number.0),
         size: attributes.size,

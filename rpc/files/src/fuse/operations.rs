@@ -84,7 +84,8 @@ impl Mount {
             (None, Some(version)) => version.amend(amendment).map(drop),
             (None, None) => {
                 // A directory's mode and time hold no data, and `rsync` sets them several times, so they join the next transaction.
-                let (number, relay) = (self.number(node), self.relay.clone());
+                let number = self.number(node);
+                let relay = self.relay.clone();
                 let is_directory = relay.attributes(number)?.kind == Kind::Directory;
                 if is_directory { relay.with_write_behind(true) } else { relay }
                     .amend(number, amendment)
@@ -118,8 +119,9 @@ impl Mount {
 
     /// Opens a FUSE node. If its file version is outdated, the error makes the kernel look the path up again.
     pub(super) fn open(&self, node: INodeNo, access: Access, process: u32) -> Result<Open> {
-        let (number, writes, is_repeated) =
-            (self.number(node), access != Access::Read, self.is_repeated(process, None));
+        let number = self.number(node);
+        let writes = access != Access::Read;
+        let is_repeated = self.is_repeated(process, None);
         writes.then(|| self.relay.folder().may_write()).transpose()?;
         let checked = self.before_opening(number, writes);
         let version = lock(&self.nodes).version(node.0);

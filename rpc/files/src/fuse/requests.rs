@@ -178,8 +178,8 @@ impl Filesystem for Requests {
         if !(flags - RenameFlags::RENAME_NOREPLACE).is_empty() {
             return reply.error(Errno::EINVAL);
         }
-        let (places, process) =
-            (place(from, old).and_then(|from| Ok((from, place(to, new)?))), request.pid());
+        let places = place(from, old).and_then(|from| Ok((from, place(to, new)?)));
+        let process = request.pid();
         let work = move |mount: &Mount, _: &_| {
             places.and_then(|(from, to)| mount.rename(&from, &to, flags.is_empty(), process)).map_err(errno)
         };
@@ -206,7 +206,8 @@ impl Filesystem for Requests {
         let place = place(parent, text);
         let process = request.pid();
         let create = move |mount: &Mount| {
-            let (place, relay) = (place?, &mount.relay);
+            let place = place?;
+            let relay = &mount.relay;
             if has(flags, OFlags::EXCL) {
                 relay.create_exclusive(&place, mode.bits())
             } else if has(flags, OFlags::APPEND) && !has(flags, OFlags::TRUNC) {
@@ -246,7 +247,8 @@ impl Filesystem for Requests {
             _ if has(flags, OFlags::TRUNC) => Access::Overwrite,
             _ => Access::Write,
         };
-        let (process, is_strict) = (request.pid(), self.0.relay.folder().store().is_strict());
+        let process = request.pid();
+        let is_strict = self.0.relay.folder().store().is_strict();
         let answer = |mount: &Mount, reply: ReplyOpen, open| {
             reply.opened(mount.keep(open), FopenFlags::FOPEN_DIRECT_IO)
         };
@@ -294,7 +296,8 @@ impl Filesystem for Requests {
         let Ok(open) = self.0.file(handle) else { return reply.error(Errno::EBADF) };
         // The file size that the kernel knows may be that of another version.
         let appends = has(flags, OFlags::APPEND) && !how.contains(WriteFlags::FUSE_WRITE_CACHE);
-        let (offset, count) = ((!appends).then_some(offset), bytes.len() as u32);
+        let offset = (!appends).then_some(offset);
+        let count = bytes.len() as u32;
         if !open.handle.writes_at_once(bytes.len()) {
             let bytes = bytes.to_vec();
             let work = move |_: &Mount, _: &_| open.write(offset, &bytes).map_err(errno);
@@ -317,7 +320,8 @@ impl Filesystem for Requests {
         reply: ReplyEmpty,
     ) {
         let Ok(open) = self.0.file(handle) else { return reply.ok() };
-        let (number, mount) = (open.handle.number(), self.0.id.get().copied().flatten());
+        let number = open.handle.number();
+        let mount = self.0.id.get().copied().flatten();
         let unlocked = self.0.locks.unlock_all(number, owner.0, false);
         let is_last = || {
             !(open.handle.is_only_writer() && opener::still_writes(open.opener, mount, [number.0, node.0]))
@@ -488,8 +492,8 @@ impl Filesystem for Requests {
     fn statfs(&self, _: &Request, _: INodeNo, reply: ReplyStatfs) {
         const UNIT: u32 = 4096;
         let space = self.0.relay.folder().store().space();
-        let (all, free) =
-            (space.total / u64::from(UNIT), space.total.saturating_sub(space.used) / u64::from(UNIT));
+        let all = space.total / u64::from(UNIT);
+        let free = space.total.saturating_sub(space.used) / u64::from(UNIT);
         reply.statfs(all, free, free, 0, 0, BLOCK_BYTES, FILE_NAME_BYTES_MAX as u32, UNIT);
     }
 }

@@ -111,7 +111,9 @@ impl Mount {
         work: impl FnOnce(&Self, &Waiter) -> Result<T, Errno> + Send + 'static,
         answer: impl FnOnce(&Self, R, T) + Send + 'static,
     ) {
-        let (mount, id, reply) = (Arc::clone(self), request.request_id(), Arc::new(Mutex::new(Some(reply))));
+        let mount = Arc::clone(self);
+        let id = request.request_id();
+        let reply = Arc::new(Mutex::new(Some(reply)));
         let early = Arc::clone(&reply);
         let waiter = Arc::new(Waiter {
             began: Instant::now(),

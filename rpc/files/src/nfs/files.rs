@@ -83,7 +83,8 @@ impl Files {
             None | Some(Err(FileError::NotFound)) => {}
             Some(found) => return found,
         }
-        let (handle, id) = (self.relay.open_private(number, true)?, FILE | rand::random::<u64>());
+        let handle = self.relay.open_private(number, true)?;
+        let id = FILE | rand::random::<u64>();
         let mut table = lock(&self.table);
         // Another request may have opened it meanwhile.
         if let Some(other) = table.latest.get(&number).copied().filter(|other| Some(*other) != known) {
@@ -198,7 +199,8 @@ mod tests {
     #[test]
     fn the_oldest_handle_becomes_stale_unless_it_has_unstable_writes() {
         let files = Files::new(relay(&empty()));
-        let (idle, written) = (create(&files, "idle"), create(&files, "written"));
+        let idle = create(&files, "idle");
+        let written = create(&files, "written");
         files.write(written, 0, b"bytes", false).unwrap();
         let filler = files.get(idle).unwrap();
         (0..HANDLES_MAX as u64).for_each(|id| drop(lock(&files.table).all.insert(id, Arc::clone(&filler))));
@@ -210,7 +212,8 @@ mod tests {
         // The writes at offset 4 count as appends.
         for offset in [0, 4] {
             let store = empty();
-            let (files, other) = (Files::new(relay(&store)), relay(&store));
+            let files = Files::new(relay(&store));
+            let other = relay(&store);
             put(&other, InodeNumber::ROOT, "f", b"base").unwrap();
             let number = files.relay.walk(&[name("f")]).unwrap();
             let id = files.id(number, Kind::File).unwrap();

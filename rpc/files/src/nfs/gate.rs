@@ -31,7 +31,8 @@ pub(super) async fn serve(listener: TcpListener, library: SocketAddr) -> io::Res
 async fn connect(mut client: TcpStream, library: SocketAddr) -> io::Result<()> {
     let mut server = TcpStream::connect(library).await?;
     client.set_nodelay(true).and_then(|()| server.set_nodelay(true))?;
-    let ((requests, mut replies), (mut answers, mut questions)) = (client.split(), server.split());
+    let (requests, mut replies) = client.split();
+    let (mut answers, mut questions) = server.split();
     tokio::select! {
         ended = forward(BufReader::new(requests), &mut questions) => ended,
         ended = tokio::io::copy(&mut answers, &mut replies) => ended.map(drop),
@@ -82,7 +83,8 @@ mod tests {
         tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap().block_on(async {
             let (gate, library) =
                 tokio::try_join!(TcpListener::bind("127.0.0.1:0"), TcpListener::bind("127.0.0.1:0")).unwrap();
-            let (address, mut open) = (gate.local_addr().unwrap(), Vec::new());
+            let address = gate.local_addr().unwrap();
+            let mut open = Vec::new();
             tokio::spawn(serve(gate, library.local_addr().unwrap()));
             for _ in 0..CONNECTIONS_MAX {
                 open.push((TcpStream::connect(address).await.unwrap(), library.accept().await.unwrap()));

@@ -172,7 +172,8 @@ struct Listing(Server, InodeNumber, std::vec::IntoIter<Child>);
 impl ReadDirPlusIterator<SecretHandle> for Listing {
     async fn next(&mut self) -> NextResult<DirEntryPlus<SecretHandle>> {
         let Some(child) = self.2.next() else { return NextResult::Eof };
-        let (Child { inode, kind, .. }, place) = (child.clone(), Place::new(self.1, &child.name));
+        let Child { inode, kind, .. } = child.clone();
+        let place = Place::new(self.1, &child.name);
         let find = move |server: &Server| {
             server.relay.found(inode, &place);
             server.found(inode, kind)
@@ -261,7 +262,8 @@ impl NfsFileSystem for Server {
         data: &[u8],
         how: stable_how,
     ) -> Answer<(fattr3, stable_how)> {
-        let (data, is_stable) = (data.to_vec(), how != stable_how::UNSTABLE);
+        let data = data.to_vec();
+        let is_stable = how != stable_how::UNSTABLE;
         let written = self.on(id, move |server, id| server.files.write(id, offset, &data, is_stable)).await?;
         Ok((fattr(written), if is_stable { stable_how::FILE_SYNC } else { how }))
     }

@@ -82,13 +82,15 @@ impl Relay {
         place: Option<Place>,
         rescue: impl Fn(&Self) -> Result<()> + Send + Sync + 'static,
     ) -> Durability {
-        let (mut state, place) = (lock(&self.shared.failures.state), Arc::new(place));
+        let mut state = lock(&self.shared.failures.state);
+        let place = Arc::new(place);
         if !state.unsaved.is_empty() {
             return Durability::Committed;
         }
         state.uncommitted.retain(|place| place.strong_count() > 0);
         state.uncommitted.push(Arc::downgrade(&place));
-        let (relay, rescue) = (self.clone(), Arc::new(rescue));
+        let relay = self.clone();
+        let rescue = Arc::new(rescue);
         Durability::Behind(OnFailure(Arc::new(move |error: FileError| {
             let mut state = lock(&relay.shared.failures.state);
             let is_reported = relay.is_write_behind;

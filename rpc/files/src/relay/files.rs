@@ -95,7 +95,8 @@ pub(super) struct Draft {
 
 impl File {
     pub(super) fn new(target: Target, attributes: Attributes, room: Room) -> Self {
-        let (number, is_new) = (target.number, target.old.is_none());
+        let number = target.number;
+        let is_new = target.old.is_none();
         let draft = Draft {
             content: target.old.clone().map(Content::of).unwrap_or_default(),
             target,
@@ -113,15 +114,14 @@ impl File {
             unsettled: Vec::new(),
             room,
         };
-        let (turn, is_dirty, is_shared, was_read) =
-            (Mutex::default(), Flag(is_new.into()), Flag::default(), Flag::default());
+        let is_dirty = Flag(is_new.into());
         Self {
             number,
-            turn,
+            turn: Mutex::default(),
             draft: RwLock::new(draft),
             is_dirty,
-            is_shared,
-            was_read,
+            is_shared: Flag::default(),
+            was_read: Flag::default(),
             is_upload: Flag::default(),
             is_copied: Flag::default(),
             #[cfg(target_os = "linux")]
@@ -172,7 +172,8 @@ impl Draft {
     }
 
     pub(super) fn edited(&mut self) {
-        let (size, time) = (self.len(), now());
+        let size = self.len();
+        let time = now();
         self.target.marks.modified_ms = None;
         self.attributes =
             Attributes { size, modified_ms: time, changed_ms: time, tag: rand::random(), ..self.attributes };

@@ -105,7 +105,9 @@ impl Relay {
             return Ok(false);
         }
         let to = Place { directory: former.directory, name: conflict_name(&former.name, "conflict copy") };
-        let (from, copy, conditions) = (place.clone(), self.path(&to), conditions.clone());
+        let from = place.clone();
+        let copy = self.path(&to);
+        let conditions = conditions.clone();
         let request = Move { from, to, moved, may_replace: false, aside: None, conditions };
         self.folder.rename(request, &Durability::Committed)?;
         lock(&self.shared.known).moved_unseen.remove(&moved);
@@ -139,15 +141,25 @@ impl Relay {
         to: (InodeNumber, &Name),
         may_replace: bool,
     ) -> Result<()> {
-        let (from, to) = (Place::new(from.0, from.1), Place::new(to.0, to.1));
+        let from = Place::new(from.0, from.1);
+        let to = Place::new(to.0, to.1);
         self.with_inode(&from, |moved| {
-            let (from, to, conditions) = (from.clone(), to.clone(), Conditions::default());
-            self.move_or_keep_copy(Move { from, to, moved, may_replace, aside: None, conditions })
+            let from = from.clone();
+            let to = to.clone();
+            self.move_or_keep_copy(Move {
+                from,
+                to,
+                moved,
+                may_replace,
+                aside: None,
+                conditions: Conditions::default(),
+            })
         })
     }
 
     fn move_or_keep_copy(&self, request: Move) -> Result<()> {
-        let (to, moved) = (request.to.clone(), request.moved);
+        let to = request.to.clone();
+        let moved = request.moved;
         let mut outcome = self.move_name(request.clone());
         if outcome == Err(FileError::Conflict)
             && self.folder.identity(&to)?.is_some_and(|(other, _)| self.have_same_bytes(moved, other))
@@ -163,7 +175,9 @@ impl Relay {
 
     /// Moves a directory entry. The move is conditional on its target not changing before the commit.
     pub(crate) fn move_name(&self, mut request: Move) -> Result<()> {
-        let (from, to, moved) = (request.from.clone(), request.to.clone(), request.moved);
+        let from = request.from.clone();
+        let to = request.to.clone();
+        let moved = request.moved;
         if !request.may_replace {
             self.check_free(&to)?;
         } else if from == to {
@@ -175,7 +189,8 @@ impl Relay {
                 .and_then(|number| self.shared(number))
                 .map_or(Ok(()), |handle| handle.publish(true))?;
         }
-        let (replaced, source) = (self.replaced_by(moved, &to)?, self.folder.identity(&from)?);
+        let replaced = self.replaced_by(moved, &to)?;
+        let source = self.folder.identity(&from)?;
         if request.may_replace {
             request.conditions = request.conditions.and(&to, replaced);
         }
@@ -196,7 +211,8 @@ impl Relay {
         if source.is_some_and(|(_, generation)| known.is_unseen(&from, generation)) {
             known.moved_unseen.insert(moved, from.clone());
         }
-        let (source_read, target_read) = (known.removed(&from), known.removed(&to));
+        let source_read = known.removed(&from);
+        let target_read = known.removed(&to);
         let seen = source_read.or(target_read.and(source).map(|(_, generation)| generation));
         seen.into_iter().for_each(|generation| known.read(&to, generation));
         Ok(())

@@ -61,7 +61,8 @@ impl Relay {
         self.folder.may_write_files()?;
         let target =
             Target { marks: Marks { mode: Some(mode), modified_ms: None }, ..Target::new_file(place) };
-        let (number, time) = (target.number, now());
+        let number = target.number;
+        let time = now();
         let attributes = Attributes {
             number,
             kind: Kind::File,
@@ -80,7 +81,8 @@ impl Relay {
     /// Returns the committed version of a file, in a write buffer (draft) that no other handle shares yet.
     pub(super) fn stored_file(&self, number: InodeNumber) -> Result<Arc<File>> {
         for _ in 0..crate::folder::ATTEMPTS_MAX {
-            let (version, attributes) = (self.folder.version(number)?, self.folder.attributes(number)?);
+            let version = self.folder.version(number)?;
+            let attributes = self.folder.attributes(number)?;
             if attributes.tag == version.contents.generation {
                 let target = Target::replacing(version, self.place(number));
                 return Ok(Arc::new(File::new(target, attributes, self.shared.room.share())));
@@ -264,7 +266,8 @@ impl Handle {
     /// Buffers a write. Without an offset, the bytes are appended, even to a version that another machine
     /// commits in the meantime.
     pub fn write(&self, offset: Option<u64>, data: &[u8]) -> Result<()> {
-        let (folder, mut streamed) = (&self.relay.folder, lock(&self.file.turn));
+        let folder = &self.relay.folder;
+        let mut streamed = lock(&self.file.turn);
         let end = self.edit(|draft| {
             let start = offset.unwrap_or(draft.len());
             let end = Some(start.saturating_add(data.len() as u64)).filter(|end| *end <= FILE_BYTES_MAX);
@@ -361,7 +364,8 @@ impl Handle {
     /// committed with them.
     pub(crate) fn amend(&self, amendment: Amendment) -> Result<Attributes> {
         amendment.size.map(|size| self.set_len(size)).transpose()?;
-        let (turn, mode) = (lock(&self.file.turn), amendment.mode.map(|mode| mode & 0o777));
+        let turn = lock(&self.file.turn);
+        let mode = amendment.mode.map(|mode| mode & 0o777);
         let mut draft = self.file.draft_mut();
         if self.file.is_dirty.get() || draft.is_removed {
             let marks = &mut draft.target.marks;
@@ -420,7 +424,8 @@ impl Handle {
         }
         match self.relay.stored_file(self.number) {
             Ok(latest) => {
-                let (mut own, mut latest) = (self.file.draft_mut(), latest.draft_mut());
+                let mut own = self.file.draft_mut();
+                let mut latest = latest.draft_mut();
                 let is_other = own.generation() != latest.generation() || own.merged > 0;
                 self.file.moves.fetch_add(is_other.into(), std::sync::atomic::Ordering::SeqCst);
                 std::mem::swap(&mut *own, &mut *latest);

@@ -57,7 +57,8 @@ impl Relay {
     ) -> Result<(Place, Version)> {
         let unnamed = Name::new("file").map(|name| Place { directory: InodeNumber::ROOT, name });
         let place = place.or(unnamed.as_ref()).ok_or(FileError::BadName)?;
-        let (mut whole, mut label) = (content.clone(), label.to_owned());
+        let mut whole = content.clone();
+        let mut label = label.to_owned();
         match whole.load_all(&self.folder) {
             // The nodes no longer have the unchanged parts of a large file.
             Err(FileError::Conflict) if content.held_bytes() > 0 => label = format!("partial {label}"),
@@ -106,8 +107,9 @@ impl Handle {
         if !self.file.is_dirty.get() || draft.is_removed {
             return Ok(());
         }
-        let (only_appends, was_settled, mut tried) =
-            (draft.only_appends, draft.unsettled.is_empty(), Vec::new());
+        let only_appends = draft.only_appends;
+        let was_settled = draft.unsettled.is_empty();
+        let mut tried = Vec::new();
         drop(draft);
         let outcome = if only_appends {
             self.publish_appends(&mut tried)
@@ -147,7 +149,8 @@ impl Handle {
     /// committed. Others may be half of a file, so they are stored as a copy. A conflict is an error only if
     /// it has left no copy.
     pub(super) fn save_for_stop(&self) -> Result<()> {
-        let (turn, draft) = (lock(&self.file.turn), self.file.draft());
+        let turn = lock(&self.file.turn);
+        let draft = self.file.draft();
         if draft.only_appends || draft.infers_appends || draft.is_diverted || !draft.unsettled.is_empty() {
             drop((draft, turn));
             return match self.publish(false) {
@@ -192,12 +195,15 @@ impl Handle {
         tried: &mut Vec<(InodeNumber, u64)>,
     ) -> Result<()> {
         self.keep_unseen()?;
-        let (relay, draft) = (&self.relay, self.file.draft());
-        let (mut target, mut durability) = (draft.target.clone(), Durability::Committed);
+        let relay = &self.relay;
+        let draft = self.file.draft();
+        let mut target = draft.target.clone();
+        let mut durability = Durability::Committed;
         if is_behind && !draft.is_diverted {
             // Otherwise the time would change when the block arrives, and programs would take that for an edit.
             target.marks.modified_ms = Some(draft.attributes.modified_ms);
-            let (own, content) = (target.clone(), draft.content.clone());
+            let own = target.clone();
+            let content = draft.content.clone();
             durability = relay.behind(target.place.clone(), move |relay| {
                 match relay.folder.write(&own, &content, None, &Durability::Committed) {
                     Err(FileError::Conflict) => {
@@ -299,7 +305,8 @@ impl Handle {
 
     fn publish_appends(&self, tried: &mut Vec<(InodeNumber, u64)>) -> Result<()> {
         let draft = self.file.draft();
-        let (appended, place) = (self.append(&draft, tried)?, draft.target.place.clone());
+        let appended = self.append(&draft, tried)?;
+        let place = draft.target.place.clone();
         drop(draft);
         match appended {
             Appended::Onto(version) => self.published(place, version),
@@ -317,8 +324,9 @@ impl Handle {
     /// Appends the buffered bytes to whichever file has the open file's name now, and creates the file if
     /// none has.
     fn append(&self, draft: &Draft, tried: &mut Vec<(InodeNumber, u64)>) -> Result<Appended> {
-        let (folder, bytes, place) =
-            (&self.relay.folder, &draft.appended[draft.merged..], draft.target.place.as_ref());
+        let folder = &self.relay.folder;
+        let bytes = &draft.appended[draft.merged..];
+        let place = draft.target.place.as_ref();
         for attempt in 0..u64::from(ATTEMPTS_MAX) {
             let target = match self.append_target(draft) {
                 Ok(Some(target)) => target,
@@ -378,7 +386,8 @@ impl Handle {
     /// Returns the write target for an append to the open file's name, or `None` if that name no longer
     /// refers to a regular file.
     fn append_target(&self, draft: &Draft) -> Result<Option<Target>> {
-        let (folder, own) = (&self.relay.folder, &draft.target);
+        let folder = &self.relay.folder;
+        let own = &draft.target;
         let number = match own
             .place
             .as_ref()

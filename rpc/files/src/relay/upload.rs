@@ -50,7 +50,8 @@ impl Upload {
 
     /// Replaces the bytes with those of another file.
     pub(crate) fn copy_from(&mut self, source: InodeNumber) -> Result<()> {
-        let (version, _turn) = (self.0.relay.folder.version(source)?, lock(&self.0.file.turn));
+        let version = self.0.relay.folder.version(source)?;
+        let _turn = lock(&self.0.file.turn);
         self.0.edit(|draft| {
             draft.reserve(version.contents.length() as usize)?;
             draft.content = Content::of(version);

@@ -39,7 +39,8 @@ fn an_append_is_applied_again_on_whatever_has_the_name() {
     let (store, own, other) = two_members(b"0");
     let append =
         |handle: &crate::Handle, line: &[u8]| handle.write(None, line).and_then(|()| handle.sync()).unwrap();
-    let (mine, theirs) = (open(&own, "f", Access::Write), open(&other, "f", Access::Write));
+    let mine = open(&own, "f", Access::Write);
+    let theirs = open(&other, "f", Access::Write);
     [(&theirs, b"x"), (&mine, b"x"), (&theirs, b"b"), (&mine, b"a")]
         .into_iter()
         .for_each(|(to, line)| append(to, line));
@@ -123,7 +124,8 @@ fn an_open_file_can_be_read_after_this_machine_has_replaced_it() {
 fn an_append_that_timed_out_is_committed_once_whether_or_not_its_transaction_was() {
     for was_committed in [false, true] {
         let (store, _, other) = two_members(b"0");
-        let (inner, is_down) = (Arc::clone(&store), Arc::new(Mutex::new(true)));
+        let inner = Arc::clone(&store);
+        let is_down = Arc::new(Mutex::new(true));
         let down = Arc::clone(&is_down);
         let own = hooked(&store, move |_| if *lock(&down) { Err(DEAD) } else { Ok(()) });
         let handle = open(&own, "f", Access::Write);
@@ -149,7 +151,8 @@ fn a_lease_keeps_other_members_out_until_it_is_released_or_ends() {
         ends_ms: TimestampMs(ends_ms),
         owner: String::new(),
     };
-    let (tree, file) = (lease(1, "/d", true, u64::MAX), lease(2, "/d/f", false, u64::MAX));
+    let tree = lease(1, "/d", true, u64::MAX);
+    let file = lease(2, "/d/f", false, u64::MAX);
     assert_eq!(own.folder().take_lease(&tree), Ok(None));
     assert_eq!(other.folder().take_lease(&file), Ok(Some(tree.clone())));
     assert_eq!(other.folder().take_lease(&lease(3, "/dd", false, 1)), Ok(None));
@@ -184,7 +187,8 @@ fn every_common_way_of_saving_keeps_a_version_that_the_program_has_not_seen() {
     };
     for save in [moves_aside, writes_then_truncates] {
         let store = empty();
-        let (own, other) = (relay(&store), relay(&store));
+        let own = relay(&store);
+        let other = relay(&store);
         put(&own, ROOT, "f", b"created here").and_then(|()| put(&other, ROOT, "f", b"unseen")).unwrap();
         save(&own);
         save(&own);
@@ -230,7 +234,8 @@ fn two_members_who_create_the_same_empty_file_leave_no_copy() {
 fn a_conflict_copy_is_whole_up_to_a_megabyte_and_named_partial_above() {
     for (length, label) in [(1024 * 1024, "f (conflict copy"), (1024 * 1024 + 1, "f (partial conflict copy")]
     {
-        let (mut bytes, (_, own, other)) = (noise(1, length), two_members(&noise(1, length)));
+        let mut bytes = noise(1, length);
+        let (_, own, other) = two_members(&noise(1, length));
         let writer = open(&own, "f", Access::Write);
         writer.write(Some(0), b"mine").and_then(|()| put(&other, ROOT, "f", b"theirs")).unwrap();
         assert_eq!(writer.sync(), Err(FileError::Conflict));
@@ -269,8 +274,10 @@ fn of_two_who_change_one_version_the_second_is_refused_and_gets_a_conflict_copy(
 
 #[test]
 fn a_reader_gets_one_version_or_is_told() {
-    let (store, old) = (empty(), noise(1, 3 * CHUNK_BYTES));
-    let (writer, reader) = (relay(&store), relay(&store));
+    let store = empty();
+    let old = noise(1, 3 * CHUNK_BYTES);
+    let writer = relay(&store);
+    let reader = relay(&store);
     put(&writer, ROOT, "f", &old).unwrap();
     let handle = reader.open(reader.walk(&[name("f")]).unwrap(), Access::Read).unwrap();
     assert_eq!(handle.read(5, 9).unwrap(), old[5..14]);

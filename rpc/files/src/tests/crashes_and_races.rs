@@ -5,7 +5,8 @@ use crate::folder::ATTEMPTS_MAX;
 
 #[test]
 fn a_relay_that_dies_after_any_transaction_leaves_the_old_file_or_the_new_and_no_space_is_lost() {
-    let (old, new) = (noise(1, 70 * CHUNK_BYTES), noise(2, 33 * CHUNK_BYTES + 5));
+    let old = noise(1, 70 * CHUNK_BYTES);
+    let new = noise(2, 33 * CHUNK_BYTES + 5);
     for lives in 0.. {
         let store = empty();
         put(&relay(&store), ROOT, "f", &old).unwrap();
@@ -54,8 +55,10 @@ fn no_file_lands_in_a_removed_directory_and_no_moves_make_a_circle() {
     assert_eq!(put(&writer, gone, "f", b"f"), Err(FileError::Conflict));
 
     // Use four different directories, so that the two moves do not conflict on any bucket.
-    let (x, y) = (mkdir(&writer, a, "x"), mkdir(&writer, b, "y"));
-    let (in_x, in_y) = (mkdir(&writer, x, "in"), mkdir(&writer, y, "in"));
+    let x = mkdir(&writer, a, "x");
+    let y = mkdir(&writer, b, "y");
+    let in_x = mkdir(&writer, x, "in");
+    let in_y = mkdir(&writer, y, "in");
     let mover =
         overtaken(&store, 0, move |other| other.rename((b, &name("y")), (in_x, &name("y")), true).unwrap());
     assert_eq!(mover.rename((a, &name("x")), (in_y, &name("x")), true), Err(FileError::IntoItself));

@@ -27,13 +27,15 @@ fn fsck_names_what_a_writer_has_spoilt_and_it_can_be_removed() {
 
 #[test]
 fn no_bytes_of_a_writer_make_a_relay_panic_or_give_a_reader_other_contents() {
-    let (sound, large) = (empty(), noise(1, 33 * CHUNK_BYTES));
+    let sound = empty();
+    let large = noise(1, 33 * CHUNK_BYTES);
     let directory = mkdir(&relay(&sound), ROOT, "d");
     (0..30).for_each(|number| put(&relay(&sound), directory, &format!("{number:0200}"), b"").unwrap());
     put(&relay(&sound), ROOT, "f", &large).unwrap();
     let _ = put(&hooked(&sound, |count| if count < 1 { Ok(()) } else { Err(DEAD) }), ROOT, "g", &large);
     let entries: Vec<_> = sound.keys().into_iter().zip(sound.entries(&sound.keys()).unwrap()).collect();
-    let (mut random, mut noticed) = (StdRng::seed_from_u64(1), 0);
+    let mut random = StdRng::seed_from_u64(1);
+    let mut noticed = 0;
     for round in 0..3 * entries.len() {
         let store = Arc::new(Plain::default());
         let changed = entries.iter().enumerate().map(|(place, (key, entry))| {

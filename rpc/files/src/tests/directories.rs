@@ -19,7 +19,8 @@ fn a_directory_is_moved_so_deep_and_no_deeper() {
 fn a_large_directory_splits_and_shrinks_again() {
     let store = empty();
     let relay = relay(&store);
-    let (directory, text) = (mkdir(&relay, ROOT, "many"), |number: usize| format!("{number:0200}"));
+    let directory = mkdir(&relay, ROOT, "many");
+    let text = |number: usize| format!("{number:0200}");
     (0..600).for_each(|number| put(&relay, directory, &text(number), b"").unwrap());
     assert!(store.keys().iter().filter(|key| matches!(key, Key::Bucket(..))).count() > 60);
     let before = relay.attributes(directory).unwrap().tag;

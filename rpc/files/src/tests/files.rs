@@ -7,16 +7,18 @@ fn two_relays_that_take_turns_do_as_one_disk_would() {
     const SIZES: [usize; 8] =
         [0, 1, 900, CHUNK_BYTES, 16 * 1024 + 1, 32 * CHUNK_BYTES, 32 * CHUNK_BYTES + 1, 500_000];
     for seed in 0..8 {
-        let (store, mut random) = (empty(), StdRng::seed_from_u64(seed));
+        let store = empty();
+        let mut random = StdRng::seed_from_u64(seed);
         let relays = [relay(&store), relay(&store)];
         let directories = [ROOT, mkdir(&relays[0], ROOT, "d")];
         let mut disk = BTreeMap::<(InodeNumber, String), Vec<u8>>::new();
         for step in 0..120 {
             let mut place =
                 || (directories[random.random_range(0..2)], format!("f{}", random.random_range(0..4)));
-            let (one, other) = (place(), place());
-            let (relay, bytes) =
-                (&relays[step % 2], noise(random.random(), SIZES[random.random_range(0..8)]));
+            let one = place();
+            let other = place();
+            let relay = &relays[step % 2];
+            let bytes = noise(random.random(), SIZES[random.random_range(0..8)]);
             match (random.random_range(0..5), disk.remove(&one)) {
                 (0, found) => assert_eq!(relay.remove(one.0, &name(&one.1), false).is_ok(), found.is_some()),
                 (1, Some(found)) => {
@@ -24,8 +26,8 @@ fn two_relays_that_take_turns_do_as_one_disk_would() {
                     disk.insert(other, found);
                 }
                 (2 | 3, Some(mut found)) => {
-                    let (offset, part) =
-                        (random.random_range(0..=found.len() + 9), &bytes[..bytes.len().min(20_000)]);
+                    let offset = random.random_range(0..=found.len() + 9);
+                    let part = &bytes[..bytes.len().min(20_000)];
                     let handle = relay
                         .open(relay.lookup(one.0, &name(&one.1)).unwrap().number, Access::Write)
                         .unwrap();
@@ -67,7 +69,8 @@ fn larger_transactions_halve_an_upload_and_a_relay_with_the_old_limit_reads_it()
 
 #[test]
 fn a_small_file_is_one_commit_and_an_append_writes_only_its_end() {
-    let (store, sent) = (empty(), Arc::new(Mutex::new(0)));
+    let store = empty();
+    let sent = Arc::new(Mutex::new(0));
     let counted = Arc::clone(&sent);
     let relay = hooked(&store, move |count| {
         *lock(&counted) = count + 1;
@@ -81,8 +84,8 @@ fn a_small_file_is_one_commit_and_an_append_writes_only_its_end() {
     assert_eq!((*lock(&sent), self::relay(&store).lookup(ROOT, &name("small")).unwrap().mode), (1, 0o755));
 
     put(&relay, ROOT, "log", &noise(2, (PIECES_IN_LIST + 2) * CHUNK_BYTES + 1)).unwrap();
-    let (before, handle) =
-        (*lock(&sent), relay.open(relay.walk(&[name("log")]).unwrap(), Access::Write).unwrap());
+    let before = *lock(&sent);
+    let handle = relay.open(relay.walk(&[name("log")]).unwrap(), Access::Write).unwrap();
     handle.write(None, b"a line").and_then(|()| handle.sync()).unwrap();
     assert_eq!(*lock(&sent), before + 1);
     assert_sound(&store);

@@ -114,7 +114,8 @@ fn hooked(store: &Arc<Plain>, hook: impl FnMut(usize) -> Result<()> + Send + 'st
 /// Returns a file relay whose first transaction waits until the sender is dropped, and the number of its
 /// transactions.
 pub(crate) fn held_back(store: &Arc<Plain>) -> (Relay, mpsc::Sender<()>, Arc<AtomicUsize>) {
-    let ((release, released), sent) = (mpsc::channel(), Arc::new(AtomicUsize::new(0)));
+    let (release, released) = mpsc::channel();
+    let sent = Arc::new(AtomicUsize::new(0));
     let counted = Arc::clone(&sent);
     let relay = hooked(store, move |_| {
         counted.fetch_add(1, Ordering::SeqCst);

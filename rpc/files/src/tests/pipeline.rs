@@ -57,7 +57,8 @@ fn write_behind_shows_changes_at_once_and_folds_them_into_few_transactions() {
 fn acknowledged_changes_that_lose_a_race_are_kept_and_the_barrier_reports_it() {
     let store = empty();
     let (own, release, _) = held_back(&store);
-    let (own, other) = (own.with_write_behind(true), relay(&store));
+    let own = own.with_write_behind(true);
+    let other = relay(&store);
     put(&other, ROOT, "removed", b"old").unwrap();
     write_and_close(&own, mkdir(&own, ROOT, "d"), "inner", b"inner");
     write_and_close(&own, ROOT, "f", b"own");
@@ -81,8 +82,10 @@ fn acknowledged_changes_that_lose_a_race_are_kept_and_the_barrier_reports_it() {
 #[test]
 fn a_stop_after_a_conflict_succeeds_only_if_the_copy_is_stored() {
     for copying in [Ok(()), Err(FileError::Quota)] {
-        let (store, (release, released)) = (empty(), mpsc::channel::<()>());
-        let (other, outcome) = (relay(&store), copying.clone());
+        let store = empty();
+        let (release, released) = mpsc::channel::<()>();
+        let other = relay(&store);
+        let outcome = copying.clone();
         let own = hooked(&store, move |count| {
             let _ = released.recv();
             if count == 0 { put(&other, ROOT, "f", b"theirs") } else { outcome.clone() }
@@ -100,7 +103,8 @@ fn a_large_file_is_uploaded_while_it_is_written_even_if_it_is_then_rewritten_or_
     for (rewrites, length) in
         [(false, 200 * CHUNK_BYTES), (true, 200 * CHUNK_BYTES), (false, 40 * CHUNK_BYTES + 1)]
     {
-        let (store, mut bytes) = (empty(), noise(1, 200 * CHUNK_BYTES));
+        let store = empty();
+        let mut bytes = noise(1, 200 * CHUNK_BYTES);
         let own = relay(&store);
         let handle = own.create(ROOT, &name("f"), 0o644).unwrap();
         bytes.chunks(100_000).for_each(|part| handle.write(None, part).unwrap());
@@ -150,13 +154,15 @@ impl Store for Counting {
 
 #[test]
 fn edits_of_a_large_file_read_little_of_it_and_give_the_digest_of_all_bytes() {
-    let (store, mut random) = (empty(), StdRng::seed_from_u64(1));
+    let store = empty();
+    let mut random = StdRng::seed_from_u64(1);
     let mut bytes = noise(0, (PIECES_IN_LIST - 1) * CHUNK_BYTES - 100);
     put(&relay(&store), ROOT, "f", &bytes).unwrap();
     for step in 0..40 {
         let counting = Arc::new(Counting(Arc::clone(&store), AtomicUsize::new(0)));
         let own = Relay::new(Folder::new(counting.clone(), None));
-        let (handle, part) = (open(&own, "f", Access::Write), noise(step, random.random_range(1..20_000)));
+        let handle = open(&own, "f", Access::Write);
+        let part = noise(step, random.random_range(1..20_000));
         let offset = if step % 4 < 2 { bytes.len() } else { random.random_range(0..bytes.len()) };
         if step % 8 == 7 {
             bytes.truncate(bytes.len() - part.len() * 3);
@@ -182,7 +188,8 @@ fn edits_of_a_large_file_read_little_of_it_and_give_the_digest_of_all_bytes() {
 #[test]
 fn a_directory_keeps_a_time_that_was_set_until_its_names_change() {
     let own = relay(&empty()).with_write_behind(true);
-    let (directory, old) = (mkdir(&own, ROOT, "d"), Some(TimestampMs(1_000)));
+    let directory = mkdir(&own, ROOT, "d");
+    let old = Some(TimestampMs(1_000));
     for text in ["a", "b"] {
         own.amend(directory, Amendment { modified_ms: old, ..Amendment::default() }).unwrap();
         assert_eq!(Some(own.attributes(directory).unwrap().modified_ms), old);
@@ -194,7 +201,8 @@ fn a_directory_keeps_a_time_that_was_set_until_its_names_change() {
 
 #[test]
 fn a_panic_while_committing_fails_the_change_and_the_relay_goes_on() {
-    let (store, mut is_first) = (empty(), true);
+    let store = empty();
+    let mut is_first = true;
     let own =
         hooked(&store, move |_| if std::mem::take(&mut is_first) { panic!("injected") } else { Ok(()) });
     assert!(matches!(put(&own, ROOT, "f", b"one"), Err(FileError::Node(_))));
@@ -203,8 +211,10 @@ fn a_panic_while_committing_fails_the_change_and_the_relay_goes_on() {
 
 #[test]
 fn an_acknowledged_upload_outlasts_an_outage() {
-    let (store, bytes) = (empty(), noise(1, 8 * CHUNK_BYTES));
-    let ((release, released), is_down) = (mpsc::channel::<()>(), Arc::new(Mutex::new(true)));
+    let store = empty();
+    let bytes = noise(1, 8 * CHUNK_BYTES);
+    let (release, released) = mpsc::channel::<()>();
+    let is_down = Arc::new(Mutex::new(true));
     let down = Arc::clone(&is_down);
     let own = hooked(&store, move |_| {
         let _ = released.recv();

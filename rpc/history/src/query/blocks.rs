@@ -62,7 +62,8 @@ impl Query<'_> {
 
     fn search_headers(&self, time: TimestampMs) -> Result<Height> {
         let floor = self.floor(None);
-        let (mut low, mut high) = (floor, self.height);
+        let mut low = floor;
+        let mut high = self.height;
         while low < high {
             let middle = Height(low.0.midpoint(high.0)).next();
             if self.header(middle)?.timestamp_ms < time {
@@ -137,7 +138,8 @@ impl Query<'_> {
         let reverse = is_reverse(call.order, Order::Desc);
         let index = self.block_index();
         let period = self.period(index, call.from, call.to)?;
-        let (mut low, mut high) = (period.opening.next(), period.closing);
+        let mut low = period.opening.next();
+        let mut high = period.closing;
         if let Some(cursor) = &call.cursor {
             let cursor = Height(cursor.parse().map_err(|_| invalid_cursor())?);
             self.check_kept(None, cursor)?;

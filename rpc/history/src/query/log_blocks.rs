@@ -45,7 +45,8 @@ impl Query<'_> {
             _ if addresses.is_empty() => topics.iter().copied().map(Term::log_topic).collect(),
             _ => addresses.iter().copied().map(Term::log_address).collect(),
         };
-        let (store, last) = (&*indexed.store, indexed.height.min(self.height));
+        let store = &*indexed.store;
+        let last = indexed.height.min(self.height);
         let list = |term| Postings::new(store, Some(term), Position::end_of(last), false);
         let lists: Vec<_> = terms.into_iter().map(list).collect();
         (!lists.is_empty()).then_some(LogBlocks { query: self, store, lists, last })

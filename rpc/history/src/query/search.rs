@@ -259,7 +259,8 @@ impl Query<'_> {
         let filter = Filter::new(call)?;
         let index = self.block_index();
         let period = self.period(index, call.from, call.to)?;
-        let (mut low, mut high) = (Position::new(period.opening.next(), 0), Position::end_of(period.closing));
+        let mut low = Position::new(period.opening.next(), 0);
+        let mut high = Position::end_of(period.closing);
         if let Some(cursor) = &call.cursor {
             let cursor: Cursor = cursor.parse().map_err(|_| invalid_cursor())?;
             let next = Position::new(cursor.height, cursor.index.unwrap_or(u32::MAX)).step(reverse);

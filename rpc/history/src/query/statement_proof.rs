@@ -67,7 +67,8 @@ impl Query<'_> {
             return Err(HistoryError::Invalid(reason.to_owned()));
         }
         let statement = self.balances(call, None)?;
-        let (opening, first) = (statement.opening.height, self.reader.first_block());
+        let opening = statement.opening.height;
+        let first = self.reader.first_block();
         if opening == self.height {
             let reason = "no proof is available, because the chain has no block at or after the start of the period. \
                           Try again after the next transaction";
@@ -99,7 +100,8 @@ impl Query<'_> {
         boundary.next = (height < self.height).then(|| self.certified(height.next())).transpose()?;
         let state_root = if height == Height::ZERO {
             let validators = self.reader.validators_of(Epoch::ZERO)?.ok_or_else(|| self.pruned(None))?;
-            let (state_root, next_set_hash) = (state.root()?, validators.hash());
+            let state_root = state.root()?;
+            let next_set_hash = validators.hash();
             boundary.genesis =
                 Some(BlockResult { state_root, receipts_root: receipts_root(&[]), next_set_hash });
             state_root
@@ -152,7 +154,8 @@ impl Query<'_> {
             let mut prove = |index| paths.prove(committed.transaction(index)?);
             for position in positions {
                 let proof = store.note_damage(prove(position.index()).ok_or_else(mismatch))?;
-                let (transaction, receipt) = (&proof.transaction.0, &proof.receipt.0);
+                let transaction = &proof.transaction.0;
+                let receipt = &proof.receipt.0;
                 let mut row =
                     TransactionRow::new(&committed.block.header, position.index(), transaction, receipt);
                 Movement::identify_all(&mut row.movements, self.reader)?;

@@ -110,8 +110,10 @@ impl Directory {
         let mut whole = crc32fast::Hasher::new();
         whole.update(&count);
 
-        let (mut summaries, mut section) = (Vec::new(), Vec::new());
-        let (mut offset, mut first_page) = (range.start + 4, 0);
+        let mut summaries = Vec::new();
+        let mut section = Vec::new();
+        let mut offset = range.start + 4;
+        let mut first_page = 0;
         for page in 1..=pages {
             let length = read_array(&mut input)?;
             section.extend(length);
@@ -123,7 +125,8 @@ impl Directory {
             section.extend(end);
             if page % SECTION_PAGES == 0 || page == pages {
                 whole.update(&section);
-                let (length, checksum) = (section.len() as u32, crc32fast::hash(&section));
+                let length = section.len() as u32;
+                let checksum = crc32fast::hash(&section);
                 summaries.push(Summary {
                     last_key: section[key].into(),
                     first_page,
@@ -173,7 +176,8 @@ impl Directory {
 
     /// Returns the range of a page in the file.
     pub(super) fn range_of(&self, file: &dyn DiskFile, page: usize) -> io::Result<Range<u64>> {
-        let (number, at) = (page / SECTION_PAGES, page % SECTION_PAGES);
+        let number = page / SECTION_PAGES;
+        let at = page % SECTION_PAGES;
         let pages = &self.section(file, number)?.pages;
         let end = pages.get(at).ok_or(ErrorKind::InvalidData)?.1;
         Ok(at.checked_sub(1).map_or(self.summaries[number].first_page, |before| pages[before].1)..end)

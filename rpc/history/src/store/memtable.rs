@@ -35,7 +35,8 @@ struct Slot {
 
 impl Slot {
     fn key<'a>(&'a self, buffer: &'a [u8]) -> &'a [u8] {
-        let (length, end) = (usize::from(self.key_length), self.value_start as usize);
+        let length = usize::from(self.key_length);
+        let end = self.value_start as usize;
         self.head.get(..length).unwrap_or_else(|| &buffer[end - length..end])
     }
 
@@ -224,7 +225,8 @@ impl Memtable {
         if batch.sorted.is_empty() {
             return;
         }
-        let (buffer, slots) = (&mut self.buffer.items, &mut self.slots.items);
+        let buffer = &mut self.buffer.items;
+        let slots = &mut self.slots.items;
         batch.sorted.iter_mut().for_each(|slot| slot.value_start += buffer.len() as u32);
         buffer.extend_from_slice(&batch.bytes);
         let mut start = slots.len();
@@ -249,7 +251,8 @@ impl Memtable {
     ) -> impl DoubleEndedIterator<Item = LevelCursor<'a>> {
         self.levels.iter().filter(move |level| level.first_height <= height).map(move |level| {
             let is_before = |found: &[u8]| if reverse { found <= key } else { found < key };
-            let (buffer, slots) = (self.buffer.items.as_slice(), &self.slots.items[level.slots.clone()]);
+            let buffer = self.buffer.items.as_slice();
+            let slots = &self.slots.items[level.slots.clone()];
             let at = slots.partition_point(|slot| is_before(slot.key(buffer)));
             let mut rest = if reverse { &slots[..at] } else { &slots[at..] }.iter();
             let current = if reverse { rest.next_back() } else { rest.next() };

@@ -45,7 +45,8 @@ fn random_key(random: &mut StdRng) -> Vec<u8> {
 fn scans_agree_with_a_map_across_batches_flushes_and_merges() {
     let (_directory, store) = create(0);
     let mut random = StdRng::seed_from_u64(1);
-    let (mut model, mut batch) = (BTreeMap::new(), Batch::default());
+    let mut model = BTreeMap::new();
+    let mut batch = Batch::default();
     for height in (1..=200).map(Height) {
         for _ in 0..random.random_range(0..60) {
             let key = random_key(&mut random);

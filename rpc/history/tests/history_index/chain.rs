@@ -60,7 +60,8 @@ pub(crate) fn pay(to: u8, asset: AssetId, amount: u128, memo: &str) -> Instructi
 }
 
 pub(crate) fn put(namespace: u8, key: &[u8], value: &[u8]) -> Instruction {
-    let (key, value) = (Bytes::new(key.to_vec()).unwrap(), Bytes::new(value.to_vec()).unwrap());
+    let key = Bytes::new(key.to_vec()).unwrap();
+    let value = Bytes::new(value.to_vec()).unwrap();
     Instruction::PutData { namespace: id(namespace), key, value }
 }
 
@@ -103,7 +104,8 @@ pub(crate) fn until(what: &str, mut condition: impl FnMut() -> bool) {
 
 /// Follows the cursors of a list to its end.
 pub(crate) fn all<T>(mut page: impl FnMut(Option<String>) -> Page<T>) -> Vec<T> {
-    let (mut items, mut cursor) = (Vec::new(), None);
+    let mut items = Vec::new();
+    let mut cursor = None;
     loop {
         let page = page(cursor);
         items.extend(page.items);
@@ -266,7 +268,8 @@ impl Chain {
     fn random_instruction(&mut self, actor: u8) -> Instruction {
         let random = &mut self.random;
         let asset = [AssetId::NATIVE, euro(0), euro(1)][random.random_range(0..3)];
-        let (other, amount) = (random.random_range(0..ACCOUNTS), random.random_range(1..4));
+        let other = random.random_range(0..ACCOUNTS);
+        let amount = random.random_range(1..4);
         let key = [b"a/1", b"a/2", b"b/1", b"a\xff\xff"][random.random_range(0..4)];
         match random.random_range(0..12) {
             0 | 1 => Instruction::Mint { asset: euro(actor % 2), to: id(other), amount: Amount(amount) },

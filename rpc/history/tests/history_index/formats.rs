@@ -56,7 +56,8 @@ fn mutated_times_never_panic_and_survive_a_round_trip() {
 
 #[test]
 fn csv_keeps_memos_as_text_and_amounts_exact() {
-    let (account, zero) = (crate::chain::id(0), "00".repeat(32));
+    let account = crate::chain::id(0);
+    let zero = "00".repeat(32);
     let at = |height, balance| json!({ "height": height, "timestamp_ms": 1_767_225_600_000_u64, "balance": balance });
     let statement: Statement = request(json!({
         "account": account, "asset": zero, "symbol": "EUR", "decimals": 2, "issuer": null,
@@ -68,7 +69,8 @@ fn csv_keeps_memos_as_text_and_amounts_exact() {
             "memo": hex::encode("=1+1;\"=2\"")
         }]
     }));
-    let (english, german) = (Csv::new(false), Csv::new(true));
+    let english = Csv::new(false);
+    let german = Csv::new(true);
     assert!(german.opening(&statement).starts_with("\u{feff}date;time_utc;type;"));
     assert!(english.closing(&statement).starts_with("2026-01-01,23:59:59,closing balance,"));
     let row = english.movements(&statement);

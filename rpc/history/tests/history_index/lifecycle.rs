@@ -149,7 +149,8 @@ fn an_interrupted_replacement_of_the_index_leaves_no_manifest_without_runs() {
 
 #[test]
 fn the_index_of_another_ledger_or_setting_is_replaced() {
-    let (mut longer, mut chain) = (Chain::new(21), Chain::new(22));
+    let mut longer = Chain::new(21);
+    let mut chain = Chain::new(22);
     longer.start_index(false);
     longer.grow(30);
     check_lists(&longer);
@@ -167,7 +168,8 @@ fn the_index_of_another_ledger_or_setting_is_replaced() {
 #[test]
 fn an_index_of_a_different_history_of_the_same_chain_is_replaced() {
     for history in [false, true] {
-        let (mut other, mut chain) = (Chain::new(25), Chain::new(26));
+        let mut other = Chain::new(25);
+        let mut chain = Chain::new(26);
         other.start_index(history);
         other.grow(20);
         check_lists(&other);
@@ -265,7 +267,9 @@ fn a_query_whose_own_block_is_pruned_is_overtaken() {
     chain.start_index(true);
     chain.grow(5);
     chain.query();
-    let (reader, history, height) = (chain.reader.clone(), chain.history(), chain.tip());
+    let reader = chain.reader.clone();
+    let history = chain.history();
+    let height = chain.tip();
     let before = Query::new(&reader, Some(&history), height, TimestampMs(START_MS));
     while reader.first_block() <= height.next() {
         chain.grow(1);

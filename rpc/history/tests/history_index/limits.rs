@@ -87,7 +87,8 @@ fn a_proof_of_large_transactions_is_limited_by_its_size() {
     let error = invalid(prove(None, "2026-02"));
     // Every client reads the time in this way.
     let time = error.split_once("Split the period at ").unwrap().1.split(' ').next().unwrap();
-    let (first, rest) = (prove(None, time).unwrap(), prove(Some(time), "2026-02").unwrap());
+    let first = prove(None, time).unwrap();
+    let rest = prove(Some(time), "2026-02").unwrap();
     assert_eq!(first.statement.closing, rest.statement.opening);
     assert_eq!([first, rest].map(|part| part.evidence.unwrap().blocks.len()), [7, 1]);
 

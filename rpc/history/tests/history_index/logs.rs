@@ -21,8 +21,10 @@ fn has_log(chain: &Chain, height: u64, addresses: &[Address], topics: &[Word]) -
 
 /// Checks all kinds of searches, for an index that covers the blocks from `first` to `indexed`.
 fn check(chain: &Chain, query: &Query<'_>, first: u64, indexed: u64) {
-    let (assets, other) = ([0, 1].map(|issuer| asset_address(euro(issuer))), Word::from(1));
-    let (transfer, last) = (Word::keccak(b"Transfer(address,address,uint256)"), chain.tip().0);
+    let assets = [0, 1].map(|issuer| asset_address(euro(issuer)));
+    let other = Word::from(1);
+    let transfer = Word::keccak(b"Transfer(address,address,uint256)");
+    let last = chain.tip().0;
     assert!((first..=indexed).any(|height| has_log(chain, height, &assets[..1], &[])));
     for (addresses, topics) in [
         (&assets[..1], &[][..]),

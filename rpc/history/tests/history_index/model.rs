@@ -41,7 +41,8 @@ fn check<C: serde::de::DeserializeOwned, T, K: PartialEq + Debug>(
 }
 
 pub(crate) fn check_lists(chain: &Chain) {
-    let (query, state) = (chain.query(), chain.states.last().unwrap());
+    let query = chain.query();
+    let state = chain.states.last().unwrap();
     let accounts = || {
         state.iter().filter_map(|entry| match entry {
             (StateKey::Account(id), StateValue::Account(account)) => Some((*id, account.organisation)),
@@ -138,7 +139,8 @@ pub(crate) fn check_states(chain: &Chain, first: u64) {
     let query = chain.query();
     let keys: BTreeSet<_> = chain.states.iter().flat_map(|state| state.keys()).collect();
     for height in (first..=chain.tip().0).step_by(7) {
-        let (past, expected) = (query.state_at(Height(height)).unwrap(), &chain.states[height as usize]);
+        let past = query.state_at(Height(height)).unwrap();
+        let expected = &chain.states[height as usize];
         let some_keys = || keys.iter().skip(height as usize % 5).step_by(5);
         some_keys()
             .for_each(|key| assert_eq!(past.get(key).unwrap().as_ref(), expected.get(key), "{height}"));

@@ -40,8 +40,8 @@ fn verify(parameters: &Value, answer: &Value) -> Result<Value, String> {
 /// Compares the statements of random periods that start at `first` or later with the model, and verifies them.
 pub(crate) fn check_statements(chain: &mut Chain, first: u64) {
     for number in 0..12 {
-        let (account, asset) =
-            (id(number % ACCOUNTS), [AssetId::NATIVE, euro(0), euro(1)][number as usize % 3]);
+        let account = id(number % ACCOUNTS);
+        let asset = [AssetId::NATIVE, euro(0), euro(1)][number as usize % 3];
         let tip = chain.tip().0;
         let start = if number == 0 { first } else { chain.random.random_range(first..tip) };
         let end = chain.random.random_range(start + 1..tip + 4);
@@ -183,11 +183,13 @@ fn added_movements_and_other_periods_or_accounts_are_detected() {
     for (name, field, time) in
         [("from", "from_ms", time(1, 0)), ("from", "from_ms", time(2, 1)), ("to", "to_ms", time(5, 0))]
     {
-        let (mut parameters, mut answer) = (parameters.clone(), answer.clone());
+        let mut parameters = parameters.clone();
+        let mut answer = answer.clone();
         (parameters[name], answer[field]) = (json!(time), json!(time.start()));
         assert!(verify(&parameters, &answer).is_err(), "{name} {time}");
     }
-    let (mut longer, mut answer) = (parameters.clone(), answer);
+    let mut longer = parameters.clone();
+    let mut answer = answer;
     (longer["to"], answer["to_ms"]) = (json!(time(6, 1)), json!(time(6, 1).start()));
     assert!(verify(&longer, &answer).is_err());
     answer["period_ended"] = json!(false);

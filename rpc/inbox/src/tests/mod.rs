@@ -34,7 +34,8 @@ fn copies() -> (PaymentRequest, Vec<PaymentRequest>) {
 
 #[test]
 fn posts_only_add_signatures_and_leave_one_file() {
-    let ((directory, board), (whole, halves)) = (board(), copies());
+    let (directory, board) = board();
+    let (whole, halves) = copies();
     board.post(&halves[0], &no_node).unwrap();
     let first = board.list(Shelf::Open).unwrap().remove(0);
     board.post(&halves[1], &no_node).unwrap();
@@ -46,7 +47,8 @@ fn posts_only_add_signatures_and_leave_one_file() {
 
 #[test]
 fn a_full_board_accepts_approvals_and_gets_room_when_a_request_is_finished() {
-    let ((directory, board), (whole, halves)) = (board(), copies());
+    let (directory, board) = board();
+    let (whole, halves) = copies();
     for number in 0..BOARD_REQUESTS_MAX {
         fs::write(directory.path().join(format!("{number:064x}.a.json")), "").unwrap();
     }
@@ -60,7 +62,8 @@ fn a_full_board_accepts_approvals_and_gets_room_when_a_request_is_finished() {
 
 #[test]
 fn a_finished_request_that_is_too_old_for_the_list_can_still_be_read() {
-    let ((directory, board), (whole, _)) = (board(), copies());
+    let (directory, board) = board();
+    let (whole, _) = copies();
     board.post(&whole, &no_node).unwrap();
     board.finish(whole.id()).unwrap();
     for number in 0..FINISHED_LISTED_MAX {
@@ -73,7 +76,8 @@ fn a_finished_request_that_is_too_old_for_the_list_can_still_be_read() {
 
 #[test]
 fn only_so_many_copies_are_read_and_a_post_keeps_the_others() {
-    let ((directory, board), (whole, halves)) = (board(), copies());
+    let (directory, board) = board();
+    let (whole, halves) = copies();
     let path = |number: usize| directory.path().join(format!("{}.{number:03}.json", whole.id()));
     for number in 0..=COPIES_MAX {
         fs::write(path(number), halves[usize::from(number == COPIES_MAX)].to_json()).unwrap();

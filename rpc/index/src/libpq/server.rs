@@ -100,7 +100,9 @@ impl fmt::Display for Server {
 
 fn hosts(settings: &Settings) -> Result<Vec<Host>, IndexError> {
     let list = |keyword| settings.text(keyword).map_or_else(Vec::new, |text| text.split(',').collect());
-    let (names, addresses, ports): (Vec<&str>, _, _) = (list("host"), list("hostaddr"), list("port"));
+    let names: Vec<&str> = list("host");
+    let addresses = list("hostaddr");
+    let ports = list("port");
     if !names.is_empty() && !addresses.is_empty() && names.len() != addresses.len() {
         return Err(settings.invalid("hostaddr", "must have one entry for each host"));
     }

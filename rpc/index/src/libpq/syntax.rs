@@ -50,7 +50,8 @@ fn parse_url(url: &str) -> Option<Pairs> {
     }
     let (user, password) = credentials.split_once(':').unwrap_or((credentials, ""));
     let (hosts, ports): (Vec<_>, Vec<_>) = servers.split(',').map(split_port).collect::<Option<_>>()?;
-    let (hosts, ports) = (hosts.join(","), ports.join(","));
+    let hosts = hosts.join(",");
+    let ports = ports.join(",");
     let mut parts = vec![
         ("user", user),
         ("host", &hosts),

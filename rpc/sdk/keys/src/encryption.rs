@@ -56,7 +56,8 @@ impl EncryptedKey {
         }
         let (salt, nonce) = random.split_at(SALT_BYTES);
         let nonce: [u8; NONCE_BYTES] = nonce.try_into().map_err(failed)?;
-        let (seed, public) = (key.to_bytes(), key.public());
+        let seed = key.to_bytes();
+        let public = key.public();
         let ciphertext =
             cipher(passphrase, salt, COST)?.encrypt(&nonce.into(), Payload { msg: &*seed, aad: &public.0 });
         Ok(Self {

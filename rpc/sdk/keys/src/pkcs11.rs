@@ -183,7 +183,8 @@ impl Token {
     }
 
     fn name_of(&self, session: &Session, public: ObjectHandle) -> Result<PublicKey, Cause> {
-        let (mut point, mut parameters) = (Vec::new(), Vec::new());
+        let mut point = Vec::new();
+        let mut parameters = Vec::new();
         for attribute in session.get_attributes(public, &[AttributeType::EcPoint, AttributeType::EcParams])? {
             match attribute {
                 Attribute::EcPoint(bytes) => point = bytes,

@@ -135,7 +135,9 @@ impl Delivery {
     ) -> Delivered<T::Error> {
         let deadline = transport.elapsed().saturating_add(self.timeout);
         let (mut node, nodes) = transport.nodes();
-        let (mut attempts, mut refusals, mut without_history) = (0_usize, 0, 0);
+        let mut attempts = 0_usize;
+        let mut refusals = 0;
+        let mut without_history = 0;
         let (fate, cause) = loop {
             attempts += 1;
             let began = transport.elapsed();

@@ -153,7 +153,8 @@ mod tests {
         assert_eq!([first.nonce, second.nonce, third.nonce], [5, 6, 7].map(Nonce));
         assert!(nonces.claim(Nonce(6)).is_none(), "a running call's nonce is no gap");
         drop(second);
-        let (refill, new) = (nonces.reserve(), nonces.reserve());
+        let refill = nonces.reserve();
+        let new = nonces.reserve();
         assert_eq!([refill.nonce, new.nonce], [6, 8].map(Nonce));
     }
 

@@ -44,7 +44,8 @@ pub fn required(proof: Option<Box<Proof>>) -> Result<Box<Proof>, ProofError> {
 #[must_use]
 pub fn proven_transaction(proof: &Proof) -> Option<(&Transaction, Box<TransactionAnswer>)> {
     let Content::Transaction(one) = &proof.content else { return None };
-    let (transaction, index) = (&one.transaction.0, one.transaction_path.index);
+    let transaction = &one.transaction.0;
+    let index = one.transaction_path.index;
     let answer = TransactionAnswer::new(&proof.block.header, index, transaction, &one.receipt.0);
     Some((transaction, Box::new(answer)))
 }
@@ -57,7 +58,8 @@ pub async fn judge<T: Transport>(
     proof: &Proof,
 ) -> Result<Status, T::Error> {
     transport.verify(node, proof).await?;
-    let (body, height) = (transaction.body(), proof.block.header.height);
+    let body = transaction.body();
+    let height = proof.block.header.height;
     match proven_transaction(proof) {
         Some((winner, answer)) if is_same_payment(winner, transaction) => Ok(Status::Committed(answer)),
         Some((winner, _)) if (winner.body().account, winner.body().nonce) == (body.account, body.nonce) => {

@@ -35,11 +35,12 @@ async fn main() -> Result<(), Box<dyn std::error::Error>> {
     };
     let client = Client::builder([url]).genesis_file(genesis).build()?;
     let me = client.account(signer_from_file(key)?);
-    let (transfer, began) =
-        (steps::transfer(client.payee(receiver)?, &client.native().amount("1")?, "")?, Instant::now());
+    let transfer = steps::transfer(client.payee(receiver)?, &client.native().amount("1")?, "")?;
+    let began = Instant::now();
     tokio::try_join!(send(&me, &transfer), send(&me, &transfer), send(&me, &transfer))?;
     let rate = f64::from(BATCHES * BATCH) / began.elapsed().as_secs_f64();
-    let (address, height) = (me.address(), client.ask(&StatusOf {}).await?.height);
+    let address = me.address();
+    let height = client.ask(&StatusOf {}).await?.height;
     for _ in 0..3 {
         read(&client, address, &[height, height.previous()]).await?;
     }

@@ -26,11 +26,13 @@ async fn main() -> Result<(), Box<dyn std::error::Error>> {
         return Err("usage: pay_many GENESIS KEY RECEIVER URL...".into());
     };
     let client = Client::builder(urls).genesis_file(genesis).build()?;
-    let (me, workers) = (client.account(signer_from_file(key)?), Arc::new(Semaphore::new(WORKERS)));
+    let me = client.account(signer_from_file(key)?);
+    let workers = Arc::new(Semaphore::new(WORKERS));
     let mut payments = JoinSet::new();
     for number in std::io::read_to_string(std::io::stdin())?.split_whitespace().map(str::to_owned) {
         let transfer = steps::transfer(client.payee(receiver)?, &client.native().amount("1")?, &number)?;
-        let (me, worker) = (me.clone(), Arc::clone(&workers).acquire_owned().await?);
+        let me = me.clone();
+        let worker = Arc::clone(&workers).acquire_owned().await?;
         payments.spawn(async move { pay(&me, transfer, &number).await.map(|()| drop(worker)) });
     }
     Ok(payments.join_all().await.into_iter().collect::<Result<(), _>>()?)

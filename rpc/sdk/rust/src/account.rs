@@ -169,7 +169,8 @@ impl Account {
                 steps.len()
             )));
         }
-        let (key, random) = (options.idempotency_key.as_ref(), self.client.0.host.random());
+        let key = options.idempotency_key.as_ref();
+        let random = self.client.0.host.random();
         let steps = protect(self.address, steps, key, Some(random)).map_err(Error::invalid)?;
         let body = TransactionBody {
             valid_until: options.valid_until.unwrap_or_default(),
@@ -184,7 +185,8 @@ impl Account {
 
     /// Returns a body with exactly these steps and the nonce 0.
     async fn body(&self, steps: Vec<Step>) -> Result<TransactionBody, Error> {
-        let (chain, instructions) = (self.client.chain_id().await?.into(), List::new(steps)?);
+        let chain = self.client.chain_id().await?.into();
+        let instructions = List::new(steps)?;
         Ok(TransactionBody {
             chain,
             account: self.address,

@@ -126,7 +126,8 @@ impl Approvals {
         if body.nonce >= sender.nonce && body.instructions.iter().any(has_passed) {
             self.notes.push("By the chain's height or this machine's clock, the deadline has passed, so the transaction will fail.".to_owned());
         }
-        let (nonce, next) = (body.nonce, sender.nonce);
+        let nonce = body.nonce;
+        let next = sender.nonce;
         if nonce < next {
             self.void = Some(format!(
                 "The file is void, because the sender has used its nonce {nonce}, for this transaction or for another. Before \
@@ -163,7 +164,8 @@ impl Client {
     }
 
     async fn read_accounts(&self, body: &TransactionBody) -> Result<Approvals, Error> {
-        let (mut approvals, mut permitted) = (Approvals::default(), Vec::new());
+        let mut approvals = Approvals::default();
+        let mut permitted = Vec::new();
         for id in [body.account].into_iter().chain(body.parties()).chain(body.sponsor) {
             if approvals.accounts.iter().any(|approval| approval.account == id) {
                 continue;
@@ -179,8 +181,14 @@ impl Client {
             let keys = keys_of(id, found.value.as_ref());
             permitted.extend(keys.iter().map(|listed| listed.key));
             let threshold = found.value.map_or(1, |account| account.threshold);
-            let (signed, missing) = (Vec::new(), Vec::new());
-            approvals.accounts.push(Approval { account: id, weight: 0, threshold, signed, missing, keys });
+            approvals.accounts.push(Approval {
+                account: id,
+                weight: 0,
+                threshold,
+                signed: Vec::new(),
+                missing: Vec::new(),
+                keys,
+            });
         }
         // An account that a step registers or assigns to an organisation may sign to give its consent.
         for step in body.instructions.iter() {
@@ -242,7 +250,8 @@ mod tests {
     }
 
     fn signed_by(seeds: &[u8]) -> TransactionFile {
-        let (chain, steps) = (ChainId([1; 32]), vec![unique_marker(0).instruction]);
+        let chain = ChainId([1; 32]);
+        let steps = vec![unique_marker(0).instruction];
         let mut file = TransactionFile::new(
             chain,
             TransactionBody::new(chain, AccountId([9; 32]), Nonce(4), steps).unwrap(),
@@ -257,7 +266,9 @@ mod tests {
     fn only_valid_signatures_of_an_accounts_keys_count_with_their_weights() {
         let keys =
             [(1, 2), (2, 1), (3, 1)].map(|(seed, weight)| AccountKey { key: key(seed).public(), weight });
-        let (account, signed, missing) = (AccountId([9; 32]), Vec::new(), Vec::new());
+        let account = AccountId([9; 32]);
+        let signed = Vec::new();
+        let missing = Vec::new();
         let mut approvals = Approvals {
             accounts: vec![Approval {
                 account,
@@ -287,7 +298,8 @@ mod tests {
         let mut file = signed_by(&[1, 2]);
         merge_files(&mut file, &signed_by(&[1, 3])).unwrap();
         assert_eq!(file, signed_by(&[1, 2, 3]));
-        let (mut other, mut forged) = (signed_by(&[4]), signed_by(&[]));
+        let mut other = signed_by(&[4]);
+        let mut forged = signed_by(&[]);
         other.body.nonce = Nonce(5);
         forged.signatures.insert(key(4).public(), key(4).sign_bytes(b"something else"));
         for copy in [other, forged, signed_by(&Vec::from_iter(4..=100))] {

@@ -86,7 +86,8 @@ impl Account {
         self.client
             .check_payees(&Vec::from_iter(plans.iter().flat_map(|plan| plan.body.instructions.iter())))
             .await?;
-        let (mut results, mut stopped): (Results, _) = (plans.iter().map(|_| None).collect(), None);
+        let mut results: Results = plans.iter().map(|_| None).collect();
+        let mut stopped = None;
         for batch in batches(&plans, &self.recorded(&plans).await) {
             stopped = self.send_batch(&plans, &batch, &mut results).await.err();
             if stopped.is_some() {
@@ -111,8 +112,8 @@ impl Account {
     async fn recorded(&self, plans: &[Plan]) -> Vec<bool> {
         let key_of =
             |(index, plan): (usize, &Plan)| Some((index, plan.options.idempotency_key.as_ref()?.entry_key()));
-        let (keys, mut recorded): (Vec<_>, _) =
-            (plans.iter().enumerate().filter_map(key_of).collect(), vec![false; plans.len()]);
+        let keys: Vec<_> = plans.iter().enumerate().filter_map(key_of).collect();
+        let mut recorded = vec![false; plans.len()];
         for chunk in keys.chunks(DATA_KEYS_MAX) {
             let Ok(list) = List::new(chunk.iter().map(|(_, key)| key.clone()).collect()) else { break };
             let Ok(found) = self.client.ask(&DataMany::new(self.address(), list)).await else { break };
@@ -128,7 +129,8 @@ impl Account {
     /// means that no further batch should be tried. A plan without a result has not been executed and never
     /// will be.
     async fn send_batch(&self, plans: &[Plan], batch: &[usize], results: &mut Results) -> Result<(), Error> {
-        let (client, before) = (&self.client, self.pending_nonces().await?.height);
+        let client = &self.client;
+        let before = self.pending_nonces().await?.height;
         let reserved: Vec<_> = batch.iter().map(|_| self.nonces.reserve()).collect();
         let bodies: Vec<_> =
             batch.iter().zip(&reserved).map(|(index, one)| plans[*index].with_nonce(one.nonce)).collect();
@@ -148,7 +150,8 @@ impl Account {
         }
         let mut stopped = None;
         for (position, (index, reserved)) in batch.iter().zip(reserved).enumerate() {
-            let (transaction, rest) = (&transactions[position], &transactions[position + 1..]);
+            let transaction = &transactions[position];
+            let rest = &transactions[position + 1..];
             let is_idempotent = plans[*index].options.idempotency_key.is_some();
             results[*index] = match (answers.remove(&transaction.id()), &stopped) {
                 (Some(answer), _) => {
@@ -193,7 +196,8 @@ fn not_sent(cause: &Error) -> Error {
 
 /// Groups the positions of the prepared transactions that can be sent in batches.
 fn batches(plans: &[Plan], recorded: &[bool]) -> Vec<Vec<usize>> {
-    let (mut batches, mut bytes): (Vec<Vec<usize>>, _) = (Vec::new(), 0);
+    let mut batches: Vec<Vec<usize>> = Vec::new();
+    let mut bytes = 0;
     for (index, plan) in plans.iter().enumerate() {
         let size = encode(&plan.body).len();
         // A transaction that may be too large must fail alone. A gas estimate needs the effects of earlier transactions.
@@ -224,7 +228,8 @@ fn batches(plans: &[Plan], recorded: &[bool]) -> Vec<Vec<usize>> {
 impl Client {
     /// Submits transactions in one request, and returns the node's response to each.
     pub(crate) async fn submit_batch(&self, node: usize, transactions: &[Transaction]) -> Vec<Offered> {
-        let (path, content_type) = ("/v1/transactions/batch", "application/octet-stream");
+        let path = "/v1/transactions/batch";
+        let content_type = "application/octet-stream";
         let request = Request {
             node,
             path,
@@ -250,7 +255,8 @@ impl Client {
         transactions: &[Transaction],
         offered: &mut [Offered],
     ) -> HashMap<TransactionId, TransactionAnswer> {
-        let (node, mut answers) = (self.preferred_node(), HashMap::new());
+        let node = self.preferred_node();
+        let mut answers = HashMap::new();
         let again = self.submit_batch(node, transactions).await;
         for (earlier, later) in offered.iter_mut().zip(&again) {
             *earlier = (*earlier).max(*later);

@@ -58,7 +58,8 @@ impl Settings {
     /// Creates the default settings for the given nodes.
     #[must_use]
     pub const fn new(urls: Vec<String>) -> Self {
-        let (timeout, request_timeout) = (Duration::from_secs(60), Duration::from_secs(10));
+        let timeout = Duration::from_secs(60);
+        let request_timeout = Duration::from_secs(10);
         Self {
             urls,
             genesis: None,

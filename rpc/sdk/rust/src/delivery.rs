@@ -83,7 +83,8 @@ impl Account {
         mut inspect: impl FnMut(&ReceiptView) -> Result<(), E>,
         mut sign: impl FnMut(TransactionBody) -> F,
     ) -> Result<Sent, E> {
-        let (client, origin) = (&self.client, origin_of(body));
+        let client = &self.client;
+        let origin = origin_of(body);
         let deadline = client.deadline();
         sending.no_wait &= origin != Origin::Guarded || body.replacement_time().is_some();
         loop {
@@ -141,7 +142,8 @@ impl Account {
     /// # Errors
     /// Fails as [`Self::send`] does, for example if an earlier nonce is unused.
     pub async fn skip_nonce(&self, nonce: Nonce) -> Result<bool, Error> {
-        let (client, transaction) = (&self.client, &self.empty_transaction(nonce).await?);
+        let client = &self.client;
+        let transaction = &self.empty_transaction(nonce).await?;
         let delivery = Delivery::new(Origin::Guarded, Wait::InTurn, client.0.timeout);
         match delivery.run(&mut client.route(None), transaction).await {
             Ok(_) => Ok(true),

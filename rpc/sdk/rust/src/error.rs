@@ -103,7 +103,8 @@ impl Error {
     pub(crate) fn failed(steps: &[Step], receipt: Receipt) -> Self {
         let committed = &receipt.committed;
         let cause = cause_of(steps, &committed.receipt);
-        let (id, height) = (committed.id, committed.height);
+        let id = committed.id;
+        let height = committed.height;
         let mut error = Self::new(
             ErrorKind::Failed,
             format_args!("transaction {id} was committed at height {height}, but failed: {cause}"),

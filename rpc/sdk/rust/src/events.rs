@@ -151,7 +151,8 @@ impl Client {
                     .block_at_node(node, &HeaderAt { height: At::Height(*height), prove: true })
                     .await?
                     .value;
-                let (cursor, header) = (Cursor { height: *height, index: None }, proven.header);
+                let cursor = Cursor { height: *height, index: None };
+                let header = proven.header;
                 Notice::Block {
                     cursor,
                     height: *height,

@@ -86,13 +86,15 @@ impl Client {
         call: C,
         allow_stale: bool,
     ) -> Result<Verified<Option<C::Value>>, Error> {
-        let (options, mut params) = (call.options(), json!(call));
+        let options = call.options();
+        let mut params = json!(call);
         let mut min_height = options.min_height.unwrap_or_default();
         if options.height == At::Latest {
             min_height = min_height.max(self.seen_height());
         }
         (params["min_height"], params["prove"]) = (json!(min_height), json!(self.is_verifying()));
-        let (call, params) = (&call, &params);
+        let call = &call;
+        let params = &params;
         let read = |node| async move {
             let (found, stale) = self.state_at_node(node, call, params).await?;
             options.check_current(stale.filter(|_| !allow_stale))?;
@@ -205,7 +207,8 @@ impl Client {
             Ok(result) => Ok(result),
             Err(error) => Err(error.rpc().filter(|rpc| rpc.proof().is_some()).cloned().ok_or(error)?),
         };
-        let (mut saved, mut bytes) = (SavedProof::new(method, params.clone(), answer), 0);
+        let mut saved = SavedProof::new(method, params.clone(), answer);
+        let mut bytes = 0;
         if !self.0.allow_stale {
             saved.check_current()?;
         }

@@ -89,7 +89,8 @@ impl Client {
 
     /// Asks all nodes for their latest result, and again for that of one height if they differ.
     async fn query_once(&self, trust: &Mutex<Trust>, call: &ServiceQuery) -> Result<ServiceQueryView, Error> {
-        let (first, count) = (self.preferred_node(), self.0.urls.len());
+        let first = self.preferred_node();
+        let count = self.0.urls.len();
         let ask_all = |height| {
             let mut call = call.clone();
             call.height = height;
@@ -98,7 +99,8 @@ impl Client {
             })
         };
         let mut requests: Vec<_> = ask_all(At::Latest).collect();
-        let (mut tally, mut failure) = (Tally::default(), None);
+        let mut tally = Tally::default();
+        let mut failure = None;
         while let Some(response) = self.next_of(&mut requests).await {
             match response.map(|vote| tally.add(vote)) {
                 Ok(Next::Accept(result)) => return Ok(*result),

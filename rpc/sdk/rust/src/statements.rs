@@ -107,7 +107,8 @@ impl Client {
     /// between other accounts, unless `allow_other_payments` is set.
     pub async fn statement_proofs(&self, mut call: StatementOf) -> Result<Vec<SavedProof>, Error> {
         (call.cursor, call.limit, call.prove) = (None, None, false);
-        let (mut proofs, mut rest) = (Vec::new(), Some(json!(call)));
+        let mut proofs = Vec::new();
+        let mut rest = Some(json!(call));
         while let Some(period) = rest {
             let saved;
             (saved, rest) = self.statement_part(period).await?;
@@ -122,7 +123,8 @@ impl Client {
     /// # Errors
     /// Fails in the same cases as [`Self::statement_proofs`].
     pub async fn statement_part(&self, whole: Value) -> Result<(SavedProof, Option<Value>), Error> {
-        let (mut part, mut rest) = (whole.clone(), None);
+        let mut part = whole.clone();
+        let mut rest = None;
         loop {
             let [from, to] = ["from", "to"].map(|name| Time::deserialize(&part[name]).ok());
             let time = match self.proof(StatementOf::METHOD, part.clone()).await {

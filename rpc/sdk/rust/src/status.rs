@@ -30,7 +30,8 @@ impl Client {
     /// # Errors
     /// Fails if no node gives a valid response.
     pub async fn status(&self, id: TransactionId) -> Result<TxStatusView, Error> {
-        let (mut attempts, mut unknown) = (Attempts::new(self), None);
+        let mut attempts = Attempts::new(self);
+        let mut unknown = None;
         for asked in 1.. {
             match self.status_of_id(attempts.node, id).await {
                 Ok(view) if view.status != TxState::Unknown => return Ok(view),
@@ -90,7 +91,8 @@ impl Client {
         sender: AccountId,
         key: &IdempotencyKey,
     ) -> Result<Result<Payment, Box<TxStatusView>>, Error> {
-        let (mut attempts, mut pruned) = (Attempts::new(self), 0);
+        let mut attempts = Attempts::new(self);
+        let mut pruned = 0;
         loop {
             match self.payment_at_node(attempts.node, sender, key).await {
                 // Another node may still have the receipt.

@@ -9,7 +9,8 @@ use serde_json::{Value, json};
 
 /// Returns a written amount in smallest units.
 pub(crate) fn read(arguments: &Value) -> Outcome {
-    let (asset, text): (Asset, String) = (argument(arguments, "asset")?, argument(arguments, "text")?);
+    let asset: Asset = argument(arguments, "asset")?;
+    let text: String = argument(arguments, "text")?;
     Ok(json!(asset.amount(&text)?.units))
 }
 

@@ -93,7 +93,8 @@ fn verified(arguments: &Value, method: &str, address: Option<Address>) -> Result
     if let Some(expected) = address {
         let actual: Address = argument(&verified.value, "address")?;
         if actual != expected {
-            let (actual, expected) = (actual.checksummed(), expected.checksummed());
+            let actual = actual.checksummed();
+            let expected = expected.checksummed();
             return Err(unverified(format_args!("the proof is about the address {actual}, not {expected}")));
         }
     }

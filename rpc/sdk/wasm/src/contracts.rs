@@ -51,7 +51,8 @@ pub(crate) fn open(arguments: &Value) -> Outcome {
         Some(text) => Some(layout_json(&text)?),
         None => arguments["abi"].as_str().and_then(|artifact| layout_json(artifact).ok()),
     };
-    let (abi, layout) = (contract.abi.to_json().to_string(), layout.map(|layout| layout.to_string()));
+    let abi = contract.abi.to_json().to_string();
+    let layout = layout.map(|layout| layout.to_string());
     Ok(json!({ "address": contract.address.checksummed(), "abi": abi, "layout": layout }))
 }
 
@@ -154,7 +155,8 @@ pub(crate) fn decode_revert(arguments: &Value) -> Outcome {
 /// Reports an error as a result, with the contract's decoded error and a sentence that is added to the message.
 fn failed(error: &Error, abi: &Abi, revert_data: Option<Vec<u8>>, note: Option<String>) -> Value {
     let revert = revert_data.as_ref().and_then(|data| abi.decode_revert(data));
-    let (mut json, message) = (error_json(error), error.to_string());
+    let mut json = error_json(error);
+    let message = error.to_string();
     let is_explained = |data: &Vec<u8>| revert_reason(data).is_some_and(|reason| message.contains(&reason));
     let custom = revert.as_ref().filter(|_| !revert_data.as_ref().is_some_and(is_explained));
     let custom = custom.map(|revert| format!("The contract's error is {revert}"));
@@ -167,7 +169,8 @@ fn failed(error: &Error, abi: &Abi, revert_data: Option<Vec<u8>>, note: Option<S
 }
 
 pub(crate) async fn read(client: &Client, arguments: &Value) -> Outcome {
-    let (contract, function) = (contract(arguments)?, argument::<String>(arguments, "function")?);
+    let contract = contract(arguments)?;
+    let function = argument::<String>(arguments, "function")?;
     let mut options = ReadContractOptions::default();
     options.height = argument::<Option<At>>(arguments, "height")?.unwrap_or_default();
     options.from = argument::<Option<AnyAddress>>(arguments, "from")?.map(AnyAddress::ethereum);

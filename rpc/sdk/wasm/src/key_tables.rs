@@ -54,7 +54,8 @@ mod tests {
     #[test]
     fn only_valid_signatures_earn_a_table_and_it_gives_the_same_verdicts() {
         let secret = crypto::SecretKey::from_seed(&[1; 32]);
-        let (key, signature) = (secret.public(), secret.sign_bytes(b"vote"));
+        let key = secret.public();
+        let signature = secret.sign_bytes(b"vote");
         for _ in 0..=USES_BEFORE_TABLE {
             assert!(!strict(key, b"veto", &signature));
             assert!(!has_table(key));

@@ -29,7 +29,8 @@ pub(crate) fn run(operation: &str, arguments: &Value) -> Option<Outcome> {
             |arguments| Ok(json!(hex::encode(keys::decode_signature(&bytes(arguments, "printed")?))))
         }
         "possible_passkeys" => |arguments| {
-            let (data, client) = (bytes(arguments, "authenticator_data")?, bytes(arguments, "client_data")?);
+            let data = bytes(arguments, "authenticator_data")?;
+            let client = bytes(arguments, "client_data")?;
             let keys = possible_passkeys(&bytes(arguments, "signature")?, &data, &client);
             Ok(json!(keys.map_err(Error::invalid)?))
         },

@@ -135,8 +135,8 @@ fn assemble(arguments: &Value) -> Outcome {
 
 /// Decodes a signed transaction, and verifies its signatures.
 fn decode_transaction(arguments: &Value) -> Outcome {
-    let (chain, transaction) =
-        (argument(arguments, "chain_id")?, Transaction::from_bytes(&bytes(arguments, "tx")?)?);
+    let chain = argument(arguments, "chain_id")?;
+    let transaction = Transaction::from_bytes(&bytes(arguments, "tx")?)?;
     check_form(&transaction, chain, Height::ZERO).map_err(Error::invalid)?;
     if !transaction.verify_signatures(chain) {
         return Err(Error::invalid("a signature on the transaction is invalid"));

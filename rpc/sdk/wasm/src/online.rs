@@ -61,7 +61,8 @@ pub(crate) async fn run(operation: &str, arguments: &Value) -> Outcome {
         "payee" => json!(client.payee(&text("address")?)?),
         "asset_by_id" => json!(client.asset_by_id(argument(arguments, "id")?).await?),
         "balance" => {
-            let (address, asset) = (argument(arguments, "address")?, argument::<Asset>(arguments, "asset")?);
+            let address = argument(arguments, "address")?;
+            let asset = argument::<Asset>(arguments, "asset")?;
             json!(client.balance_at(address, &asset, argument(arguments, "height")?).await?.units)
         }
         "height_at" => json!(client.height_at(argument(arguments, "time")?).await?),
@@ -127,7 +128,8 @@ fn with_token_payees<'a>(
 }
 
 async fn replace(client: &Client, arguments: &Value) -> Outcome {
-    let (account, nonce) = (account(client, arguments)?, argument(arguments, "nonce")?);
+    let account = account(client, arguments)?;
+    let nonce = argument(arguments, "nonce")?;
     Ok(json!(account.replace(nonce, checked_steps(client, arguments).await?, options(arguments)?).await?))
 }
 

@@ -78,13 +78,14 @@ pub(crate) fn verify_disclosure(arguments: &Value) -> Outcome {
 }
 
 pub(crate) async fn sign_vaults(client: &Client, arguments: &Value) -> Outcome {
-    let (descriptor, identity) =
-        (argument(arguments, "descriptor")?, EffectSigner(argument(arguments, "signer")?));
+    let descriptor = argument(arguments, "descriptor")?;
+    let identity = EffectSigner(argument(arguments, "signer")?);
     Ok(json!(private::sign_vaults(client.chain_id().await?, descriptor, &identity).await?))
 }
 
 pub(crate) async fn sign_terms(client: &Client, arguments: &Value) -> Outcome {
-    let (terms, identity) = (argument(arguments, "terms")?, EffectSigner(argument(arguments, "signer")?));
+    let terms = argument(arguments, "terms")?;
+    let identity = EffectSigner(argument(arguments, "signer")?);
     let collection = argument(arguments, "collection")?;
     let (id, signature) =
         private::sign_terms(client.chain_id().await?, collection, &terms, &identity).await?;

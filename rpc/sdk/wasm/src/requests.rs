@@ -40,7 +40,8 @@ pub(crate) async fn run(client: &Client, operation: &str, arguments: &Value) -> 
     match operation {
         "payments" => {
             let lifetime = Duration::from_millis(argument(arguments, "lifetime_ms")?);
-            let (payer, payments) = (argument(arguments, "payer")?, argument(arguments, "payments")?);
+            let payer = argument(arguments, "payer")?;
+            let payments = argument(arguments, "payments")?;
             return Ok(request_json(
                 &account(client, arguments)?.request_payments(payer, payments, lifetime).await?,
             ));

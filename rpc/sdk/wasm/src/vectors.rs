@@ -26,8 +26,9 @@ pub(crate) fn check(arguments: &Value) -> Outcome {
     Ok(match argument::<String>(arguments, "kind")?.as_str() {
         "keys" => json!({ "registrable": check_registrable(argument(vector, "key")?).is_ok() }),
         "signatures" => {
-            let (key, message, signature) =
-                (argument(vector, "key")?, &member("message")?, argument(vector, "signature")?);
+            let key = argument(vector, "key")?;
+            let message = &member("message")?;
+            let signature = argument(vector, "signature")?;
             let zip215 = verify_zip215(SignedMessage { key, message, signature });
             // The later rounds use a table, if the signature is valid.
             let strict = (0..40).fold(false, |_, _| crate::key_tables::strict(key, message, &signature));
@@ -50,8 +51,8 @@ pub(crate) fn check(arguments: &Value) -> Outcome {
             json!({ "holds": header.verify(argument(vector, "epoch")?, &set()?, chain()?).is_ok() })
         }
         "kinds" => {
-            let (key, value) =
-                (decode::<StateKey>(&member("key_bytes")?)?, decode::<StateValue>(&member("value_bytes")?)?);
+            let key = decode::<StateKey>(&member("key_bytes")?)?;
+            let value = decode::<StateValue>(&member("value_bytes")?)?;
             json!({ "key_hash": hex::encode(key.hash().0), "value_hash": hex::encode(value_hash(&key, &value).0) })
         }
         "lists" => {

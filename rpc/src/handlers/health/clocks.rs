@@ -27,7 +27,8 @@ fn clocks(node: &NodeStatus, now: TimestampMs) -> Vec<(ValidatorIndex, i64)> {
 fn own_clock(node: &NodeStatus, tip: &Tip, now: TimestampMs) -> Option<i64> {
     let mut apart: Vec<_> = clocks(node, now).into_iter().map(|(_, ahead)| ahead).collect();
     apart.sort_unstable();
-    let (f, last) = (tip.validators.quorum().f(), apart.len().checked_sub(1)?);
+    let f = tip.validators.quorum().f();
+    let last = apart.len().checked_sub(1)?;
     let ahead = last.checked_sub(f).map(|at| apart[at]).filter(|ahead| *ahead > 0);
     ahead.or_else(|| apart.get(f).copied().filter(|ahead| *ahead < 0))
 }
@@ -54,7 +55,8 @@ pub(super) fn own_clock_note(node: &NodeStatus, tip: &Tip, now: TimestampMs) -> 
 pub(super) fn single_clocks(node: &NodeStatus, tip: &Tip, now: TimestampMs) -> Vec<String> {
     let few = own_clock(node, tip, now).is_none();
     let note = |(index, ahead): (ValidatorIndex, i64)| {
-        let (way, apart) = (if ahead > 0 { "ahead of" } else { "behind" }, span(ahead.unsigned_abs()));
+        let way = if ahead > 0 { "ahead of" } else { "behind" };
+        let apart = span(ahead.unsigned_abs());
         format!("The clock of {} is {apart} {way} this node's. Synchronise both with NTP.", named(tip, index))
     };
     clocks(node, now).into_iter().filter(|_| few).map(note).collect()

@@ -13,7 +13,8 @@ pub(crate) struct IndexCondition {
 
 /// Returns a note for each kind of damage that the node knows of.
 pub(super) fn notes(reader: &Reader, snapshots: &BaseStatus, index: IndexCondition) -> Vec<String> {
-    let (journal, mut notes) = (reader.journal_damage(), Vec::new());
+    let journal = reader.journal_damage();
+    let mut notes = Vec::new();
     if journal.segments > 0 {
         let repair = match journal.obstacle {
             None => "It is repairing them from its peers".to_owned(),

@@ -240,7 +240,8 @@ fn a_node_that_cannot_see_the_chain_gives_its_own_cause_and_no_lost_quorum() {
 
 #[test]
 fn faults_that_will_stop_the_chain_later_get_a_note() {
-    let (seat, none) = (ValidatorIndex(1), Diagnosis::default);
+    let seat = ValidatorIndex(1);
+    let none = Diagnosis::default;
     let expiring =
         |in_days: u64| [("signer_ca".to_owned(), TimestampMs(NOW.0 + in_days * 86_400_000))].into();
     let refused = [(seat, "10.0.0.7:1: Connection refused".to_owned())].into();
@@ -304,7 +305,8 @@ fn saturated_and_stalled_links_are_named_without_degrading_health() {
 
 #[test]
 fn the_tolerance_follows_the_connections_between_the_validators() {
-    let (all, pair) = (hearing([true; 4]), vec![[ValidatorIndex(2), ValidatorIndex(3)]]);
+    let all = hearing([true; 4]);
+    let pair = vec![[ValidatorIndex(2), ValidatorIndex(3)]];
     let relayed = Diagnosis { relayed: pair.clone(), ..Diagnosis::default() };
     let critical_relays = vec![tip().validators.validators()[0].network];
     let one_relay = Diagnosis { lost_tolerance: 1, critical_relays, ..relayed.clone() };

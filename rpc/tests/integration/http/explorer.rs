@@ -171,7 +171,8 @@ fn the_search_finds_heights_hashes_and_addresses() {
     commit(&node, &payment(0, 5));
     let hash = node.reader.tip().block.to_string();
     let id = payment(0, 5).id().to_string();
-    let (upper, address) = (hash.to_uppercase(), bob().to_string());
+    let upper = hash.to_uppercase();
+    let address = bob().to_string();
     for (text, place) in [
         ("1", "/explorer/blocks/1".to_owned()),
         ("+1%20", "/explorer/blocks/1".to_owned()),
@@ -252,7 +253,8 @@ fn a_proof_can_be_kept() {
         commit(&node, &payment(nonce, 1));
     }
     let trusted = LightClient::new(CHAIN, validators());
-    let (id, nobody) = (payment(LAST_OF_EPOCH, 1).id(), "ee".repeat(32));
+    let id = payment(LAST_OF_EPOCH, 1).id();
+    let nobody = "ee".repeat(32);
     for question in
         [format!("tx?id={id}"), format!("account?address={}", alice()), format!("account?address={nobody}")]
     {

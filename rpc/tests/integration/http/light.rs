@@ -87,7 +87,8 @@ fn stolen_keys_fool_a_newcomer_and_give_evidence_to_whoever_has_seen_their_end()
 #[test]
 fn a_block_forged_into_an_ended_epoch_is_neither_the_latest_nor_history() {
     let honest = after(&[&[Pay(5)][..], &[Empty; 120], &[Join(4), Empty]].concat());
-    let (thief, folder) = (after(&[Pay(900)]), having_seen(&honest));
+    let thief = after(&[Pay(900)]);
+    let folder = having_seen(&honest);
     assert_eq!(balance(run(&thief, &folder)), Err(ProofError::Outdated { epoch: Epoch(0), known: Epoch(1) }));
     let latest =
         client(&thief, file(&folder).load().unwrap()).block(HeaderAt { height: At::Latest, prove: true });
@@ -111,7 +112,8 @@ fn a_block_forged_into_an_ended_epoch_is_neither_the_latest_nor_history() {
 
 #[test]
 fn the_last_block_of_an_epoch_is_the_latest_until_the_next_one_opens() {
-    let (node, folder) = (after(&TRUTH[..4]), having_seen(&after(&TRUTH)));
+    let node = after(&TRUTH[..4]);
+    let folder = having_seen(&after(&TRUTH));
     assert_eq!(balance(run(&node, &folder)), Ok(995));
 }
 
@@ -153,7 +155,8 @@ fn r50_a_pin_admits_one_set_and_no_keys_from_before_it() {
 
 #[test]
 fn evidence_accuses_only_who_signed_a_contradiction() {
-    let (honest, thief) = (after(&TRUTH), after(&[Empty]));
+    let honest = after(&TRUTH);
+    let thief = after(&[Empty]);
     let fork = fork(run(&thief, &having_seen(&honest)));
     let resigned = |mut block: quorate_types::CertifiedHeader, view, signers: &[u16]| {
         block.commit.view = View(view);

@@ -206,7 +206,8 @@ fn a_connection_waits_for_its_place() {
         }
         assert!(answer.starts_with(b"HTTP/1.1 200"), "{}", String::from_utf8_lossy(&answer));
     };
-    let (mut first, mut second) = (connect(), connect());
+    let mut first = connect();
+    let mut second = connect();
     first.write_all(ASK).unwrap();
     answered(&mut first);
     second.write_all(ASK).unwrap();
@@ -273,7 +274,8 @@ fn stopping_finishes_what_is_under_way_and_closes_the_port() {
     // The server asks for the body only when its handler has started.
     let mut under_way = begin_request(&node, &head, "HTTP/1.1 100 Continue\r\n\r\n");
 
-    let (address, started) = (node.address, Instant::now());
+    let address = node.address;
+    let started = Instant::now();
     std::thread::scope(|scope| {
         scope.spawn(move || {
             idle.read_to_end(&mut Vec::new()).expect("the server closes an idle connection");
@@ -334,7 +336,8 @@ fn batches_beyond_the_rate_limit_are_delayed_and_not_rejected() {
 #[test]
 fn websockets_from_one_address_share_the_rate_limit() {
     let node = Node::with(|config| config.requests_per_second = 50);
-    let (mut first, mut second) = (Socket::open(&node), Socket::open(&node));
+    let mut first = Socket::open(&node);
+    let mut second = Socket::open(&node);
     let started = Instant::now();
     first.0.send(Message::text(batch_of(50))).unwrap();
     for _ in 0..25 {

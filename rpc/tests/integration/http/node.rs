@@ -236,7 +236,8 @@ impl Node {
             metrics: MoreMetrics::default(),
             build: "abcdef0",
         };
-        let (mut sources, mut index) = (Sources::default(), None);
+        let mut sources = Sources::default();
+        let mut index = None;
         if let Kind::Indexed { history } = kind {
             let mut options = Options::new(folder.path().join("history"), move || Ok(genesis.clone()));
             options.history = history;
@@ -261,7 +262,8 @@ impl Node {
             Worker { ledger: opened.ledger, committed, conduct: Arc::clone(&conduct), seen: Vec::new() };
         past(&mut worker);
         std::thread::spawn(move || worker.run(submissions));
-        let (stop, server) = (Some(stop), Some(server));
+        let stop = Some(stop);
+        let server = Some(server);
         Self {
             address,
             reader: opened.reader,
@@ -330,7 +332,8 @@ impl Worker {
 
     fn check(&mut self, transaction: &Transaction) -> Result<(), Rejection> {
         let tip = self.ledger.tip();
-        let (height, block) = (tip.height.next(), tip.block);
+        let height = tip.height.next();
+        let block = tip.block;
         check_form(transaction, CHAIN, height)?;
         if !transaction.verify_signatures(CHAIN) {
             return Err(InvalidTransaction::Signature.into());

@@ -32,7 +32,8 @@ fn send(node: &Node, transaction: &Transaction) {
 }
 
 fn note() -> Instruction {
-    let (key, value) = (Bytes::new(b"note".to_vec()).unwrap(), Bytes::new(vec![7; 40]).unwrap());
+    let key = Bytes::new(b"note".to_vec()).unwrap();
+    let value = Bytes::new(vec![7; 40]).unwrap();
     Instruction::PutData { namespace: alice(), key, value }
 }
 
@@ -127,7 +128,8 @@ fn every_flipped_byte_is_refused_or_means_the_same() {
     }
     kinds.push(of_light(&node));
     let mut random = StdRng::seed_from_u64(7);
-    let (mut refused, each) = (0, FLIPS.div_ceil(kinds.len()));
+    let mut refused = 0;
+    let each = FLIPS.div_ceil(kinds.len());
     for (text, judge) in &kinds {
         let meaning = judge(text).unwrap_or_else(|| panic!("not proven: {}", &text[..200]));
         for _ in 0..each {
@@ -149,7 +151,8 @@ type Lie = dyn Fn(&str, &mut Value) + Send + Sync;
 /// Starts a dishonest proxy in front of `node` and returns its URL. `lie` gets each method's name and may
 /// change its whole response.
 pub(crate) fn liar(node: &Node, lie: Arc<Mutex<Box<Lie>>>) -> String {
-    let (listener, honest) = (TcpListener::bind("127.0.0.1:0").unwrap(), node.url("/"));
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    let honest = node.url("/");
     let url = format!("http://{}", listener.local_addr().unwrap());
     std::thread::spawn(move || {
         for stream in listener.incoming() {

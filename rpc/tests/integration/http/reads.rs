@@ -29,7 +29,8 @@ fn without_age(mut answer: Value) -> Value {
 #[test]
 fn every_read_by_name_by_position_and_by_rest() {
     let node = node_with_blocks();
-    let (id, address) = (payment(0, 5).id(), alice());
+    let id = payment(0, 5).id();
+    let address = alice();
     let calls = [
         ("health", json!({}), json!([]), "/v1/health".to_owned()),
         ("status", json!({}), json!([]), "/v1/status".to_owned()),

@@ -85,7 +85,8 @@ impl Files {
     }
 
     fn tls(&self) -> TlsFiles {
-        let (client_ca, client_crl) = (Some(self.path("clients.pem")), Some(self.path("crl.pem")));
+        let client_ca = Some(self.path("clients.pem"));
+        let client_crl = Some(self.path("crl.pem"));
         TlsFiles {
             certificate: self.path("certificate.pem"),
             key: self.path("key.pem"),
@@ -155,7 +156,8 @@ impl Client {
 /// Sends a request, and returns the head of the response.
 fn ask(stream: &mut Stream, request: &str) -> io::Result<String> {
     stream.write_all(format!("{request}\r\nhost: localhost\r\n\r\n").as_bytes())?;
-    let (mut head, mut byte) = (String::new(), [0]);
+    let mut head = String::new();
+    let mut byte = [0];
     while !head.ends_with("\r\n\r\n") {
         stream.read_exact(&mut byte)?;
         head.push(char::from(byte[0]));
@@ -184,10 +186,12 @@ fn assert_ends(mut stream: Stream) {
 fn a_revoked_certificate_and_a_removed_authority_lose_their_connections_and_no_others_do() {
     let files = Files::new();
     let node = files.serve();
-    let (staying, revoked) = (files.client(&files.bank, 1), files.client(&files.bank, 2));
+    let staying = files.client(&files.bank, 1);
+    let revoked = files.client(&files.bank, 2);
     let partner = files.client(&files.partner, 2);
     let [mut kept, _events, mut kept_socket, _http2] = staying.open_all(&node);
-    let (of_revoked, mut of_partner) = (revoked.open_all(&node), partner.open_all(&node));
+    let of_revoked = revoked.open_all(&node);
+    let mut of_partner = partner.open_all(&node);
     let mut resumed = revoked.connect(&node, b"http/1.1");
     assert!(works(&mut resumed));
     assert_eq!(resumed.conn.handshake_kind(), Some(HandshakeKind::Resumed));
@@ -202,7 +206,8 @@ fn a_revoked_certificate_and_a_removed_authority_lose_their_connections_and_no_o
     assert!(!partner.is_served(&node));
 
     assert!(works(&mut kept) && staying.is_served(&node));
-    let (ping, mut reply) = ([0x89, 0x80, 0, 0, 0, 0], [0; 2]);
+    let ping = [0x89, 0x80, 0, 0, 0, 0];
+    let mut reply = [0; 2];
     kept_socket.write_all(&ping).unwrap();
     kept_socket.read_exact(&mut reply).unwrap();
     assert!(matches!(reply, [0x89 | 0x8a, 0]), "a ping or a pong, and no close frame: {reply:?}");

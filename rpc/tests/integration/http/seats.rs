@@ -29,7 +29,8 @@ fn a_seat_is_proven_with_its_times_and_so_is_its_loss() {
     let node = changed();
     let seat = |member| verifying(&node).state(SeatOf::new(identity_key(member).public())).unwrap().value;
     let time = |height| node.reader.block(Height(height)).unwrap().unwrap().block.header.timestamp_ms;
-    let (renewed, founder) = (seat(4).unwrap(), seat(3).unwrap());
+    let renewed = seat(4).unwrap();
+    let founder = seat(3).unwrap();
     assert_eq!((renewed.seat.index.0, renewed.taken_ms, renewed.changed_ms), (3, time(2), time(5)));
     assert_eq!(renewed.seat.validator.consensus, consensus_key(14).public());
     assert_eq!((founder.seat.index.0, founder.changed_ms, founder.address), (2, TimestampMs::ZERO, None));
@@ -99,7 +100,8 @@ fn a_long_history_comes_in_pages() {
     let last: u16 = std::env::var("QUORATE_EPOCHS").map_or(105, |text| text.parse().unwrap());
     let node = after(&(0..last).map(|epoch| Renew(2, 10 + epoch)).collect::<Vec<_>>());
     let client = Client::new(&node.url("")).unwrap();
-    let (mut seen, mut before) = (Vec::new(), Some(Epoch(u64::MAX)));
+    let mut seen = Vec::new();
+    let mut before = Some(Epoch(u64::MAX));
     while before.is_some() {
         let found = client.ask(&Epochs { before, per_page: 999 }).unwrap();
         assert!(found.epochs.len() == 100 || !seen.is_empty());
@@ -124,7 +126,8 @@ fn a_long_history_comes_in_pages() {
     page(&node, "/explorer/epochs?before=x", 400);
 
     assert_eq!(result(&node, "light", &json!({}))["ends"].as_array().unwrap().len(), 100);
-    let (mut follower, began) = (verifying(&node), Instant::now());
+    let mut follower = verifying(&node);
+    let began = Instant::now();
     follower.learn_all().unwrap();
     println!(
         "followed in {:?}; {} bytes to keep",

@@ -118,7 +118,8 @@ fn claims_decide_the_rights_of_a_jwt_on_each_port() {
     assert_eq!(get(&bank.node, "/v1/status", &[]).refusal(), (401, "unauthenticated".into()));
     let statuses = |claims: Value| {
         let token = bank.token(&claims);
-        let (own, other) = (format!("/v1/accounts/{}", alice()), format!("/v1/accounts/{}", carol()));
+        let own = format!("/v1/accounts/{}", alice());
+        let other = format!("/v1/accounts/{}", carol());
         [
             (&bank.node, own.as_str()),
             (&bank.node, other.as_str()),
@@ -176,7 +177,8 @@ fn without_its_provider_a_node_runs_and_accepts_no_jwt() {
 #[test]
 fn a_visitor_logs_in_sees_their_name_and_logs_out() {
     let bank = Bank::start(true);
-    let (node, page) = (&bank.node, "/explorer/blocks?page=1");
+    let node = &bank.node;
+    let page = "/explorer/blocks?page=1";
     let sent = get(node, page, &[("accept", "text/html")]);
     let login = get(node, sent.header("location"), &[]);
     let link = format!("{SITE}/explorer/login/start?next=%2Fexplorer%2Fblocks%3Fpage%3D1");
@@ -244,7 +246,8 @@ fn only_access_tokens_may_have_the_separate_issuer_that_the_provider_names() {
 #[test]
 fn a_login_is_bound_to_its_browser_and_returns_only_to_the_explorer() {
     let bank = Bank::start(true);
-    let ((own, asked), (other, _)) = (bank.begin(""), bank.begin(""));
+    let (own, asked) = bank.begin("");
+    let (other, _) = bank.begin("");
     for cookie in [other.as_str(), "a=b"] {
         assert_eq!(bank.finish(cookie, &asked["state"]).status, 400);
     }

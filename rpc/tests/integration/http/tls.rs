@@ -39,7 +39,8 @@ fn client(node: &Node, ca: &Authority, own: Option<(String, String)>) -> Client 
 #[test]
 fn certificates_of_both_sides_are_checked_and_replaced_while_the_node_runs() {
     let folder = tempfile::tempdir().unwrap();
-    let (bank, clients) = (authority("bank"), authority("clients"));
+    let bank = authority("bank");
+    let clients = authority("clients");
     write(folder.path(), &sign(&bank, "localhost"));
     std::fs::write(folder.path().join("clients.pem"), clients.pem()).unwrap();
     let node = Node::with(|config| {

@@ -39,7 +39,8 @@ fn an_expired_token_is_refused_everywhere() {
         rights.expires = Some(end);
         rights
     };
-    let (now, day) = (SystemTime::now(), Duration::from_secs(86_400));
+    let now = SystemTime::now();
+    let day = Duration::from_secs(86_400);
     let node = serving([("current", until(now + day)), ("expired", until(now - day))]);
     for path in ["/v1/status", "/explorer", "/metrics"] {
         assert_eq!(["current", "expired"].map(|token| status(&node, token, path)), [200, 401], "{path}");

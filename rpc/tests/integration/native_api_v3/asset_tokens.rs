@@ -17,14 +17,15 @@ const SECOND: Address = Address([2; 20]);
 /// Creates a ledger asset, links it to its ERC-20 address, and gives 50 units of it to `holder`.
 fn issue(chain: &mut Chain, symbol: &str, holder: Address) -> AssetId {
     let symbol = Text::new(symbol).unwrap();
-    let (asset, rules) = (asset_id(id(0), &symbol), AssetRules { mint: true, burn: true, freeze: true });
+    let asset = asset_id(id(0), &symbol);
+    let rules = AssetRules { mint: true, burn: true, freeze: true };
     chain.send(
         0,
         Instruction::CreateAsset { symbol, decimals: 2, rules, supply_max: None, supply: Amount(50) },
     );
     chain.send(0, Instruction::LinkAddress { kind: LinkKind::Asset, id: Digest(asset.0) });
-    let (to, memo) = (holder.account(), Bytes::default());
-    chain.send(0, Instruction::Transfer { to, asset, amount: Amount(50), memo });
+    let to = holder.account();
+    chain.send(0, Instruction::Transfer { to, asset, amount: Amount(50), memo: Bytes::default() });
     asset
 }
 
@@ -33,7 +34,8 @@ fn after_two_payments() -> (Chain, Address, [AssetId; 2]) {
     let (mut chain, _) = Chain::with_payer();
     let receipt = chain.commit(chain.ethereum(None, 0, &hex::decode(TOKEN_PAYER).unwrap()));
     let payer = receipt.events[0].new_contracts()[0];
-    let (euro, bond) = (issue(&mut chain, "EUR", payer), issue(&mut chain, "BOND", payer));
+    let euro = issue(&mut chain, "EUR", payer);
+    let bond = issue(&mut chain, "BOND", payer);
     let payment = |asset, to, amount: u128| {
         [Word::from(asset_address(asset)).0, Word::from(to).0, Word::from(amount).0].concat()
     };

@@ -59,11 +59,17 @@ fn a_long_call_is_shown_in_part() {
 fn a_symbol_that_looks_like_another_of_its_issuer_is_marked() {
     let (mut chain, _) = Chain::with_payer();
     let mut create = |symbol: &str| {
-        let (symbol, rules) = (Text::new(symbol).unwrap(), AssetRules::default());
+        let symbol = Text::new(symbol).unwrap();
         let asset = asset_id(id(0), &symbol);
         chain.send(
             0,
-            Instruction::CreateAsset { symbol, decimals: 2, rules, supply_max: None, supply: Amount(5) },
+            Instruction::CreateAsset {
+                symbol,
+                decimals: 2,
+                rules: AssetRules::default(),
+                supply_max: None,
+                supply: Amount(5),
+            },
         );
         chain.page(&format!("/explorer/assets/{asset}"))
     };

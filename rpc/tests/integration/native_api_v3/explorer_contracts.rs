@@ -53,7 +53,8 @@ fn with_emitter() -> (Chain, Address) {
 fn a_contract_page_has_its_creator_code_assets_and_status() {
     let (mut chain, payer) = Chain::with_payer();
     let symbol = Text::new("EUR").unwrap();
-    let (asset, rules) = (asset_id(id(0), &symbol), AssetRules { mint: true, burn: true, freeze: true });
+    let asset = asset_id(id(0), &symbol);
+    let rules = AssetRules { mint: true, burn: true, freeze: true };
     chain.send(
         0,
         Instruction::CreateAsset { symbol, decimals: 2, rules, supply_max: None, supply: Amount(0) },
@@ -87,7 +88,8 @@ fn a_contract_page_has_its_creator_code_assets_and_status() {
 #[test]
 fn holders_follow_from_transfer_logs_with_all_256_bits() {
     let (mut chain, token) = with_emitter();
-    let (nobody, other) = (Address::default(), Address([0x22; 20]));
+    let nobody = Address::default();
+    let other = Address([0x22; 20]);
     let mut two_to_the_128 = [0; 32];
     two_to_the_128[15] = 1;
     page_of_call(&mut chain, token, &transfers(1, nobody, HOLDER, two_to_the_128));

@@ -288,7 +288,8 @@ fn a_publication_has_a_bounded_size() {
 fn a_publication_has_pinned_keys_and_hashes() {
     let entries = Publication::abi("[]".to_owned()).entries(Word::from(1u128)).unwrap();
     let text = |bytes: &[u8]| String::from_utf8(bytes.to_vec()).unwrap();
-    let (key, hash) = (format!("quorate/contract/0x{:064}", 1), Word::keccak(b"[]").to_string());
+    let key = format!("quorate/contract/0x{:064}", 1);
+    let hash = Word::keccak(b"[]").to_string();
     let head = format!(
         r#"{{"version":1,"kind":"abi","interface":{{"bytes":2,"keccak256":"{hash}"}},"sources":null}}"#
     );

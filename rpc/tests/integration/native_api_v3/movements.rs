@@ -18,9 +18,12 @@ fn latest(chain: &Chain) -> Value {
 #[test]
 fn a_counterparty_is_named_only_if_the_chain_records_it() {
     let (mut chain, payer) = Chain::with_payer();
-    let (sender, contract) = (wallet().address().account(), payer.account());
-    let (first, second) = (Address([1; 20]), Address([2; 20]));
-    let (one, two) = (first.account(), second.account());
+    let sender = wallet().address().account();
+    let contract = payer.account();
+    let first = Address([1; 20]);
+    let second = Address([2; 20]);
+    let one = first.account();
+    let two = second.account();
     assert_eq!(latest(&chain), json!([[sender, contract, "100"]]));
 
     chain.send(0, call(payer, 0, &payments(&[(first, 10), (second, 20)])));

@@ -98,7 +98,8 @@ fn transactions_are_listed_by_collection_and_record_with_and_without_history() {
 
 /// Returns the heights of the transactions that an event stream delivers for a query.
 fn streamed(network: &Network, query: &str) -> Vec<u64> {
-    let (mut since, mut heights) = (json!("0"), Vec::new());
+    let mut since = json!("0");
+    let mut heights = Vec::new();
     while since != json!(network.reader.tip().height.to_string()) {
         let page = network.ask("poll_events", &json!({ "query": query, "since": since }));
         heights.extend(

@@ -144,7 +144,8 @@ impl Network {
     /// Starts a new server, and builds its index from nothing.
     pub(crate) fn restart(&mut self, history: bool, vault: Option<ScriptedReports>) {
         self.running = None;
-        let (directory, initial) = (self.directory.path().join("history"), self.initial.clone());
+        let directory = self.directory.path().join("history");
+        let initial = self.initial.clone();
         if directory.exists() {
             std::fs::remove_dir_all(&directory).unwrap();
         }
@@ -245,7 +246,8 @@ impl Network {
         replaces: Option<Commitment>,
     ) -> (Commitment, Instruction) {
         self.records += 1;
-        let (written_by, digest) = (organisation(0), Digest([self.records; 32]));
+        let written_by = organisation(0);
+        let digest = Digest([self.records; 32]);
         let commitment = commitment(collection, written_by, digest);
         let claim = StorageClaim { collection, version, commitment, actor: id(0), replaces, until_ms: UNTIL };
         let receipts = self.signatures(&claim, &[0, 1]);

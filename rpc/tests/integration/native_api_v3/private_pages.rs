@@ -132,7 +132,8 @@ fn transactions_describe_their_steps_events_and_errors() {
         &page(setup.as_str().unwrap()),
         &["Set the vaults of", "&lt;i&gt;vault-1", "published a new vault descriptor"],
     );
-    let (old, new) = (format!("/records/{replaced}"), format!("/records/{current}"));
+    let old = format!("/records/{replaced}");
+    let new = format!("/records/{current}");
     let deadline = "2026-01-02 00:00:00.000 UTC";
     assert_has(
         &page(&transactions[1]),

@@ -26,7 +26,8 @@ fn rows(database: &Connection, sql: &str) -> Vec<Value> {
 }
 
 fn assert_matches_the_state(network: &Network, database: &Connection, records: usize) {
-    let (mut collections, mut entries) = (Vec::new(), Vec::new());
+    let mut collections = Vec::new();
+    let mut entries = Vec::new();
     for row in network.ask("list_collections", &json!({}))["items"].as_array().unwrap() {
         let terms = ["name", "version", "members", "copies", "erasers", "lifetime_ms"]
             .map(|name| &row["terms"][name]);

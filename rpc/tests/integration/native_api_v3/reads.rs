@@ -65,7 +65,8 @@ fn settings_code_and_slots_are_proven_even_if_they_are_absent() {
 
     let entry = |key: String| chain.proven("query_state", json!({ "key": key }))["value"].clone();
     let code = hex::decode(&PAYER[18..]).unwrap();
-    let (address, hash) = (hex::encode(payer.0), hex::encode(Word::keccak(&code).0));
+    let address = hex::encode(payer.0);
+    let hash = hex::encode(Word::keccak(&code).0);
     assert_eq!(entry(format!("40{address}")), format!("40{hash}"));
     assert_eq!(entry(format!("41{hash}")), format!("41{}", hex::encode(encode(&code))));
     let slot = |number| entry(hex::encode(encode(&StateKey::Slot(payer, Word::from(number)))));
@@ -87,7 +88,8 @@ fn an_address_leads_to_its_owner_once_it_is_linked() {
             view["code_hash"].is_string()
         ])
     };
-    let (reserved, symbol) = (account_address(id(1)), Text::new("EUR").unwrap());
+    let reserved = account_address(id(1));
+    let symbol = Text::new("EUR").unwrap();
     assert_eq!(look_up(&chain, json!(id(1).bech32m())), json!([reserved, id(1), null, false, false]));
     assert_eq!(look_up(&chain, json!(reserved)), json!([reserved, null, null, false, false]));
     assert_eq!(

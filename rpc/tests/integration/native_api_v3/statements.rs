@@ -36,8 +36,8 @@ fn omit(answer: &Value, subset: usize) -> Value {
 
 fn assert_complete(params: &Value, answer: &Value, movements: usize) {
     let verified = verify("statement", params, answer).unwrap();
-    let (lines, limits) =
-        (verified["movements"].as_array().unwrap(), verified["unproven"].as_array().unwrap());
+    let lines = verified["movements"].as_array().unwrap();
+    let limits = verified["unproven"].as_array().unwrap();
     assert_eq!(lines.len(), movements);
     let has_calls = lines.iter().any(|line| line["contract"] == true);
     assert!(!has_calls || limits.len() == 1);
@@ -90,7 +90,8 @@ fn an_omitted_co_signed_debit_is_detected_in_the_blocks_of_version_3() {
 fn a_co_signed_debit_of_another_asset_is_part_of_the_proof() {
     let (mut chain, _) = Chain::with_payer();
     let symbol = quorate_types::codec::Text::new("EUR").unwrap();
-    let (asset, amount) = (quorate_types::state::asset_id(id(0), &symbol), quorate_types::Amount(5));
+    let asset = quorate_types::state::asset_id(id(0), &symbol);
+    let amount = quorate_types::Amount(5);
     let rules = quorate_types::state::AssetRules { mint: true, burn: true, freeze: true };
     chain.send(0, Instruction::CreateAsset { symbol, decimals: 0, rules, supply_max: None, supply: amount });
     let first = chain.height().next();

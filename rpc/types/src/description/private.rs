@@ -50,7 +50,8 @@ fn described(terms: &Terms) -> String {
         0 => "no expiry".to_owned(),
         ms => format!("expiry after {ms} ms"),
     };
-    let (name, members) = (quoted(terms.name.as_bytes()), list(members));
+    let name = quoted(terms.name.as_bytes());
+    let members = list(members);
     let Terms { version, copies, erasers, .. } = terms;
     format!(
         "version {version} of {name}, in which [{members}], with copies {copies}, erasers {erasers} and {lifetime}"

@@ -71,7 +71,8 @@ pub trait Entries {
 
     /// Resolves a path to an inode number without following symbolic links. Returns `None` if the path does not exist.
     fn walk(&mut self, path: &[Name]) -> Result<Option<InodeNumber>, Self::Error> {
-        let (mut at, mut kind) = (InodeNumber::ROOT, Kind::Directory);
+        let mut at = InodeNumber::ROOT;
+        let mut kind = Kind::Directory;
         for name in path {
             if kind != Kind::Directory {
                 return Ok(None);
@@ -85,7 +86,8 @@ pub trait Entries {
 
     /// Returns all entries of a directory, sorted by name.
     fn children(&mut self, directory: InodeNumber) -> Result<Vec<Child>, Self::Error> {
-        let (mut all, mut level) = (Vec::new(), vec![1]);
+        let mut all = Vec::new();
+        let mut level = vec![1];
         while !level.is_empty() {
             self.foresee(&level.iter().map(|number| Key::Bucket(directory, *number)).collect::<Vec<_>>())?;
             for number in std::mem::take(&mut level) {

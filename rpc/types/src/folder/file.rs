@@ -106,7 +106,9 @@ fn file<S: StateReader>(call: &FileAt, state: &S, _: After) -> Result<Option<Fil
 
 impl FileView {
     fn new(number: InodeNumber, inode: &Inode, written: Height) -> Self {
-        let (kind, contents, key) = (inode.kind, &inode.contents, hex::encode(&*Key::Inode(number).bytes()));
+        let kind = inode.kind;
+        let contents = &inode.contents;
+        let key = hex::encode(&*Key::Inode(number).bytes());
         Self {
             kind,
             size: contents.size,

@@ -160,9 +160,16 @@ impl Inode {
     /// Creates an inode with empty contents and no properties.
     #[must_use]
     pub fn new(kind: Kind, mode: u16, clock_ms: TimestampMs) -> Self {
-        let (contents, properties) = (Contents::default(), List::default());
-        let parent = InodeNumber::ROOT;
-        Self { kind, mode, parent, clock_ms, modified_ms: None, contents_height: None, contents, properties }
+        Self {
+            kind,
+            mode,
+            parent: InodeNumber::ROOT,
+            clock_ms,
+            modified_ms: None,
+            contents_height: None,
+            contents: Contents::default(),
+            properties: List::default(),
+        }
     }
 
     /// Decodes and validates an inode. Returns `None` if the bytes are not a valid inode.

@@ -23,7 +23,8 @@ fn a_key_fills_a_data_key_and_has_no_invisible_part() {
 
 #[test]
 fn only_an_intact_guard_is_recognised() {
-    let (key, own) = ("INV-7".parse::<IdempotencyKey>().unwrap(), [unique_marker(5)]);
+    let key = "INV-7".parse::<IdempotencyKey>().unwrap();
+    let own = [unique_marker(5)];
     let guarded = key.guard(SENDER, &own);
     assert_eq!(IdempotencyKey::of(&body(guarded.clone())), Some((key.clone(), &own[..])));
     let mut changed = guarded;
@@ -90,8 +91,14 @@ fn key(text: &str) -> IdempotencyKey {
 }
 
 fn transfer(units: u128) -> Step {
-    let (asset, amount) = (quorate_types::AssetId::NATIVE, quorate_types::Amount(units));
-    Instruction::Transfer { to: AccountId([4; 32]), asset, amount, memo: Bytes::default() }.into()
+    let amount = quorate_types::Amount(units);
+    Instruction::Transfer {
+        to: AccountId([4; 32]),
+        asset: quorate_types::AssetId::NATIVE,
+        amount,
+        memo: Bytes::default(),
+    }
+    .into()
 }
 
 fn by_payer(steps: impl IntoIterator<Item = Step>) -> Vec<Step> {

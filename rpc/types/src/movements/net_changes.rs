@@ -19,7 +19,8 @@ pub(super) fn of_call(changes: &[BalanceChange]) -> Vec<Movement> {
 }
 
 fn of_asset(changes: &[BalanceChange], asset: AssetId) -> Vec<Movement> {
-    let (mut debits, mut credits) = (Vec::new(), Vec::new());
+    let mut debits = Vec::new();
+    let mut credits = Vec::new();
     for change in changes.iter().filter(|change| change.asset == asset && change.after != change.before) {
         let side = if change.after < change.before { &mut debits } else { &mut credits };
         side.push((change.account, change.after.0.abs_diff(change.before.0)));

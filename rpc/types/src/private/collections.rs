@@ -224,7 +224,8 @@ fn records<S: StateReader>(
     let Some(StateValue::CollectionHead(head)) = state.get(&StateKey::CollectionHead(collection))? else {
         return Ok(None);
     };
-    let (mut records, mut next) = (Vec::new(), call.from.or(head.last.some()));
+    let mut records = Vec::new();
+    let mut next = call.from.or(head.last.some());
     for _ in 0..call.limit.unwrap_or(DEFAULT_LIMIT).min(COLLECTION_PAGE_MAX) {
         let Some(commitment) = next else { break };
         let Some(view) = record(&CollectionRecord::new(collection, commitment), state, after)? else {

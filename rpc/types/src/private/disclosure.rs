@@ -194,7 +194,8 @@ impl OpenedRecord {
 /// the chain rejects a commitment that the collection has contained.
 fn committing(entry: &RecordView, proof: &Proof, trusted: &LightClient) -> Option<CommittingTransaction> {
     let Content::Transaction(proven) = &proof.content else { return None };
-    let (header, transaction) = (&proof.block.header, &proven.transaction.0);
+    let header = &proof.block.header;
+    let transaction = &proven.transaction.0;
     if proven.receipt.0.status != ReceiptStatus::Success || header.timestamp_ms != entry.time_ms {
         return None;
     }
@@ -272,7 +273,8 @@ impl Disclosure {
             next = found.next;
         }
         if next.is_some() || records.len() as u64 != first.count {
-            let (listed, count) = (records.len(), first.count);
+            let listed = records.len();
+            let count = first.count;
             return Err(ProofError::Incomplete(format!(
                 "the file lists {listed} of the collection's {count} records"
             )));

@@ -68,12 +68,14 @@ impl<S: Source> Governance<'_, S> {
     }
 
     fn seat_changes(&self, change: SeatChange<'_>) -> Result<Rows, S::Error> {
-        let (next, mut rows) = (self.after(change)?, Vec::new());
+        let next = self.after(change)?;
+        let mut rows = Vec::new();
         if let Some((_, seat)) = change.leaves.and_then(|identity| self.set.seat_of(identity)) {
             rows.push(("leaves", format!("{}, identity key {}", &*seat.name, seat.identity)));
         }
         if let Some(card) = change.card {
-            let (new, address) = (&card.validator, &*card.address);
+            let new = &card.validator;
+            let address = &*card.address;
             rows.push(("joins", format!("{} at {address}, identity key {}", &*new.name, new.identity)));
         }
         rows.extend([("quorum now", describe_quorum(&self.set)), ("next quorum", describe_quorum(&next))]);

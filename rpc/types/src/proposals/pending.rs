@@ -163,7 +163,8 @@ impl<S: Source> Governance<'_, S> {
             if !self.counts(subject, approval, now)? {
                 continue;
             }
-            let (id, own) = (subject.id(self.id), approved.entry(approval.seat).or_default());
+            let id = subject.id(self.id);
+            let own = approved.entry(approval.seat).or_default();
             if own.len() == APPROVALS_MAX {
                 complete &= own.contains(&id);
             } else if own.insert(id) {

@@ -98,7 +98,8 @@ fn numbered(poster: u16, count: usize) -> Vec<Vec<u8>> {
 
 /// Returns a validator's approval of making an account an admin.
 fn approval(validator: u16, admin: u16, time_ms: u64) -> Vec<u8> {
-    let (decision, key) = (Decision::Admin(account(admin)), identity_key(validator));
+    let decision = Decision::Admin(account(admin));
+    let key = identity_key(validator);
     let approval = decision.approve(CHAIN, ValidatorIndex(0), TimestampMs(time_ms), &key);
     encode_post(key.public(), Subject::from(decision), &approval)
 }

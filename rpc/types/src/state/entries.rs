@@ -122,7 +122,8 @@ pub struct EntryView {
 
 fn data<S: StateReader>(call: &Data, state: &S, _: After) -> Result<Option<DataView>, StateError> {
     let Some(entry) = state.data_entry(call.namespace, &call.key)? else { return Ok(None) };
-    let (namespace, key) = (call.namespace, call.key.clone());
+    let namespace = call.namespace;
+    let key = call.key.clone();
     Ok(Some(DataView { namespace, key, value: entry.value, owner: entry.owner, written: entry.height }))
 }
 
@@ -144,7 +145,8 @@ fn document<S: StateReader>(
     state: &S,
     _: After,
 ) -> Result<Option<DocumentView>, StateError> {
-    let (account, digest) = (call.account, call.digest);
+    let account = call.account;
+    let digest = call.digest;
     let Some(StateValue::Document(document)) = state.get(&StateKey::Document(account, digest))? else {
         return Ok(None);
     };

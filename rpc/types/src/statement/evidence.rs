@@ -186,14 +186,16 @@ impl Evidence {
         let to = call.to.map(crate::Time::end);
         let opening = self.opening.verify(trusted, from)?;
         let closing = self.closing.verify(trusted, to)?;
-        let (opening, closing) = (ProvenState::of(&opening)?, ProvenState::of(&closing)?);
+        let opening = ProvenState::of(&opening)?;
+        let closing = ProvenState::of(&closing)?;
         let statement = Statement::new(call, &closing).map_err(unreadable)?;
         let mut statement = statement.ok_or_else(|| incomplete("the asset"))?;
         statement.period_ended = to.is_some_and(|to| self.closing.is_last_before(to));
         statement.opening = self.opening.balance(&opening, &statement)?;
         statement.closing = self.closing.balance(&closing, &statement)?;
 
-        let (first, last) = (self.opening.height(), self.closing.height());
+        let first = self.opening.height();
+        let last = self.closing.height();
         let is_opening = from.map_or(first == Height::ZERO, |from| self.opening.is_last_before(from));
         require(is_opening && first <= last, "the balance at the start of the period")?;
 

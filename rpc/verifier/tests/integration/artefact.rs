@@ -6,10 +6,12 @@ const ARTEFACT_BYTES_MAX: usize = 760 * 1024;
 /// Returns the ids of a WebAssembly module's sections.
 fn sections(module: &[u8]) -> Vec<u8> {
     assert_eq!(module[..8], *b"\0asm\x01\0\0\0");
-    let (mut at, mut found) = (8, Vec::new());
+    let mut at = 8;
+    let mut found = Vec::new();
     while at < module.len() {
         found.push(module[at]);
-        let (mut length, mut shift) = (0, 0);
+        let mut length = 0;
+        let mut shift = 0;
         loop {
             at += 1;
             length |= usize::from(module[at] & 0x7f) << shift;

@@ -111,16 +111,20 @@ fn steps(number: u64) -> Vec<Instruction> {
 impl Chain {
     fn new() -> Self {
         let rich = GenesisAccount { roles: Roles::ALL, ..GenesisAccount::member(account(1), Amount(1_000)) };
-        let (cards, time) = ((0..4).map(card).collect(), TimestampMs(1_700_000_000_000));
+        let cards = (0..4).map(card).collect();
+        let time = TimestampMs(1_700_000_000_000);
         let genesis = Genesis::merge(cards, vec![rich], Parameters::default(), "lies", time).unwrap();
         let folder = tempfile::tempdir().unwrap();
         let opened = LedgerOptions::default().open(folder.path(), &genesis.to_state()).unwrap();
-        let (mut ledger, reader, chain) = (opened.ledger, opened.reader, genesis.chain_id());
+        let mut ledger = opened.ledger;
+        let reader = opened.reader;
+        let chain = genesis.chain_id();
         let mut told = 0;
         for height in 1..=TIP {
             if height == EPOCH_END {
                 // Validator 2 rotates its keys.
-                let (card, at) = (card_with(2, 9), ledger.tip().timestamp_ms.next());
+                let card = card_with(2, 9);
+                let at = ledger.tip().timestamp_ms.next();
                 let change = SeatChange { leaves: Some(card.validator.identity), card: Some(&card) };
                 let set = genesis.validator_set();
                 let change = agreed(chain, set, change, at, |_| key(12), Some(&consensus_key(9)));
@@ -190,13 +194,15 @@ impl<C: StateCall + Clone> Question for OfState<C> {
     fn answer(&self, chain: &Chain) -> Option<Value> {
         let height = self.0.options().height.height().unwrap_or(Height(TIP));
         let block = chain.reader.block(height).unwrap().unwrap().certified();
-        let (state, after) = (chain.reader.at(height).unwrap(), (&block.header).into());
+        let state = chain.reader.at(height).unwrap();
+        let after = (&block.header).into();
         let (_, content) = state.prove_read(|state| self.0.read(state, after)).unwrap();
         self.retell(Proof { block, content })
     }
 
     fn retell(&self, proof: Proof) -> Option<Value> {
-        let (height, timestamp_ms) = (proof.block.header.height, proof.block.header.timestamp_ms);
+        let height = proof.block.header.height;
+        let timestamp_ms = proof.block.header.timestamp_ms;
         let value = self.0.replay(&proof).ok()?;
         let proof = Some(Box::new(proof));
         Some(match value {
@@ -384,8 +390,8 @@ fn lie(chain: &Chain, random: &mut StdRng, truths: &[Told]) -> Option<Told> {
         2 => told.answer = other.answer.clone(),
         // Change only the readable part.
         3 => {
-            let (result, field) =
-                (told.answer.get_mut("result")?.as_object_mut()?, random.random_range(0..12));
+            let result = told.answer.get_mut("result")?.as_object_mut()?;
+            let field = random.random_range(0..12);
             let name = result.keys().nth(field)?.clone();
             match other.answer.get("result").and_then(|other| other.get(&name)) {
                 Some(value) if name != "proof" => result.insert(name, value.clone()),
@@ -393,7 +399,8 @@ fn lie(chain: &Chain, random: &mut StdRng, truths: &[Told]) -> Option<Told> {
             };
         }
         _ => {
-            let (mut proof, other) = (proof_of(&one.answer)?, proof_of(&other.answer)?);
+            let mut proof = proof_of(&one.answer)?;
+            let other = proof_of(&other.answer)?;
             twist(chain, random, &mut proof, other);
             told.answer = question(&told.method, &told.params)?.retell(proof)?;
         }
@@ -426,12 +433,14 @@ fn without_certificates(mut value: Value) -> Value {
 #[test]
 fn whatever_is_called_proven_is_true() {
     let chain = Chain::new();
-    let (light, genesis) = (chain.light(), chain.genesis.to_json().unwrap());
+    let light = chain.light();
+    let genesis = chain.genesis.to_json().unwrap();
     let truths = truths(&chain);
     let believed = Cell::new(0);
     let check = |told: &Told, by: &str, height: Height, value: Value| {
         let truth = question(&told.method, &told.params).unwrap().truth(&chain, height);
-        let (value, truth) = (without_certificates(value), without_certificates(truth));
+        let value = without_certificates(value);
+        let truth = without_certificates(truth);
         assert_eq!(value, truth, "{by} believes {} {} at height {height}", told.method, told.params);
         believed.set(believed.get() + 1);
     };
@@ -456,7 +465,8 @@ fn whatever_is_called_proven_is_true() {
 
     truths.iter().filter_map(|told| flood(&chain, told)).for_each(|lie| judge(&lie));
     let lies = std::env::var("QUORATE_LIES").map_or(LIES, |text| text.parse().unwrap());
-    let (mut random, mut told) = (StdRng::seed_from_u64(23), 0);
+    let mut random = StdRng::seed_from_u64(23);
+    let mut told = 0;
     believed.set(0);
     while told < lies {
         if let Some(lie) = lie(&chain, &mut random, &truths) {

@@ -82,7 +82,8 @@ impl Chain {
     fn of(genesis: Genesis) -> Self {
         let folder = tempfile::tempdir().unwrap();
         let opened = LedgerOptions::default().open(folder.path(), &genesis.to_state()).unwrap();
-        let (mut ledger, reader) = (opened.ledger, opened.reader);
+        let mut ledger = opened.ledger;
+        let reader = opened.reader;
         let pay = Instruction::Transfer {
             to: bob(),
             asset: AssetId::NATIVE,
@@ -95,7 +96,8 @@ impl Chain {
         let block = next_block(&ledger, vec![payment.clone()]);
         commit(&mut ledger, &block, &[0, 1, 3]).unwrap();
         // Validator 2 rotates its keys.
-        let (card, at) = (card_with(2, 9), ledger.tip().timestamp_ms.next());
+        let card = card_with(2, 9);
+        let at = ledger.tip().timestamp_ms.next();
         let change = SeatChange { leaves: Some(card.validator.identity), card: Some(&card) };
         let identity = SecretKey::from_seed(&[12; 32]);
         let set = genesis.validator_set();
@@ -117,7 +119,8 @@ impl Chain {
     fn state<C: StateCall>(&self, call: C) -> String {
         let call = call.proven();
         let tip = self.reader.block(Height(3)).unwrap().unwrap().certified();
-        let (height, timestamp_ms) = (tip.header.height, tip.header.timestamp_ms);
+        let height = tip.header.height;
+        let timestamp_ms = tip.header.timestamp_ms;
         let after = (&tip.header).into();
         let (value, content) =
             self.reader.latest().unwrap().prove_read(|state| call.read(state, after)).unwrap();
@@ -288,8 +291,9 @@ fn samples_are_still_read() {
 #[test]
 fn what_one_answer_teaches_is_known_to_the_next_and_a_pin_is_held_to() {
     let chain = Chain::new();
-    let (genesis, new, old) =
-        (chain.genesis.to_json().unwrap(), chain.state(Account::new(bob())), chain.tx());
+    let genesis = chain.genesis.to_json().unwrap();
+    let new = chain.state(Account::new(bob()));
+    let old = chain.tx();
     let judge = |saved: &str, pin: &str, known: &str| -> Value {
         serde_json::from_str(&verify(
             saved.as_bytes(),
@@ -301,7 +305,8 @@ fn what_one_answer_teaches_is_known_to_the_next_and_a_pin_is_held_to() {
         .unwrap()
     };
     let first = judge(&new, "", "");
-    let (pin, known) = (first["trusted"].as_str().unwrap(), first["known"].as_str().unwrap());
+    let pin = first["trusted"].as_str().unwrap();
+    let known = first["known"].as_str().unwrap();
     assert_eq!((judge(&old, "", "").get("ended"), &judge(&old, "", known)["ended"]), (None, &json!(0)));
     assert_eq!(judge(&new, pin, "")["valid"], true);
     let wrong = &*format!("1:{}", "ab".repeat(32));

@@ -31,7 +31,8 @@ fn set_read_only(path: &Path, is_read_only: bool) -> io::Result<()> {
     let change = if is_read_only { [READ_ONLY, 0, 0, 0] } else { [0, READ_ONLY, 0, 0] };
     // SAFETY: `path` is a C string, and `change` has the given size.
     let result = unsafe {
-        let (change, size) = (change.as_ptr(), size_of_val(&change));
+        let size = size_of_val(&change);
+        let change = change.as_ptr();
         libc::syscall(
             libc::SYS_mount_setattr,
             libc::AT_FDCWD,

@@ -138,7 +138,8 @@ impl Kernel {
             self.record(value);
         }
         if let Some(trace) = &mut self.trace {
-            let (seconds, nanoseconds) = (self.now / SECOND, self.now % SECOND);
+            let seconds = self.now / SECOND;
+            let nanoseconds = self.now % SECOND;
             let Call { number, arguments, .. } = call;
             let written = writeln!(
                 trace,
@@ -197,7 +198,8 @@ impl Kernel {
         let arguments =
             [registers.rdi, registers.rsi, registers.rdx, registers.r10, registers.r8, registers.r9];
         let shortage = &self.host().shortage;
-        let (probability, longest) = (shortage.stall, shortage.stall_ms * MILLISECOND);
+        let probability = shortage.stall;
+        let longest = shortage.stall_ms * MILLISECOND;
         let stall = if self.random.chance(probability) { self.random.below(longest) } else { 0 };
         let started = self.now + stall;
         let thread = self.thread();

@@ -201,7 +201,8 @@ impl Kernel {
         }
         socket.has_received_end |= how != libc::SHUT_WR;
         if how != libc::SHUT_RD && !std::mem::replace(&mut socket.has_sent_end, true) {
-            let (route, peer) = (socket.route(id), socket.peer);
+            let route = socket.route(id);
+            let peer = socket.peer;
             self.pass_on(route, peer, Packet::End);
         }
         self.announce(id);
@@ -306,7 +307,8 @@ impl Kernel {
         if let Some(error) = socket.error.take() {
             return Err(Errno(error));
         }
-        let (route, peer) = (socket.route(id), socket.peer);
+        let route = socket.route(id);
+        let peer = socket.peer;
         let deadline = call.started.saturating_add(socket.send_timeout);
         match socket.state {
             State::Connecting => return self.wait_for(call, flags, deadline),

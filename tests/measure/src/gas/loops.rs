@@ -117,7 +117,8 @@ fn modexp(base: usize, exponent: usize, modulus: usize, last: u8) -> Loop {
 }
 
 fn signatures() -> Vec<Loop> {
-    let (hash, one) = (Word([7; 32]), Word::from(1).0);
+    let hash = Word([7; 32]);
+    let one = Word::from(1).0;
     let (r, s, parity) = Secp256k1Key::from_bytes(&one).unwrap().sign(hash);
     let ecrecover = [hash.0, Word::from(27 + u128::from(parity)).0, r.0, s.0].concat();
     let (r, s) = P256Key::from_bytes(&one).unwrap().sign(hash);
@@ -148,7 +149,8 @@ fn curves() -> Vec<Loop> {
          12c85ea5db8c6deb4aab71808dcb408fe3d1e7690c43d37b4ce6cc0166fa7daa",
     );
     let field = [vec![0; 17], vec![0x5a; 47]].concat();
-    let (g1, g2) = (output(0x10, &field).unwrap(), output(0x11, &field.repeat(2)).unwrap());
+    let g1 = output(0x10, &field).unwrap();
+    let g2 = output(0x11, &field.repeat(2)).unwrap();
     let pair = |one: &[u8], other: &[u8], count| [one, other].concat().repeat(count);
     vec![
         precompile("BN254 addition", 6, bn1.repeat(2)),

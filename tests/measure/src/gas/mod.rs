@@ -75,7 +75,8 @@ fn linked(number: u128) -> Address {
 
 /// Adds two linked assets, of which one is controlled, and the linked native accounts.
 fn add_assets(state: &mut BTreeMap<StateKey, StateValue>) {
-    let (issuer, symbol) = (Some(key().public().into()), Text::new("EUR").unwrap());
+    let issuer = Some(key().public().into());
+    let symbol = Text::new("EUR").unwrap();
     let asset = Asset {
         issuer,
         symbol,
@@ -180,7 +181,8 @@ pub(crate) fn run(arguments: &Arguments) -> Outcome<()> {
         let block = next_block(&ledger, Vec::new());
         commit(&mut ledger, &block, &[0, 1, 2]).unwrap();
     }
-    let (mut unread, mut slowest) = ((0..entries / 2 - STRIDE).step_by(STRIDE as usize).cycle(), 0f64);
+    let mut unread = (0..entries / 2 - STRIDE).step_by(STRIDE as usize).cycle();
+    let mut slowest = 0f64;
     println!("µs per work unit on {entries} entries");
     for (number, one) in (0..).zip(&loops).filter(|(_, one)| one.name.contains(&arguments.name)) {
         let mut times = [(); 5].map(|()| time_block(&mut ledger, number, one, unread.next().unwrap()));

@@ -111,7 +111,8 @@ pub(crate) fn generate(ledger: &mut Ledger, arguments: &Arguments) {
     for height in 1..=arguments.transactions / arguments.block {
         let transaction = |number| {
             let (sender, instruction) = instruction(number, arguments, &mut random);
-            let (nonce, sender) = (&mut nonces[sender as usize], account(sender));
+            let nonce = &mut nonces[sender as usize];
+            let sender = account(sender);
             let body = TransactionBody::new(CHAIN, sender, Nonce(*nonce), vec![instruction]).unwrap();
             *nonce += 1;
             Transaction::with_signatures(body, vec![(PublicKey(sender.0), Signature([0; 64]))]).unwrap()

@@ -46,7 +46,8 @@ pub(crate) struct Arguments {
 
 /// Starts the index for lists and history, and waits until it has all blocks.
 fn index(arguments: &Arguments, reader: &Reader, history: bool) -> Follower {
-    let (name, accounts) = (if history { "history" } else { "lists" }, arguments.accounts);
+    let name = if history { "history" } else { "lists" };
+    let accounts = arguments.accounts;
     let mut options = Options::new(arguments.directory.join(name), move || Ok(chain::genesis(accounts)));
     options.history = history;
     let started = Instant::now();
@@ -54,7 +55,8 @@ fn index(arguments: &Arguments, reader: &Reader, history: bool) -> Follower {
     while follower.history().height() != Some(reader.tip().height) {
         std::thread::sleep(Duration::from_millis(50));
     }
-    let (seconds, bytes) = (started.elapsed().as_secs_f64(), follower.history().disk_bytes());
+    let seconds = started.elapsed().as_secs_f64();
+    let bytes = follower.history().disk_bytes();
     println!("The index of {name} was ready after {seconds:.1} s, and takes {} MB.", bytes / 1_000_000);
     follower
 }
@@ -76,8 +78,8 @@ fn wait_until_idle() {
 }
 
 fn measure(arguments: &Arguments, reader: Reader, history: History) {
-    let (committed, status) =
-        (watch::Sender::new(reader.tip().height), watch::Sender::new(NodeStatus::default()));
+    let committed = watch::Sender::new(reader.tip().height);
+    let status = watch::Sender::new(NodeStatus::default());
     let view = NodeView {
         reader,
         committed: committed.subscribe(),

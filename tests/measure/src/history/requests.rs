@@ -48,8 +48,10 @@ impl<'a> Client<'a> {
         let who = account(random.random_range(1..accounts));
         let number = random.random_range(1_000..transactions) / 100 * 100;
         let cursor = format!("cursor=k{}&limit=100", hex::encode(random.random::<[u8; 32]>()));
-        let (issuer, busy) = (account(ISSUER), account(0));
-        let (bank, asset) = (organisation(height % ORGANISATIONS), asset(popular_asset(height)));
+        let issuer = account(ISSUER);
+        let busy = account(0);
+        let bank = organisation(height % ORGANISATIONS);
+        let asset = asset(popular_asset(height));
         let prefix = hex::encode(format!("order/{:02}/", height % 100));
         let search = |conditions: String| format!("/lists/transactions?limit=100&{conditions}");
         let mut requests = vec![
@@ -110,8 +112,10 @@ impl<'a> Client<'a> {
                 account(0),
                 START_MS + blocks / share * BLOCK_MS + 1
             );
-            let (before, mut seconds) = (memory_mb(), [0.0; ROUNDS]);
-            let (mut peak, mut rows) = (before, 0);
+            let before = memory_mb();
+            let mut seconds = [0.0; ROUNDS];
+            let mut peak = before;
+            let mut rows = 0;
             for seconds in &mut seconds {
                 let started = Instant::now();
                 for (line, number) in BufReader::new(self.get(&path).into_reader()).lines().zip(0..) {
@@ -122,7 +126,8 @@ impl<'a> Client<'a> {
                 *seconds = started.elapsed().as_secs_f64();
             }
             // The opening and the closing balance are not movements.
-            let (rows, seconds) = (rows - 2, quantile(&mut seconds, 0.5));
+            let rows = rows - 2;
+            let seconds = quantile(&mut seconds, 0.5);
             assert!(self.arguments.transactions < 10 * STATEMENT_ROWS || rows == STATEMENT_ROWS / share);
             println!(
                 "A statement of {rows} rows took {seconds:.2} s. Memory was {before:.0} MB, and at most {peak:.0} MB."

@@ -86,7 +86,8 @@ fn pass(ledger: &mut Ledger, block: &Block, marks: &Marks) -> Stages {
     let written = marks.take().unwrap_or(start);
     let (_, sync) = timed(|| ledger.sync().unwrap());
     let root = whole.less(again).less(receipts);
-    let (journal, between) = (start.until(written).and(sync), written.until(end));
+    let journal = start.until(written).and(sync);
+    let between = written.until(end);
     Stages { validity, execution, root, receipts, body, journal, between }
 }
 
@@ -119,7 +120,8 @@ fn commit_next(ledger: &mut Ledger, transactions: Vec<Transaction>) {
 }
 
 pub(crate) fn run(options: &Options, table: &mut Table) {
-    let (rounds, transfers) = (options.warm_up + options.blocks, options.transfers);
+    let rounds = options.warm_up + options.blocks;
+    let transfers = options.transfers;
     let full = genesis((0..options.accounts).map(id));
     let mut traffic = Traffic::new(options.active());
     let folder = options.temporary();
@@ -131,7 +133,8 @@ pub(crate) fn run(options: &Options, table: &mut Table) {
     // Reopening does not read the genesis accounts, because a real chain gains its accounts through
     // transactions.
     let small = genesis(std::iter::empty());
-    let (mut stages, mut stores) = (Vec::new(), Vec::new());
+    let mut stages = Vec::new();
+    let mut stores = Vec::new();
     for round in 0..rounds {
         let block = next_block(&opened.ledger, traffic.next(transfers));
         let one = pass(&mut opened.ledger, &block, &marks);

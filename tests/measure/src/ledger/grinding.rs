@@ -76,7 +76,8 @@ struct Measured {
 }
 
 fn measure(options: &Options, base: &Tree, store: &Sorted, keys: &[KeyHash]) -> Measured {
-    let (mut block, mut alone) = (Vec::new(), Vec::new());
+    let mut block = Vec::new();
+    let mut alone = Vec::new();
     for round in 0..WARM_UP + options.blocks {
         let many = changes(keys, round, CHANGED);
         let (_, span) = timed(|| base.update(store, &many).unwrap());

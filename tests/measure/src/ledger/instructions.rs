@@ -247,7 +247,8 @@ fn genesis() -> GenesisState {
 /// Returns the microseconds and the bytes written per instruction of one kind, as medians over the measured
 /// blocks.
 fn measure(ledger: &mut Ledger, nonces: &mut u64, kind: &Kind) -> (f64, f64) {
-    let (mut times, mut bytes) = (Vec::new(), Vec::new());
+    let mut times = Vec::new();
+    let mut bytes = Vec::new();
     for round in 0..ROUNDS {
         let made = (0..TRANSACTIONS).map(|j| {
             let first = (round * TRANSACTIONS + j) * kind.steps;
@@ -277,7 +278,8 @@ fn measure(ledger: &mut Ledger, nonces: &mut u64, kind: &Kind) -> (f64, f64) {
 }
 
 pub(crate) fn run(options: &Options, table: &mut Table) {
-    let (folder, rules) = (options.temporary(), Rules::of(RULES_LATEST).unwrap());
+    let folder = options.temporary();
+    let rules = Rules::of(RULES_LATEST).unwrap();
     let settings = LedgerOptions { background: false, ..options.ledger() };
     let mut ledger = settings.open(folder.path(), &genesis()).unwrap().ledger;
     let mut nonces = 0;
@@ -298,7 +300,8 @@ pub(crate) fn run(options: &Options, table: &mut Table) {
     println!("| --- | --- | --- | --- | --- |");
     for kind in &KINDS[1..] {
         let (us, bytes) = measure(&mut ledger, &mut nonces, kind);
-        let (us, bytes) = (us - empty_us, bytes - empty_bytes);
+        let us = us - empty_us;
+        let bytes = bytes - empty_bytes;
         let step = (kind.make)(MANY - 1, id(0));
         let sent = borsh::object_length(&step).unwrap() as u64 / 1_024;
         let work = (rules.costs.instruction)(&step) + sent;

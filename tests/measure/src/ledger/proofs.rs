@@ -15,7 +15,9 @@ const PROOFS: usize = 500;
 
 pub(crate) fn run(options: &Options, table: &mut Table, reader: &Reader) {
     let mut numbers = Numbers(99);
-    let (mut spans, mut slowest, mut sizes) = (Vec::new(), Vec::new(), Vec::new());
+    let mut spans = Vec::new();
+    let mut slowest = Vec::new();
+    let mut sizes = Vec::new();
     for _ in 0..ROUNDS {
         // One proof in ten is for an account that does not exist.
         let keys: Vec<_> = (0..PROOFS)

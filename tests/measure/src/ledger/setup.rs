@@ -62,7 +62,8 @@ impl Traffic {
     pub(crate) fn next(&mut self, count: usize) -> Vec<Transaction> {
         let mut transfer = || {
             let accounts = self.nonces.len();
-            let (from, to) = (self.numbers.below(accounts), self.numbers.below(accounts));
+            let from = self.numbers.below(accounts);
+            let to = self.numbers.below(accounts);
             let nonce = self.nonces[from];
             self.nonces[from] += 1;
             unsigned(id(from), nonce, id(to))
@@ -72,8 +73,8 @@ impl Traffic {
 }
 
 fn body(account: AccountId, nonce: u64, to: AccountId) -> TransactionBody {
-    let memo = Bytes::default();
-    let transfer = Instruction::Transfer { to, asset: AssetId::NATIVE, amount: Amount(1), memo };
+    let transfer =
+        Instruction::Transfer { to, asset: AssetId::NATIVE, amount: Amount(1), memo: Bytes::default() };
     TransactionBody::new(CHAIN, account, Nonce(nonce), vec![transfer]).unwrap()
 }
 

@@ -36,20 +36,24 @@ pub(crate) fn run(options: &Options, count: usize) {
     let start = genesis((0..options.accounts).map(id));
     let mut ledger = options.ledger().open(folder.path(), &start).unwrap().ledger;
     drop(start);
-    let (journal, state) = (folder.path().join("journal"), folder.path().join("state"));
+    let journal = folder.path().join("journal");
+    let state = folder.path().join("state");
     let before = (on_disk(&journal), on_disk(&state));
     println!("{} accounts, {} transfers a block, not signed", options.accounts, options.transfers);
     println!("\n| transactions | resident MiB | journal MiB | state MiB | transactions/s |");
     println!("| --- | --- | --- | --- | --- |");
     let mib = |bytes: u64| bytes as f64 / (1024.0 * 1024.0);
     let line = |done: usize, rate: f64| {
-        let (journal, state) = (mib(on_disk(&journal)), mib(on_disk(&state)));
+        let journal = mib(on_disk(&journal));
+        let state = mib(on_disk(&state));
         println!("| {done} | {:.1} | {journal:.0} | {state:.0} | {rate:.0} |", resident());
         resident()
     };
     line(0, 0.0);
     let mut traffic = Traffic::new(options.active());
-    let (mut done, mut in_step, mut seconds) = (0, 0, 0.0);
+    let mut done = 0;
+    let mut in_step = 0;
+    let mut seconds = 0.0;
     let mut memory = Vec::new();
     while done < count {
         let block = next_block(&ledger, traffic.next(options.transfers));
@@ -66,7 +70,8 @@ pub(crate) fn run(options: &Options, count: usize) {
     ledger.checkpoint().unwrap();
     // Ignore the first half, in which the caches fill.
     let later = &memory[memory.len() / 2..];
-    let (middle, most) = (median(later), later.iter().copied().fold(0.0, f64::max));
+    let middle = median(later);
+    let most = later.iter().copied().fold(0.0, f64::max);
     let least = later.iter().copied().fold(f64::INFINITY, f64::min);
     println!("\nresident in the second half: {least:.1} to {most:.1} MiB, median {middle:.1}");
     let per = |bytes: u64| bytes as f64 / done as f64;

@@ -99,7 +99,8 @@ impl Table {
                 })
             });
             let rows: Vec<_> = rows.collect();
-            let (accounts, transfers) = (options.accounts, options.transfers);
+            let accounts = options.accounts;
+            let transfers = options.transfers;
             let all = json!({
                 "accounts": accounts, "transfers": transfers, "blocks": options.blocks,
                 "load_before": self.load_at_start, "load_after": load(), "rows": rows,

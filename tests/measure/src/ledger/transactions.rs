@@ -28,7 +28,9 @@ fn verify(transactions: &[Transaction], at_once: usize) {
 pub(crate) fn run(options: &Options, table: &mut Table) {
     let count = options.transfers;
     let bytes: Vec<_> = signed(count).iter().map(|transaction| transaction.bytes().to_vec()).collect();
-    let (mut decoding, mut block, mut ingest) = (Vec::new(), Vec::new(), Vec::new());
+    let mut decoding = Vec::new();
+    let mut block = Vec::new();
+    let mut ingest = Vec::new();
     for round in 0..WARM_UP + options.blocks {
         let (transactions, decoded) =
             timed(|| bytes.iter().map(|bytes| Transaction::from_bytes(bytes).unwrap()).collect::<Vec<_>>());

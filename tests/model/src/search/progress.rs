@@ -104,7 +104,8 @@ impl Calm {
         let mut first_common = None;
         for _ in 0..=TIMEOUTS_MAX {
             self.follow_asks();
-            let (log, view) = (&self.members[0].replica.log, self.members[0].changing_to());
+            let log = &self.members[0].replica.log;
+            let view = self.members[0].changing_to();
             let is_common = view > 0 && self.members.iter().all(|member| member.changing_to() == view);
             if is_common
                 && view > *first_common.get_or_insert(view)
@@ -170,7 +171,9 @@ impl Calm {
     /// Runs a view with an honest primary, and returns whether all replicas commit its block. If the view's anchor
     /// ends the epoch, the next epoch must commit a block instead.
     fn commits(mut self, new_view: NewView) -> bool {
-        let (epoch, view, adopted) = (self.members[0].replica.log.epoch, new_view.view, new_view.committed());
+        let epoch = self.members[0].replica.log.epoch;
+        let view = new_view.view;
+        let adopted = new_view.committed();
         for (seat, view_change) in &new_view.view_changes {
             self.network.send(*seat, Message::ViewChange(*view_change));
         }

@@ -42,11 +42,15 @@ struct Contracts {
 impl Contracts {
     fn new() -> Self {
         let mut scene = Scene::single();
-        let (alice, symbol) = (scene.wallets[0].address(), Text::new("EUR").unwrap());
-        let (holder, asset) = (account_address(alice), asset_id(alice, &symbol));
+        let alice = scene.wallets[0].address();
+        let symbol = Text::new("EUR").unwrap();
+        let holder = account_address(alice);
+        let asset = asset_id(alice, &symbol);
         let code = vault_code(holder);
-        let (vault, token) = (contract_address(&code, Word::ZERO), asset_address(asset));
-        let (supply, rules) = (Amount(1_000), AssetRules::default());
+        let vault = contract_address(&code, Word::ZERO);
+        let token = asset_address(asset);
+        let supply = Amount(1_000);
+        let rules = AssetRules::default();
         let calls = scene.commit(vec![
             Instruction::CreateAsset { symbol, decimals: 2, rules, supply_max: None, supply },
             Instruction::LinkAddress { kind: LinkKind::Asset, id: Digest(asset.0) },
@@ -88,8 +92,10 @@ impl Contracts {
 #[ignore = "needs Chromium and axe-core: tests/run browser"]
 fn a_visitor_verifies_a_contracts_storage_code_and_logs() {
     let contracts = Contracts::new();
-    let (scene, browser) = (&contracts.scene, &contracts.scene.browser);
-    let (vault, token) = (contracts.vault.to_string(), contracts.token.to_string());
+    let scene = &contracts.scene;
+    let browser = &contracts.scene.browser;
+    let vault = contracts.vault.to_string();
+    let token = contracts.token.to_string();
     let path = format!("balances[{}]", contracts.holder);
 
     let proof =

@@ -79,7 +79,8 @@ pub(super) fn try_methods(world: &World) {
     let token = &world.narrow[0];
     let shown = world.narrowly(token, &payroll).json["result"].take();
     assert!(has_logs(&block) && !has_logs(&shown) && shown["transactions"] == json!([]), "{shown}");
-    let (own, code) = (world.own.wallet, json!({ "code": "0x00" }));
+    let own = world.own.wallet;
+    let code = json!({ "code": "0x00" });
     for (method, params) in [
         ("eth_getCode", json!([MULTICALL3])),
         ("eth_call", json!([{ "from": own, "to": MULTICALL3, "data": balance_of(world, own)["data"] }])),
@@ -108,8 +109,8 @@ pub(super) fn try_a_payment_and_subscriptions(world: &World) {
 
     let listed = world.shell.0.manifest().ethereum.unwrap();
     let secret: Word = listed["accounts"][0]["private_key"].as_str().unwrap().parse().unwrap();
-    let (key, chain_id) =
-        (Secp256k1Key::from_bytes(&secret.0).unwrap(), listed["chain_id"].as_u64().unwrap());
+    let key = Secp256k1Key::from_bytes(&secret.0).unwrap();
+    let chain_id = listed["chain_id"].as_u64().unwrap();
     let submit = |to, input: &[u8]| {
         let raw = sign_ethereum_transaction(&key, chain_id, 1, 300_000, Some(to), 0, input);
         ask("eth_sendRawTransaction", json!([hex::encode_prefixed(raw)]))

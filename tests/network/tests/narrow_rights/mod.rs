@@ -41,7 +41,9 @@ fn a_narrow_token_sees_exactly_its_part_of_contract_calls() {
 #[test]
 fn a_customer_uses_the_commands_and_the_sdk_with_a_narrow_token() {
     let world = World::start();
-    let (own, other, token) = (world.own.account, world.other.account, &world.narrow[0]);
+    let own = world.own.account;
+    let other = world.other.account;
+    let token = &world.narrow[0];
     let run = |line: &str| {
         let output = world.shell.run(&format!("{line} --token {token}"));
         world.secrets.assert_absent(line, text(&output).as_bytes());

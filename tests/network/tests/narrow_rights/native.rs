@@ -114,8 +114,8 @@ impl Call {
         }
         let mut query = Vec::new();
         for (name, value) in arguments {
-            let (place, text) =
-                (format!("{{{name}}}"), value.to_string().replace('"', "").replace('=', "%3D"));
+            let place = format!("{{{name}}}");
+            let text = value.to_string().replace('"', "").replace('=', "%3D");
             if url.contains(&place) {
                 url = url.replace(&place, &text);
             } else {
@@ -188,7 +188,9 @@ pub(super) fn try_streams(world: &World) {
 
 /// Checks that the customer sees their part of the payroll, and that no question tests for the rest.
 pub(super) fn try_indirect_questions(world: &World) {
-    let (own, stranger, token) = (world.own.account, world.other.account, &world.narrow[1]);
+    let own = world.own.account;
+    let stranger = world.other.account;
+    let token = &world.narrow[1];
     let ask = |method, params: Value| world.narrowly(token, &Request::rpc(&world.url, method, &params));
     let payroll = ask("tx", json!({ "id": world.payroll_id() })).json;
     let paid = json!([{ "type": "transferred", "from": world.bank, "to": own, "asset": world.asset,

@@ -108,7 +108,8 @@ pub(super) fn try_routes(world: &World, calls: &BTreeSet<String>) {
     let send = Request { url: format!("{}/explorer/send", world.url), body: Some(Vec::new()) };
     assert_eq!(world.narrowly(&world.narrow[0], &send).outcome(), "forbidden");
 
-    let (own, asset) = (world.own.account, world.asset);
+    let own = world.own.account;
+    let asset = world.asset;
     for (path, expected) in [
         ("/explorer".to_owned(), format!("/explorer/accounts/{own}")),
         (format!("/explorer/accounts/{own}"), world.payroll_id()),

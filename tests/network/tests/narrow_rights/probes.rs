@@ -70,7 +70,8 @@ impl Request {
     pub(super) fn open(&self, token: &str) -> ureq::http::Response<ureq::Body> {
         let config = ureq::Agent::config_builder().http_status_as_error(false).max_redirects(0);
         let agent = config.timeout_global(Some(DEADLINE)).build().new_agent();
-        let (url, bearer) = (self.url.as_str(), format!("Bearer {token}"));
+        let url = self.url.as_str();
+        let bearer = format!("Bearer {token}");
         let sent = match &self.body {
             Some(body) => agent
                 .post(url)

@@ -38,7 +38,8 @@ impl Secrets {
         let of_amount = |amount: &u128| {
             let length = 16 - amount.leading_zeros() as usize / 8;
             // Borsh writes the lowest byte first, and Ethereum the highest.
-            let (borsh, word) = (amount.to_le_bytes(), amount.to_be_bytes());
+            let borsh = amount.to_le_bytes();
+            let word = amount.to_be_bytes();
             let written = vec![amount.to_string(), format!("{amount:x}")];
             [written, encodings(&borsh[..length]), encodings(&word[16 - length..])].concat()
         };

@@ -76,7 +76,8 @@ pub(super) fn transfer(to: Address, amount: u128) -> Vec<u8> {
 
 /// Lets a person's account and wallet use the chain.
 fn act(shell: &Shell, key: &str, mut wallet: EthereumWallet, asset: AssetId, held: u128) -> Aim {
-    let (chain, bank) = (shell.0.chain(), shell.0.manifest().accounts[0].address);
+    let chain = shell.0.chain();
+    let bank = shell.0.manifest().accounts[0].address;
     let terms =
         format!("--to {bank} --arbiter {bank} --amount {held}EUR --asset {asset} --expires-in 30days");
     let holding = send(shell, key, &format!("create-hold {terms}"));
@@ -122,7 +123,8 @@ impl World {
     pub(super) fn start() -> Self {
         let shell = Shell::start("--ethereum-port PORT");
         let manifest = shell.0.manifest();
-        let (bank, customer) = (manifest.accounts[0].address, manifest.accounts[1].address);
+        let bank = manifest.accounts[0].address;
+        let customer = manifest.accounts[1].address;
         fs::copy(&manifest.accounts[1].key_file, shell.0.beside("customer")).unwrap();
         let [stranger, claimed, organisation] =
             ["stranger", "claimed", "organisation"].map(|name| new_key(&shell, name));

@@ -23,8 +23,10 @@ fn user_of(listener: &TcpListener, dir: &Path) -> User {
 
 #[test]
 fn bad_input_is_refused_before_any_request_and_without_repeating_a_field() {
-    let (listener, dir) = (TcpListener::bind("127.0.0.1:0").unwrap(), tempfile::tempdir().unwrap());
-    let (user, id) = (user_of(&listener, dir.path()), "ab".repeat(32));
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    let dir = tempfile::tempdir().unwrap();
+    let user = user_of(&listener, dir.path());
+    let id = "ab".repeat(32);
     user.write("number.json", r#"{"secret": 4711}"#);
     user.write("twice.json", r#"{"secret": "1", "secret": "2"}"#);
     user.write("large", vec![b'x'; 3 << 20]);
@@ -79,8 +81,10 @@ fn respond(listener: &TcpListener, outcome: impl Fn(&str, &Value) -> Value) {
 
 #[test]
 fn an_account_signs_no_other_step_than_the_requested_one() {
-    let (listener, dir) = (TcpListener::bind("127.0.0.1:0").unwrap(), tempfile::tempdir().unwrap());
-    let (user, id) = (user_of(&listener, dir.path()), "ab".repeat(32));
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    let dir = tempfile::tempdir().unwrap();
+    let user = user_of(&listener, dir.path());
+    let id = "ab".repeat(32);
     let step = json!({ "type": "transfer", "to": id, "asset": id, "amount": "1000", "memo": "" });
     let result = json!({ "result": {
         "commitment": id, "step": step, "erased": false, "deleted": false, "signers": [], "needed": 1, "silent": []
@@ -119,9 +123,11 @@ fn deceived(user: &User, method: &'static str, forge: impl Fn(&mut Value) + Send
 fn a_lying_node_gets_no_token_and_no_signature_for_an_outsider() {
     let (devnet, id) = start();
     let [seller, buyer, outsider] = User::all(&devnet);
-    let (own, other) = (seller.fact("id"), outsider.fact("id"));
+    let own = seller.fact("id");
+    let other = outsider.fact("id");
     let descriptor_of = |id| seller.json(&format!("private vaults show {id}"));
-    let (genuine, foreign) = (descriptor_of(own), descriptor_of(other));
+    let genuine = descriptor_of(own);
+    let foreign = descriptor_of(other);
     let [mut key, mut serial] = [genuine.clone(), genuine];
     key["descriptor"]["vaults"] = foreign["descriptor"]["vaults"].clone();
     serial["descriptor"]["serial"] = json!(1_000);

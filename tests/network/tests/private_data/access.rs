@@ -60,9 +60,10 @@ fn sign(scenario: &Scenario, statement: &impl VaultStatement, signers: &[Signer<
 /// Returns an instruction that records a private record's digest on the chain in the name of the first
 /// signer's organisation, although no vault has stored the record.
 fn put_step(scenario: &Scenario, actor: AccountId, digest: Digest, signers: &[Signer<'_>]) -> Instruction {
-    let (collection, written_by) = (scenario.collection, signers[0].1.organisation);
-    let (commitment, until_ms) =
-        (commitment(collection, written_by, digest), TimestampMs(now().0 + 3_600_000));
+    let collection = scenario.collection;
+    let written_by = signers[0].1.organisation;
+    let commitment = commitment(collection, written_by, digest);
+    let until_ms = TimestampMs(now().0 + 3_600_000);
     let claim = StorageClaim { collection, version: 1, commitment, actor, replaces: None, until_ms };
     let receipts = sign(scenario, &claim, signers);
     Instruction::PutPrivate { collection, written_by, digest, replaces: None, until_ms, receipts }
@@ -85,7 +86,8 @@ fn check_6_submitting_the_digest_of_another_writer_does_not_block_it(scenario: &
     // B gets as far as any member could: even A's vault signs a receipt for the same digest in B's name.
     let actor = scenario.network.members[B].wallet.address();
     let own_name = put_step(scenario, actor, digest, &[signer(scenario, B), signer(scenario, A)]);
-    let (validator, members) = (&scenario.network.clients[0], &mut scenario.network.members);
+    let validator = &scenario.network.clients[0];
+    let members = &mut scenario.network.members;
     let copied = send(validator, &mut members[B].wallet, vec![put.step.instruction.clone()]);
     assert_eq!(copied.error, Some(ExecutionError::BadSignature));
     commit(validator, &mut members[B].wallet, vec![own_name]);
@@ -97,13 +99,15 @@ fn check_6_submitting_the_digest_of_another_writer_does_not_block_it(scenario: &
 }
 
 fn check_5_a_revoked_key_has_no_access(scenario: &mut Scenario) {
-    let (collection, before) = (scenario.collection, scenario.write(A, fields("before")));
+    let collection = scenario.collection;
+    let before = scenario.write(A, fields("before"));
     scenario.network.kill(B);
     let members = &mut scenario.network.members;
     let mut thief = Rogue::start(&members[B].vault_key, &members[B].address, &members[A]);
     wait_until("the key works before it is revoked", || thief.receives(collection, before));
 
-    let (old_descriptor, new_key) = (members[B].descriptor(1), new_vault_key(&members[B].home));
+    let old_descriptor = members[B].descriptor(1);
+    let new_key = new_vault_key(&members[B].home);
     let old_key = std::mem::replace(&mut members[B].vault_key, new_key);
     let revocation = members[B].publication(2);
     scenario.network.administer(vec![revocation]);
@@ -142,7 +146,8 @@ fn take_over_accounts(scenario: &mut Scenario) {
 /// its error.
 fn send_as_member(scenario: &Scenario, step: Instruction) -> Option<ExecutionError> {
     let network = &scenario.network;
-    let (Wallet { key, chain, .. }, account) = (&network.admin, network.members[A].wallet.address());
+    let Wallet { key, chain, .. } = &network.admin;
+    let account = network.members[A].wallet.address();
     let nonce = network.clients[0].account(account).unwrap().nonce;
     let body = TransactionBody::new(*chain, account, nonce, vec![step]).unwrap();
     let transaction = Transaction::sign(body, *chain, &[key]).unwrap();
@@ -152,9 +157,11 @@ fn send_as_member(scenario: &Scenario, step: Instruction) -> Option<ExecutionErr
 /// Returns the instructions that would give the outside organisation C access to a private data collection,
 /// signed with the keys that the chain admin has.
 fn forged_steps(scenario: &Scenario, record: Commitment) -> [Instruction; 5] {
-    let (members, chain, collection) =
-        (&scenario.network.members, scenario.network.chain, scenario.collection);
-    let (own, actor) = (&members[C], members[A].wallet.address());
+    let members = &scenario.network.members;
+    let chain = scenario.network.chain;
+    let collection = scenario.collection;
+    let own = &members[C];
+    let actor = members[A].wallet.address();
     let descriptor_of =
         |member: usize| VaultDescriptor { organisation: members[member].id(), ..own.descriptor(9) };
     let signers = [A, B].map(|member| (&own.vault_key, descriptor_of(member)));
@@ -180,7 +187,8 @@ fn forged_steps(scenario: &Scenario, record: Commitment) -> [Instruction; 5] {
 }
 
 fn check_5_a_chain_admin_has_no_access(scenario: &mut Scenario) {
-    let (collection, record) = (scenario.collection, scenario.write(A, fields("secret")));
+    let collection = scenario.collection;
+    let record = scenario.write(A, fields("secret"));
     // Another collection makes A's vault accept connections from C's key.
     let other = scenario.network.create_collection("other", &[A, C]);
     let shared = prepare(
@@ -198,7 +206,8 @@ fn check_5_a_chain_admin_has_no_access(scenario: &mut Scenario) {
     assert_eq!(errors[0], ExecutionError::TooFewSignatures);
     assert_eq!(errors[1..], [ExecutionError::BadSignature; 4]);
 
-    let (network, put) = (&scenario.network, PrivatePut::new(collection, fields("forged"), account));
+    let network = &scenario.network;
+    let put = PrivatePut::new(collection, fields("forged"), account);
     network.wait_until_level();
     let without_token = &network.clients[network.members[A].node];
     let refusals = [

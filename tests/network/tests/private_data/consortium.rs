@@ -51,7 +51,9 @@ pub(crate) struct Ports {
 impl Layout {
     pub(crate) fn ports(&self, base_port: u16, node: usize) -> Ports {
         let rpc = base_port + NODE_PORTS * u16::try_from(node).unwrap();
-        let (p2p, vault, shift) = (rpc + 1, rpc + 2, if self.relayed { 2 } else { 0 });
+        let p2p = rpc + 1;
+        let vault = rpc + 2;
+        let shift = if self.relayed { 2 } else { 0 };
         Ports { rpc, p2p, vault, published_p2p: p2p + shift, published_vault: vault + shift }
     }
 }
@@ -116,7 +118,8 @@ impl Consortium {
         let chain = write_genesis(layout, base_port, &homes, &admin);
         let observer = |home: &PathBuf| member::create_observer(home).unwrap().to_string();
         let observers: Vec<_> = homes[layout.validators..].iter().map(observer).collect();
-        let (mut members, mut clients) = (Vec::new(), Vec::new());
+        let mut members = Vec::new();
+        let mut clients = Vec::new();
         for (node, home) in homes.iter().enumerate() {
             let ports = layout.ports(base_port, node);
             let mut config = format!(

@@ -28,9 +28,10 @@ fn erase(scenario: &mut Scenario, record: Commitment) {
 #[test]
 fn check_2_failures_end_with_correct_data_or_an_explicit_error() {
     let mut scenario = Scenario::start(&three_observers(""), &[A, B, C]);
-    let (kept, erased) = (write_to_all(&mut scenario, "kept"), write_to_all(&mut scenario, "erased"));
-    let (home, backup) =
-        (scenario.network.members[C].home.clone(), scenario.network.directory.path().join("backup"));
+    let kept = write_to_all(&mut scenario, "kept");
+    let erased = write_to_all(&mut scenario, "erased");
+    let home = scenario.network.members[C].home.clone();
+    let backup = scenario.network.directory.path().join("backup");
 
     // A record is erased while a member is offline.
     scenario.network.kill(C);
@@ -65,7 +66,8 @@ fn check_2_failures_end_with_correct_data_or_an_explicit_error() {
 }
 
 fn a_write_that_times_out_names_the_members_and_commits_nothing(scenario: &mut Scenario) {
-    let (network, collection) = (&scenario.network, scenario.collection);
+    let network = &scenario.network;
+    let collection = scenario.collection;
     let writer = &network.members[A];
     writer.wait_until_all_respond(collection);
     let signal =

@@ -71,7 +71,8 @@ fn client(url: &str, token: &str) -> Client {
 
 /// Writes a new key for the private data vault into a node's directory, in place of any previous one.
 pub(crate) fn new_vault_key(home: &Path) -> SecretKey {
-    let (key, file) = (KeyFile::generate(KeyKind::Network), home.join("vault.key"));
+    let key = KeyFile::generate(KeyKind::Network);
+    let file = home.join("vault.key");
     let _ = fs::remove_file(&file);
     key.write_new(&file).unwrap();
     key.into_secret()
@@ -87,7 +88,8 @@ impl Member {
         chain: ChainId,
         [port, published_port]: [u16; 2],
     ) -> Self {
-        let (identity, config) = (SecretKey::generate(), home.join("config.toml"));
+        let identity = SecretKey::generate();
+        let config = home.join("config.toml");
         let table =
             format!("[vault]\norganisation = \"{}\"\nlisten = \"127.0.0.1:{port}\"\n", identity.public());
         fs::write(&config, fs::read_to_string(&config).unwrap() + &table).unwrap();
@@ -135,7 +137,8 @@ impl Member {
     /// Returns the instructions with which a chain admin registers the organisation, its account and its
     /// private data vault.
     pub(crate) fn registration(&self) -> [Instruction; 4] {
-        let (organisation, account) = (self.id(), self.wallet.address());
+        let organisation = self.id();
+        let account = self.wallet.address();
         [
             Instruction::RegisterOrganisation { organisation, name: Text::new(&self.name).unwrap() },
             Instruction::RegisterAccount { account, organisation: Some(organisation), roles: Roles::MEMBER },
@@ -170,7 +173,8 @@ impl Member {
 
     /// Returns the metric `quorate_vault_NAME`, or `None` while the node does not serve it.
     pub(crate) fn metric(&self, name: &str) -> Option<usize> {
-        let (text, prefix) = (self.client.metrics().ok()?, format!("quorate_vault_{name} "));
+        let text = self.client.metrics().ok()?;
+        let prefix = format!("quorate_vault_{name} ");
         let value: f64 = text.lines().find_map(|line| line.strip_prefix(&prefix))?.parse().ok()?;
         Some(value as usize)
     }

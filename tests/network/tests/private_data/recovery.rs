@@ -72,7 +72,8 @@ fn check_7_a_wiped_member_of_a_pruned_chain_recovers_while_a_peer_sends_wrong_by
     scenario.delete(C, &["data", "vault"]);
     let members = &scenario.network.members;
     let liar = Rogue::start(&members[B].vault_key, &members[B].address, &members[C]);
-    let (started, limit) = (Instant::now(), DEADLINE * (2 + u32::try_from(records / 5_000).unwrap()));
+    let started = Instant::now();
+    let limit = DEADLINE * (2 + u32::try_from(records / 5_000).unwrap());
     scenario.network.restart(C);
     let wait = |scenario: &Scenario, name, least| {
         let is_reached = || (scenario.network.members[C].metric(name) >= Some(least)).then_some(());
@@ -92,7 +93,8 @@ fn check_7_a_wiped_member_of_a_pruned_chain_recovers_while_a_peer_sends_wrong_by
 
     let client = &scenario.network.members[C].client;
     assert!(client.ask(&SyncOf {}).unwrap().first_block > created, "the node has replayed the whole chain");
-    let (mut list, mut values) = (PrivateList::new(scenario.collection), Vec::new());
+    let mut list = PrivateList::new(scenario.collection);
+    let mut values = Vec::new();
     list.limit = Some(1_000);
     loop {
         let page = patiently(|| client.ask(&list));

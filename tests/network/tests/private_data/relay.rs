@@ -19,7 +19,8 @@ impl Relay {
     pub(super) fn start(port: u16, target: u16) -> Self {
         let listener = TcpListener::bind(("127.0.0.1", port)).unwrap();
         let relay = Self { port, streams: Streams::default(), is_stopped: Arc::default() };
-        let (streams, is_stopped) = (Arc::clone(&relay.streams), Arc::clone(&relay.is_stopped));
+        let streams = Arc::clone(&relay.streams);
+        let is_stopped = Arc::clone(&relay.is_stopped);
         thread::spawn(move || {
             for client in listener.incoming().flatten().take_while(|_| !is_stopped.load(Ordering::SeqCst)) {
                 let Ok(server) = TcpStream::connect(("127.0.0.1", target)) else { continue };

@@ -45,7 +45,8 @@ impl Rogue {
     /// Requests a private data record as the malicious peer, and returns whether the honest organisation's
     /// vault sent it.
     pub(super) fn receives(&mut self, collection: CollectionId, record: Commitment) -> bool {
-        let (received, denied) = (self.count("received"), self.count("denied"));
+        let received = self.count("received");
+        let denied = self.count("denied");
         writeln!(self.child.stdin.as_mut().unwrap(), "{collection} {record}").unwrap();
         wait_for("the peer reports the result", || {
             (self.count("received") > received)

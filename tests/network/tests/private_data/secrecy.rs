@@ -76,7 +76,8 @@ fn save_diagnostics(scenario: &Scenario, layout: &Layout) {
         let file = |name: &str| path(network.directory.path().join(format!("{name}-{node}")));
         let url = format!("http://127.0.0.1:{}", layout.ports(scenario.base_port, node).rpc);
         fs::write(file("metrics"), network.clients[node].metrics().unwrap()).unwrap();
-        let (backup, bundle) = (file("backup") + ".gz", file("bundle") + ".gz");
+        let backup = file("backup") + ".gz";
+        let bundle = file("bundle") + ".gz";
         succeed(&["backup", "create", "--home", &path(home), "--to", &backup]);
         succeed(&["support-bundle", "--home", &path(home), "--rpc", &url, "--out", &bundle]);
         assert!(Command::new("gzip").args(["-d", &backup, &bundle]).status().unwrap().success());
@@ -100,7 +101,8 @@ fn record_keys(scenario: &Scenario, member: usize) -> BTreeSet<Vec<u8>> {
 /// Uses the secret marker strings of a private record in a search and in invalid API requests, whose errors
 /// must not repeat them.
 fn search_and_send_invalid_requests(scenario: &Scenario, marked: &Fields) {
-    let (member, collection) = (&scenario.network.members[B], scenario.collection);
+    let member = &scenario.network.members[B];
+    let collection = scenario.collection;
     let mut search = PrivateList::new(collection);
     search.matching = Some(marked.clone());
     assert_eq!(patiently(|| member.client.ask(&search)).records.len(), 1);

@@ -86,7 +86,8 @@ fn check_list<T, Row: PartialEq + Debug>(
     mut rows: Vec<(Height, Row)>,
     row_of: impl Fn(&T) -> (Height, Row),
 ) -> Result {
-    let (first, last) = (&pages[0], &pages[pages.len() - 1]);
+    let first = &pages[0];
+    let last = &pages[pages.len() - 1];
     if matches!(question.subject, Subject::Blocks(Order::Desc) | Subject::Transactions(Order::Desc, _)) {
         rows.retain(|(height, _)| *height <= first.height);
         rows.reverse();
@@ -103,7 +104,8 @@ fn check_list<T, Row: PartialEq + Debug>(
 
 fn check_statement(question: &Question, chain: &Chain, pages: &[StatementAnswer]) -> Result {
     let statement = &pages[0].statement;
-    let (opening, closing) = (&statement.opening, &statement.closing);
+    let opening = &statement.opening;
+    let closing = &statement.closing;
     // A provisional statement closes with the node's latest block, which may even lie before the period.
     let end = question.to.map(|to| to.height);
     let provisional_end = closing.height.min(end.unwrap_or(closing.height));

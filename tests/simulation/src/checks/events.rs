@@ -52,10 +52,12 @@ impl Topic {
 
     fn events_of(&self, block: &Block) -> Vec<Notice> {
         let header = &block.view.block.header;
-        let (height, timestamp_ms) = (header.height, header.timestamp_ms);
+        let height = header.height;
+        let timestamp_ms = header.timestamp_ms;
         let account = match self {
             Self::Blocks => {
-                let (hash, transactions) = (block.view.block.hash, header.transaction_count);
+                let hash = block.view.block.hash;
+                let transactions = header.transaction_count;
                 let cursor = Cursor { height, index: None };
                 return vec![Notice::Block { cursor, height, hash, timestamp_ms, transactions }];
             }
@@ -67,7 +69,8 @@ impl Topic {
                 .is_none_or(|account| transaction.account == account || pays(transaction, committed, account))
         });
         let events = matching.map(|(transaction, committed)| {
-            let (transaction, committed) = (transaction.clone(), committed.clone());
+            let transaction = transaction.clone();
+            let committed = committed.clone();
             Notice::Transaction {
                 cursor: Cursor { height, index: Some(committed.index) },
                 transaction: Box::new(TransactionAnswer { committed, timestamp_ms, transaction }),

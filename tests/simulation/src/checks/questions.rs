@@ -75,7 +75,8 @@ impl Question {
             sources.push(node.name.clone());
             node
         };
-        let (address, limit) = (self.account, self.limit);
+        let address = self.account;
+        let limit = self.limit;
         let pages = match self.subject {
             Subject::Blocks(order) => Pages::Blocks(self.read(
                 "list_blocks",
@@ -84,7 +85,8 @@ impl Question {
             )?),
             Subject::Transactions(order, filter) => {
                 let only = |part| (filter == part).then_some(address);
-                let (sender, receiver) = (only(Filter::Sender), only(Filter::Receiver));
+                let sender = only(Filter::Sender);
+                let receiver = only(Filter::Receiver);
                 let params =
                     json!({ "order": order, "limit": limit, "sender": sender, "receiver": receiver });
                 Pages::Transactions(self.read("list_transactions", params, next_node)?)

@@ -87,7 +87,8 @@ pub(crate) fn check(mut samples: Samples, world: &World, chain: &Chain) -> Resul
 
 fn add_samples(world: &World, samples: &mut Samples) {
     for node in world.nodes_in_service() {
-        let (asked, policy) = (now(), Policy::of(node));
+        let asked = now();
+        let policy = Policy::of(node);
         let Ok(sync) = node.client.ask(&SyncOf {}) else { continue };
         if policy == Policy::of(node) {
             samples.entry(node.name.clone()).or_default().push(Sample { asked, policy, sync });

@@ -84,7 +84,8 @@ impl Activity for Lack {
         }
         // A library may start its threads at its first use, which can come at any time.
         if random.chance(0.5) {
-            let (node, for_ms) = (random.pick(&plan.names()), LENGTH_MS - 500);
+            let node = random.pick(&plan.names());
+            let for_ms = LENGTH_MS - 500;
             plan.add_sometime(random, for_ms, Self { node, of: Resource::Threads, for_ms });
         }
     }

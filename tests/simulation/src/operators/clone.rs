@@ -45,7 +45,8 @@ impl Activity for ClonedValidator {
         let mut with_twin = random.shuffled(others);
         with_twin.truncate(random.pick(&[0, 0, 1, 2, 2]));
         let for_ms = random.between(2_000, 4_000);
-        let (has_same_address, becomes_primary) = (random.chance(0.5), random.chance(0.7));
+        let has_same_address = random.chance(0.5);
+        let becomes_primary = random.chance(0.7);
         plan.add_sometime(
             random,
             for_ms + 2_000,

@@ -91,7 +91,8 @@ pub(super) fn lasting(plan: &Plan) -> Vec<String> {
 /// Waits until the lasting validators have heard from all their peers since the last fault, and returns its end.
 fn await_calm(world: &World) -> Option<Duration> {
     let deadline = now() + SETTLING_LIMIT;
-    let (mut since, mut clock) = (now(), SystemTime::now());
+    let mut since = now();
+    let mut clock = SystemTime::now();
     while now() < deadline {
         sleep_ms(POLL_MS);
         if world.nodes().iter().any(|node| !node.faults_since(since).is_empty()) {

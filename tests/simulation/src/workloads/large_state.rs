@@ -59,7 +59,8 @@ impl Activity for LargeState {
     }
 
     fn check(&self, (): (), world: &World, chain: &Chain) -> Result {
-        let (expected, all) = (entries_after(chain), Vec::from_iter((0..KEYS).map(u16::to_be_bytes)));
+        let expected = entries_after(chain);
+        let all = Vec::from_iter((0..KEYS).map(u16::to_be_bytes));
         for node in world.nodes_in_service() {
             for keys in all.chunks(DATA_KEYS_MAX) {
                 let list =

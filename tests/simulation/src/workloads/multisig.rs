@@ -70,7 +70,8 @@ impl Activity for Multisig {
         let random = &mut world.random(Self::NAME);
         let mut seen = Vec::new();
         while world.pause(self.pause_ms) {
-            let (node, started) = (random.pick(&world.nodes()), now());
+            let node = random.pick(&world.nodes());
+            let started = now();
             if let Ok(answer) = node.client.ask(&state::Account::new(address(TREASURY))) {
                 let round = Round { node, account: Treasury::of(&answer.value), started };
                 count(if round.run(random).is_ok() { "multisig: submitted" } else { "multisig: given up" });
@@ -181,7 +182,8 @@ impl Round<'_> {
     /// Writes a transaction file and lets signers approve it, until that is enough. Returns the name of the file.
     fn approve(&self, random: &mut Random, request: &str, nonce: u64) -> Result<String> {
         let file = format!("/tmp/accounts/{}-{nonce}.tx", self.started.as_micros());
-        let (account, url) = (address(TREASURY), self.node.url());
+        let account = address(TREASURY);
+        let url = self.node.url();
         run_as_client(&format!("tx {request} --account {account} --nonce {nonce} --out {file} --rpc {url}"))?;
         let mut signed = Vec::new();
         for name in random.shuffled(SIGNERS.to_vec()) {

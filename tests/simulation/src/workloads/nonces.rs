@@ -53,7 +53,8 @@ impl Activity for Nonces {
         let random = &mut world.random(Self::NAME);
         let mut transfers = Vec::new();
         while world.pause(self.pause_ms) {
-            let (node, nodes) = (random.pick(&world.nodes()), world.nodes());
+            let node = random.pick(&world.nodes());
+            let nodes = world.nodes();
             let Ok(view) = node.client.ask(&PendingNonce { address: address(ACCOUNT) }) else { continue };
             let Ok(status) = node.client.status() else { continue };
             let recent = transfers.len().saturating_sub(3);
@@ -89,7 +90,8 @@ impl Activity for Nonces {
 
     fn check(&self, transfers: Vec<Transfer>, _: &World, chain: &Chain) -> Result {
         for Transfer { transaction, may_commit, statuses } in &transfers {
-            let (id, body) = (transaction.id(), transaction.body());
+            let id = transaction.id();
+            let body = transaction.body();
             if let Some((_, committed)) = chain.transactions().find(|(found, _)| found.id == id)
                 && (!may_commit || has_expired(body, committed.height.previous()))
             {
@@ -153,7 +155,8 @@ fn has_expired(body: &TransactionBody, height: Height) -> bool {
 
 /// Checks a status against the table in `docs/building/submitting.md`.
 fn is_true(view: &TxStatusView, transaction: &Transaction, chain: &Chain) -> bool {
-    let (id, body) = (transaction.id(), transaction.body());
+    let id = transaction.id();
+    let body = transaction.body();
     let user = chain.transactions().find(|(one, _)| (one.account, one.nonce) == (body.account, body.nonce));
     let is_used = user.is_some_and(|(_, committed)| committed.height <= view.height);
     let user = user.map(|(one, _)| one.id);

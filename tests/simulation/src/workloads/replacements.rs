@@ -131,7 +131,8 @@ fn create_wallet_account(world: &World, random: &mut Random) -> Result {
 
 /// Signs the rivals for the nonce after the sender's next one, and the transaction that fills the gap before them.
 fn sign_round(node: &Node, is_wallet_next: bool) -> Result<(Round, Transaction)> {
-    let (client, wallet) = (&node.client, wallet()?);
+    let client = &node.client;
+    let wallet = wallet()?;
     let chain = client.status()?.chain_id;
     if is_wallet_next
         && let Ok(settings) = client.ask(&ContractSettingsOf::new())
@@ -163,7 +164,8 @@ fn sign_round(node: &Node, is_wallet_next: bool) -> Result<(Round, Transaction)>
 fn sign_ethereum(chain: ChainId, evm_chain_id: u64, nonce: Nonce, fee: u64) -> Result<Transaction> {
     let wallet = wallet()?;
     let number = |value: u64| rlp_number(&value.to_be_bytes());
-    let (to, empty) = (rlp(STRING, &wallet.address().0), number(0));
+    let to = rlp(STRING, &wallet.address().0);
+    let empty = number(0);
     let fields = [number(nonce.0), number(fee), number(21_000), to, empty.clone(), empty.clone()].concat();
     let unsigned = [fields.clone(), number(evm_chain_id), empty.clone(), empty].concat();
     let (r, s, parity) = wallet.sign(Word::keccak(&rlp(LIST, &unsigned)));

@@ -67,13 +67,15 @@ impl Activity for Subscriber {
     }
 
     fn check(&self, mut received: Vec<Notice>, world: &World, chain: &Chain) -> Result {
-        let (archive, expected) = (world.node(ARCHIVE)?, self.topic.events(chain));
+        let archive = world.node(ARCHIVE)?;
+        let expected = self.topic.events(chain);
         wait_until(recovery::limit(world), || {
             self.follow(archive, &mut received, expected.len());
             received.len() >= expected.len() || !expected.starts_with(&received)
         });
         for index in 0..received.len().max(expected.len()) {
-            let (found, expected) = (received.get(index), expected.get(index));
+            let found = received.get(index);
+            let expected = expected.get(index);
             if found != expected {
                 let transport = self.transport;
                 fail(
@@ -89,7 +91,8 @@ impl Activity for Subscriber {
 impl Subscriber {
     /// Receives events until there are `wanted` in total, or until the connection ends or times out.
     fn follow(&self, node: &Node, received: &mut Vec<Notice>, wanted: usize) {
-        let (asked, before) = (now(), received.len());
+        let asked = now();
+        let before = received.len();
         let since = cursor_after(received);
         let ended = match self.transport {
             _ if before >= wanted => return,

@@ -73,7 +73,8 @@ impl Activity for Webhook {
     }
 
     fn prepare(&self, world: &World, _: &mut Genesis) -> Result {
-        let (query, secret) = (self.topic.query(), STANDARD.encode(SECRET));
+        let query = self.topic.query();
+        let secret = STANDARD.encode(SECRET);
         let target = format!(
             "[[webhook]]\nname = 'books'\nurl = 'http://{ADDRESS}/events'\nallow_http = true\n\
              since = '0'\nquery = '{query}'\nsecrets = ['whsec_{secret}']\n"
@@ -100,7 +101,8 @@ impl Activity for Webhook {
     }
 
     fn check(&self, receiver: Arc<Receiver>, world: &World, chain: &Chain) -> Result {
-        let (node, expected) = (world.node(&self.node)?, self.topic.events(chain));
+        let node = world.node(&self.node)?;
+        let expected = self.topic.events(chain);
         let delivered = || receiver.count_delivered(node, &expected, chain);
         if !wait_until(recovery::limit(world) + RETRY_LIMIT, || {
             delivered() == expected.len() || cannot_deliver(node)
@@ -159,7 +161,8 @@ impl Receiver {
     /// Returns how many of the expected events were accepted. Fails if a request has skipped or altered one.
     fn count_delivered(&self, node: &Node, expected: &[Notice], chain: &Chain) -> usize {
         let may_go_back = !node.has_suffered_only(&HARMLESS, Duration::ZERO);
-        let (mut delivered, mut previous) = (0, 0);
+        let mut delivered = 0;
+        let mut previous = 0;
         for (event, is_accepted) in lock(&self.requests).iter() {
             let index = match expected.iter().position(|one| one == event) {
                 Some(index) => index,

@@ -22,11 +22,13 @@ impl Report {
     /// whether it reports a failure that should be printed.
     pub(crate) fn add(&mut self, line: &str) -> bool {
         let mut parts = line.split('\t').skip(1);
-        let (harm, verdict) = (parts.next().unwrap_or("?"), parts.next().unwrap_or("wrong"));
+        let harm = parts.next().unwrap_or("?");
+        let verdict = parts.next().unwrap_or("wrong");
         let name = verdict.split(':').next().unwrap_or("wrong");
         *self.counts.entry((name.to_owned(), harm.to_owned())).or_default() += 1;
         self.all += 1;
-        let (wrong, panicked) = (name == "wrong", name.starts_with("panicked"));
+        let wrong = name == "wrong";
+        let panicked = name.starts_with("panicked");
         self.wrong += u64::from(wrong);
         self.panicked += u64::from(panicked);
         wrong || panicked

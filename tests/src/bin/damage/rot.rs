@@ -51,7 +51,8 @@ pub(crate) fn run(arguments: &Arguments) -> Result<bool, Failure> {
     std::thread::scope(|scope| {
         let (lines, all) = channel();
         for job in 0..jobs {
-            let (lines, dir) = (lines.clone(), dir.path());
+            let lines = lines.clone();
+            let dir = dir.path();
             scope
                 .spawn(move || supervise(dir, from + job, from + count, jobs, |line| drop(lines.send(line))));
         }

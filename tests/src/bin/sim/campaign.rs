@@ -39,7 +39,8 @@ pub(crate) fn run(arguments: &Arguments, seed: u64, plan: &Plan, trace: bool) ->
 pub(crate) fn run_all(limits: &Limits<'_>, mut take: impl FnMut(u64, &Plan, &Outcome) -> bool) {
     let arguments = limits.arguments;
     let cores = std::thread::available_parallelism().map_or(1, usize::from);
-    let (next, enough) = (AtomicU64::new(arguments.from), AtomicBool::new(false));
+    let next = AtomicU64::new(arguments.from);
+    let enough = AtomicBool::new(false);
     let (send, outcomes) = mpsc::channel();
     let work = |send: mpsc::Sender<_>| {
         while !enough.load(Ordering::Relaxed) && !limits.are_reached() {
@@ -56,7 +57,8 @@ pub(crate) fn run_all(limits: &Limits<'_>, mut take: impl FnMut(u64, &Plan, &Out
     };
     std::thread::scope(|scope| {
         for _ in 0..arguments.jobs.unwrap_or(cores).max(1) {
-            let (send, work) = (send.clone(), &work);
+            let send = send.clone();
+            let work = &work;
             scope.spawn(move || work(send));
         }
         drop(send);

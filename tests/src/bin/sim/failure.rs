@@ -61,7 +61,8 @@ impl Failure {
         if arguments.shrink_for.is_zero() {
             return self;
         }
-        let (seed, mut runs) = (self.seed, 0);
+        let seed = self.seed;
+        let mut runs = 0;
         let go_on =
             || until.is_none_or(|until| Instant::now() < until) && !interrupted.load(Ordering::Relaxed);
         // The first panic has been printed. Suppress the many that follow while shrinking a run that panics.

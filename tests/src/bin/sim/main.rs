@@ -41,7 +41,8 @@ const INTERRUPTED: u8 = 130;
 fn single(arguments: &Arguments, seed: u64, interrupted: &AtomicBool) -> Result<ExitCode, String> {
     let plan = arguments.plan(seed)?;
     let run = |trace| campaign::run(arguments, seed, &plan, trace);
-    let (outcome, again) = (run(arguments.trace), run(false));
+    let outcome = run(arguments.trace);
+    let again = run(false);
     outcome.trace.iter().for_each(|line| println!("{line}"));
     println!("trace hash {}", outcome.trace_hash);
     let same = again.trace_hash == outcome.trace_hash;
@@ -60,7 +61,8 @@ fn single(arguments: &Arguments, seed: u64, interrupted: &AtomicBool) -> Result<
 
 /// Runs a campaign of consecutive seeds and prints the totals.
 fn many(arguments: &Arguments, interrupted: &AtomicBool) -> ExitCode {
-    let (mut totals, mut progress) = (Totals::default(), Progress::new(arguments));
+    let mut totals = Totals::default();
+    let mut progress = Progress::new(arguments);
     let mut failure = None;
     arguments.plans().iter().for_each(|plans| eprintln!("{plans}"));
     let limits = Limits { arguments, deadline: arguments.deadline(), interrupted };

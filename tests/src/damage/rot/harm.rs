@@ -57,7 +57,8 @@ impl Harm {
         let kind = random.below(100);
         let files: Vec<_> = folder.0.iter().filter(|(_, content)| content.length > 0).collect();
         let [one, other] = random.two_of(files.len());
-        let (file, content) = (files[one].0.clone(), files[one].1);
+        let file = files[one].0.clone();
+        let content = files[one].1;
         let behind = content.length - content.bytes.len() as u64;
         let offset = if content.bytes.is_empty() || behind > 0 && random.chance(BEHIND_PERCENT) {
             content.bytes.len() as u64 + random.below(behind)

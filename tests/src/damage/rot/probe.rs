@@ -152,8 +152,9 @@ impl Probe {
     fn mend(&self, number: u64, damaged: &Folder) -> Result<Option<Mend>, Failure> {
         let rebuilt = damaged.without("state");
         let fetched = rebuilt.without("journal/chain").without("chain");
-        let (restart, rebuild, peer) =
-            ((Mend::Restart, damaged, 2), (Mend::Rebuild, &rebuilt, 1), (Mend::Peer, &fetched, 1));
+        let restart = (Mend::Restart, damaged, 2);
+        let rebuild = (Mend::Rebuild, &rebuilt, 1);
+        let peer = (Mend::Peer, &fetched, 1);
         for (mend, folder, starts) in [restart, rebuild, peer] {
             let whole = mend != Mend::Peer;
             if matches!(self.attempt(number, folder, whole, starts)?, Outcome::Opened { .. }) {

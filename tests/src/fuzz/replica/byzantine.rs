@@ -75,7 +75,8 @@ impl World {
 
     /// Sends a Prepare or a Commit for any known block, possibly with a wrong height or result.
     pub(super) fn vote(&mut self, mask: u8, commit: bool, script: &mut Script<'_>) {
-        let (epoch, view) = (self.epoch_of(mask), self.view_near(script));
+        let epoch = self.epoch_of(mask);
+        let view = self.view_near(script);
         let Some((height, block)) = self.block_near(script) else { return };
         let lies = script.byte();
         let height = if lies.is_multiple_of(7) { self.height_near(script) } else { height };
@@ -109,7 +110,8 @@ impl World {
     }
 
     pub(super) fn ask(&mut self, mask: u8, script: &mut Script<'_>) {
-        let (epoch, target) = (self.epoch_of(mask), self.view_near(script));
+        let epoch = self.epoch_of(mask);
+        let target = self.view_near(script);
         let counter = AskCounter { start: script.below(4) as u64, sequence: script.below(16) as u64 };
         self.say(mask, Unsigned::Ask(Ask { epoch, target, counter }));
     }
@@ -133,7 +135,8 @@ impl World {
     }
 
     pub(super) fn view_change(&mut self, mask: u8, script: &mut Script<'_>) {
-        let (epoch, target) = (self.epoch_of(mask), self.view_near(script));
+        let epoch = self.epoch_of(mask);
+        let target = self.view_near(script);
         if let Some(claims) = self.claims(epoch, target, script) {
             self.say(mask, claims);
         }
@@ -166,7 +169,8 @@ impl World {
         let kind = script.below(3);
         let unsigned = match kind {
             0 => {
-                let (view, tip) = (self.view_near(script), self.height_near(script));
+                let view = self.view_near(script);
+                let tip = self.height_near(script);
                 let tip_block = self.oracle.at(tip).map_or(BlockHash([7; 32]), |(block, _)| block);
                 let prepared = self.height_near(script);
                 Unsigned::Status(Status { epoch, view, tip, tip_block, prepared })
@@ -176,7 +180,8 @@ impl World {
                 Unsigned::Suspect(Suspect { epoch, view: self.view_near(script), transaction })
             }
             _ => {
-                let (start, clock) = (script.below(4) as u64, TimestampMs(script.below(4) as u64));
+                let start = script.below(4) as u64;
+                let clock = TimestampMs(script.below(4) as u64);
                 Unsigned::Recall(Recall { epoch, start, clock })
             }
         };
@@ -187,7 +192,8 @@ impl World {
     /// arbitrary messages that the node really signed.
     pub(super) fn newest(&mut self, mask: u8, script: &mut Script<'_>) {
         for node in self.masked(mask) {
-            let (seat, epoch) = (self.nodes[node].seat, self.nodes[node].replica.epoch());
+            let seat = self.nodes[node].seat;
+            let epoch = self.nodes[node].replica.epoch();
             let asked = self.history.iter().rev().find_map(|message| match message {
                 Message::Recall(r) if usize::from(r.signer.0) == seat && r.payload.epoch == epoch => {
                     Some(r.payload)

@@ -139,7 +139,8 @@ impl World {
         let place = &mut self.nodes[node];
         assert!(place.executed.contains(&parent), "{node} executes {} before its parent", block.height());
         place.executed.insert(block.hash());
-        let (result, ends_epoch) = (self.execute(block), self.ends_epoch(block));
+        let result = self.execute(block);
+        let ends_epoch = self.ends_epoch(block);
         self.reply_with(node, Input::Executed { block: block.hash(), result, ends_epoch });
     }
 

@@ -162,7 +162,8 @@ impl World {
     /// nodes.
     fn decide(&mut self, script: &mut Script<'_>) {
         let byte = script.byte();
-        let (kind, mask) = (byte & 31, byte >> 5);
+        let kind = byte & 31;
+        let mask = byte >> 5;
         match kind {
             0 | 1 => self.settle(0, SETTLE_MAX),
             2 => self.settle(mask, SETTLE_MAX),
@@ -189,7 +190,8 @@ impl World {
             28 => self.feed(mask, script),
             29 => self.masked(mask).for_each(|node| self.nodes[node].refuses = true),
             30 => {
-                let (what, number) = (script.below(6) as u64, script.below(4) as u64);
+                let what = script.below(6) as u64;
+                let number = script.below(4) as u64;
                 let input = match what {
                     4 => Input::Connected(ValidatorIndex(number as u16)),
                     5 => Input::Disconnected(ValidatorIndex(number as u16)),
@@ -209,7 +211,8 @@ impl World {
             self.now_ms += 4 * number as u64;
         }
         for node in self.masked(mask) {
-            let (answers, inbox) = (self.nodes[node].answers.len(), self.nodes[node].inbox.len());
+            let answers = self.nodes[node].answers.len();
+            let inbox = self.nodes[node].inbox.len();
             match kind {
                 5 => (0..=number & 7).for_each(|_| self.answer(node, 0)),
                 6 => self.answer(node, number % answers.max(1)),

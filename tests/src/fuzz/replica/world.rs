@@ -106,7 +106,8 @@ impl World {
     /// Ticks a node, and asserts that its next deadline then lies in the future.
     pub(super) fn tick(&mut self, node: usize) {
         self.step(node, Input::Tick);
-        let (deadline, now) = (self.nodes[node].replica.deadline(), self.nodes[node].now(self.now_ms).time);
+        let deadline = self.nodes[node].replica.deadline();
+        let now = self.nodes[node].now(self.now_ms).time;
         assert!(
             deadline.is_none_or(|at| at > now),
             "{node} wants to be ticked at {deadline:?}, it is {now:?}"
@@ -291,8 +292,10 @@ impl World {
     /// Performs and checks the work outside the consensus core when a node commits a block, such as storing
     /// it.
     pub(super) fn commit(&mut self, node: usize, committed: Committed) {
-        let (block, result) = (committed.block.clone(), committed.result);
-        let (height, hash) = (block.height(), block.hash());
+        let block = committed.block.clone();
+        let result = committed.result;
+        let height = block.height();
+        let hash = block.hash();
         let place = &mut self.nodes[node];
         assert_eq!(height.0, place.disk.chain().len() as u64 + 1, "{node} commits out of order");
         assert!(place.executed.contains(&hash), "{node} commits height {height} before it is executed");

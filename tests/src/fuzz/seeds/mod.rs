@@ -74,7 +74,8 @@ fn instructions() -> Vec<Vec<u8>> {
 /// added some, latest first.
 fn scripts(seed: u64, count: usize) -> Vec<Vec<u8>> {
     const SEARCHED: u64 = 4_000;
-    let (mut random, mut seen) = (Random::new(seed), Novelty::default());
+    let mut random = Random::new(seed);
+    let mut seen = Novelty::default();
     let mut found: Vec<Vec<u8>> = Vec::new();
     for _ in 0..SEARCHED {
         let script: Vec<u8> = (0..4 + random.below(200)).map(|_| random.next() as u8).collect();

@@ -75,7 +75,8 @@ pub(super) fn member_files() -> Vec<Vec<u8>> {
     let card = [b"\0", &text.as_bytes()[start..end]].concat();
     let secret = SecretKey::from_seed(&[7; 32]);
     let hex = |bytes: &[u8]| bytes.iter().map(|byte| format!("{byte:02x}")).collect::<String>();
-    let (public, seed) = (secret.public().to_string(), hex(&*secret.seed()));
+    let public = secret.public().to_string();
+    let seed = hex(&*secret.seed());
     let account = format!("\x05{{\"kind\":\"account\",\"public\":\"{public}\",\"secret\":\"{seed}\"}}");
     let record = "00".repeat(16);
     let consensus = format!(
@@ -126,7 +127,8 @@ pub(super) fn chain_values() -> Vec<Vec<u8>> {
     let [success, failed] = receipts();
     let position = Position { segment: 1, offset: 512 };
     let first = transactions().into_iter().next().expect("a transaction");
-    let (body, certified) = (first.body().clone(), certified());
+    let body = first.body().clone();
+    let certified = certified();
     let parts: Vec<(u8, Vec<u8>)> = vec![
         (0, encode(&block())),
         (1, encode(&block().header)),

@@ -19,9 +19,11 @@ fn wallet() -> Secp256k1Key {
 /// unprotected legacy forms with a made-up signature.
 pub(super) fn raw_transactions() -> Vec<Vec<u8>> {
     let list = |items: &[&[u8]]| rlp_list(&items.concat());
-    let (address, slot) = (alloy_rlp::encode([7u8; 20]), alloy_rlp::encode([8u8; 32]));
+    let address = alloy_rlp::encode([7u8; 20]);
+    let slot = alloy_rlp::encode([8u8; 32]);
     let accesses = list(&[&list(&[&address, &list(&[&slot, &slot])])]);
-    let (start, value_and_input) = ([0x80, 1, 0x83, 1, 0, 0], [0x80, 0x82, 1, 2]);
+    let start = [0x80, 1, 0x83, 1, 0, 0];
+    let value_and_input = [0x80, 0x82, 1, 2];
     vec![
         sign_ethereum_transaction(&wallet(), 1337, 3, 50_000, Some(Address([7; 20])), 5, &[1; 68]),
         sign_ethereum_transaction(&wallet(), 1337, 0, 90_000, None, 0, &[0x5f]),
@@ -41,13 +43,13 @@ pub(super) fn transactions() -> Vec<Transaction> {
         Instruction::CallContract { address: Address([7; 20]), value: Amount(1), gas: 30_000, input },
     ];
     let body = TransactionBody::new(CHAIN, wallet().address().account(), Nonce(1), steps).unwrap();
-    let (message, p256) =
-        (signed_bytes(Domain::Transaction, CHAIN, &body), P256Key::from_bytes(&[0x74; 32]).unwrap());
+    let message = signed_bytes(Domain::Transaction, CHAIN, &body);
+    let p256 = P256Key::from_bytes(&[0x74; 32]).unwrap();
     let client_data = format!(r#"{{"type":"webauthn.get","challenge":"{}"}}"#, passkey_challenge(&message));
     let (r, s) =
         p256.sign(signing_digest(&[&[5; 37][..], &signing_digest(client_data.as_bytes()).0].concat()));
-    let (authenticator_data, client_data) =
-        (Bytes::new(vec![5; 37]).unwrap(), Bytes::new(client_data.into()).unwrap());
+    let authenticator_data = Bytes::new(vec![5; 37]).unwrap();
+    let client_data = Bytes::new(client_data.into()).unwrap();
     let witnesses = vec![
         KeyWitness::sign_secp256k1(&wallet(), &message),
         KeyWitness::sign_p256(&p256, &message),

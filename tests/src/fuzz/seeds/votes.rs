@@ -60,7 +60,8 @@ pub(super) fn committed(view: View) -> CommitCertificate {
 /// Builds a ViewChange for view 6. It claims no certificate (`kind` 0), a prepared one (1), or both kinds
 /// (2).
 pub(super) fn view_change(kind: u8) -> Unsigned {
-    let (committed, prepared) = ((kind == 2).then(|| committed(VIEW)), (kind > 0).then(|| prepared(VIEW)));
+    let committed = (kind == 2).then(|| committed(VIEW));
+    let prepared = (kind > 0).then(|| prepared(VIEW));
     forge::view_change(&genuine::context(), View(6), committed, prepared)
 }
 

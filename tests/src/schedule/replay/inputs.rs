@@ -21,7 +21,8 @@ impl Replay {
 
     /// Makes the Byzantine validator build a new block in an epoch.
     pub(super) fn forge_block(&mut self, epoch: model::Epoch, parent: Block) -> Block {
-        let (parent, transactions) = (self.body(parent), vec![self.stage.fresh_transaction()]);
+        let parent = self.body(parent);
+        let transactions = vec![self.stage.fresh_transaction()];
         let mut header =
             self.stage.make_block(self.byzantine, parent.as_ref(), 0, transactions.clone()).header().clone();
         header.epoch = Epoch(epoch.into());
@@ -48,8 +49,10 @@ impl Replay {
 
     fn unsigned(&self, vote: Vote) -> Unsigned {
         let body = self.body(vote.block).expect("a vote is for a block that was made");
-        let (epoch, view, height, block) =
-            (Epoch(vote.epoch.into()), View(vote.view.into()), body.height(), body.hash());
+        let epoch = Epoch(vote.epoch.into());
+        let view = View(vote.view.into());
+        let height = body.height();
+        let block = body.hash();
         match vote.kind {
             Kind::Proposal => Unsigned::Proposal(epoch, view, body),
             Kind::Prepare => Unsigned::Prepare(PrepareVote { epoch, view, height, block }),
@@ -120,8 +123,9 @@ impl Replay {
     /// Delivers the commit certificate that a replica must hold before an action. That may move its tip.
     pub(super) fn prepare_for(&mut self, seat: usize, action: &Action) {
         let real = self.stage.replica(seat);
-        let (epoch, view, anchor) =
-            (real.epoch().0 as model::Epoch, real.view().0 as model::View, real.anchor());
+        let epoch = real.epoch().0 as model::Epoch;
+        let view = real.view().0 as model::View;
+        let anchor = real.anchor();
         // R7: a second block above the anchor needs a C of the view.
         let opens_window = |height: model::Height| {
             self.network()
@@ -156,7 +160,8 @@ impl Replay {
             Action::Finalize { certificate, .. } => self.tell_committed(seat, *certificate),
             Action::ViewChange(view_change) => {
                 self.asks += 1;
-                let (epoch, target) = (Epoch(view_change.epoch.into()), View(view_change.target.into()));
+                let epoch = Epoch(view_change.epoch.into());
+                let target = View(view_change.target.into());
                 let ask = Ask { epoch, target, counter: AskCounter { start: 1, sequence: self.asks } };
                 others(seat).for_each(|signer| self.tell(seat, signer, Unsigned::Ask(ask)));
             }

@@ -81,8 +81,9 @@ impl Replay {
     /// Returns whether a real replica shows the outcome of an action.
     fn has_taken(&mut self, seat: usize, action: &Action) -> bool {
         let real = self.stage.replica(seat);
-        let (epoch, view, anchor) =
-            (real.epoch().0 as model::Epoch, real.view().0 as model::View, real.anchor());
+        let epoch = real.epoch().0 as model::Epoch;
+        let view = real.view().0 as model::View;
+        let anchor = real.anchor();
         let is_tip_or_below = |block: Block| {
             real.tip().height >= Height(block.height.into())
                 && self.stage.committed(seat, block.height.into())

@@ -107,7 +107,8 @@ impl Replay {
 
     /// Returns actions that a replica might take now, whether or not they are permitted.
     fn choices(&mut self, replica: &Replica, random: &mut Random) -> Vec<Action> {
-        let (network, log) = (self.network(), &replica.log);
+        let network = self.network();
+        let log = &replica.log;
         let mut choices: Vec<_> = replica.votes(network).collect();
         // Genesis has no body to vote on.
         choices.drain(..2);

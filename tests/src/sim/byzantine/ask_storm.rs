@@ -17,7 +17,8 @@ impl Fixture for AskStorm {
     fn idles(&mut self, scene: &mut Scene<'_>) -> Vec<Letter> {
         self.sequence += 1;
         scene.lies += 1;
-        let (epoch, view) = (scene.context.epoch, scene.view);
+        let epoch = scene.context.epoch;
+        let view = scene.view;
         let higher = View(view.0 + scene.random.between(1, 5));
         let target = if scene.random.chance(25) { View::ZERO } else { higher };
         let counter = AskCounter { start: 1_000, sequence: self.sequence };

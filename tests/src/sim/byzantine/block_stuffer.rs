@@ -34,7 +34,8 @@ fn stuffed(scene: &mut Scene<'_>, view: View, block: &SealedBlock) -> Vec<Letter
         let place = scene.random.below(transactions.len() as u64 + 1) as usize;
         transactions.insert(place, old);
     }
-    let (epoch, time) = (block.header().epoch, block.header().timestamp_ms.0);
+    let epoch = block.header().epoch;
+    let time = block.header().timestamp_ms.0;
     let Some(block) = scene.sibling(block, time, transactions) else { return Vec::new() };
     scene.lies += 1;
     vec![own(scene.honest(), Unsigned::Proposal(epoch, view, block))]

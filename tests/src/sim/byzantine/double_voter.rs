@@ -18,7 +18,8 @@ impl Fixture for DoubleVoter {
         match message {
             Message::Proposal(proposal) => {
                 scene.lies += 1;
-                let (height, block) = (proposal.block.height(), proposal.block.hash());
+                let height = proposal.block.height();
+                let block = proposal.block.hash();
                 let vote = PrepareVote { epoch: proposal.epoch, view: proposal.view, height, block };
                 vec![own(all, Unsigned::Prepare(vote))]
             }

@@ -20,7 +20,8 @@ impl Fixture for Equivocator {
 
     fn says(&mut self, scene: &mut Scene<'_>, message: &Message) -> Vec<Letter> {
         let Message::Proposal(proposal) = message else { return Vec::new() };
-        let (view, height) = (proposal.view, proposal.block.height());
+        let view = proposal.view;
+        let height = proposal.block.height();
         let block = proposal.block.block();
         let mut transactions = block.transactions.to_vec();
         if scene.random.chance(50) {

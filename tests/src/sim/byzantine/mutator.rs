@@ -32,7 +32,8 @@ fn proposal(random: &mut Random, proposal: &Proposal) -> Option<Unsigned> {
     if !random.chance(PROPOSALS_PERCENT) {
         return None;
     }
-    let (mut view, block) = (proposal.view, proposal.block.block());
+    let mut view = proposal.view;
+    let block = proposal.block.block();
     let mut header = block.header.clone();
     match random.below(6) {
         0 => shift(random, &mut view.0),

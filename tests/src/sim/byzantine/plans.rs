@@ -56,7 +56,8 @@ fn alone<const KIND: usize>(random: &mut Random, n: usize, _: usize) -> Plan {
 fn coalition(random: &mut Random, n: usize, _: usize) -> Plan {
     let plan = disturbed(random, n);
     let f = plan.least_f(n);
-    let (first, kind) = (random.below(n as u64) as usize, random.below(Kind::ALL.len() as u64) as usize);
+    let first = random.below(n as u64) as usize;
+    let kind = random.below(Kind::ALL.len() as u64) as usize;
     let step = 1 + random.below(Kind::ALL.len() as u64 / f as u64) as usize;
     let one = |i: usize| ((first + i) % n, Kind::ALL[(kind + i * step) % Kind::ALL.len()]);
     Plan { byzantine: (0..f).map(one).collect(), ..plan }
@@ -70,7 +71,8 @@ fn disturbed(random: &mut Random, n: usize) -> Plan {
         faults.push((at, Fault::CrashPrimary { down_ms: random.between(10, 900) }));
         let for_ms = random.between(100, 900);
         faults.push((at + random.below(300), Fault::Lossy { percent: random.between(5, 30), for_ms }));
-        let (side, one_way) = (1 << random.below(n as u64), random.chance(50));
+        let side = 1 << random.below(n as u64);
+        let one_way = random.chance(50);
         faults.push((at + random.below(900), Fault::Partition { side, one_way, for_ms }));
     }
     faults.sort_by_key(|(at, _)| *at);

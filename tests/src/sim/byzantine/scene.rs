@@ -37,7 +37,8 @@ impl Scene<'_> {
 
     /// Splits the honest validators into two halves. The same `number` always gives the same split.
     pub(super) fn halves(&self, number: u64) -> [Vec<usize>; 2] {
-        let (mut halves, shift) = ([Vec::new(), Vec::new()], number as usize);
+        let mut halves = [Vec::new(), Vec::new()];
+        let shift = number as usize;
         for (place, node) in self.honest().into_iter().enumerate() {
             halves[(place + shift) % 2].push(node);
         }

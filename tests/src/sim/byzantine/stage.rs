@@ -68,7 +68,9 @@ impl World {
         let identity = self.identity(node);
         let one = &mut self.nodes[node];
         let replica = one.replica()?;
-        let (epoch, view, tip) = (replica.epoch(), replica.view(), replica.tip().height);
+        let epoch = replica.epoch();
+        let view = replica.view();
+        let tip = replica.tip().height;
         let seat = self.roster.seat(epoch, identity).map(|(seat, _)| seat)?;
         let clock_ms = one.now(self.now_ms).clock.0;
         let mut liar = one.liar.take()?;

@@ -11,7 +11,8 @@ pub(super) struct StaleReplayer;
 
 impl Fixture for StaleReplayer {
     fn idles(&mut self, scene: &mut Scene<'_>) -> Vec<Letter> {
-        let (mut letters, count) = (Vec::new(), scene.library.history.len() as u64);
+        let mut letters = Vec::new();
+        let count = scene.library.history.len() as u64;
         for _ in 0..AT_ONCE.min(count) {
             let (_, message) = &scene.library.history[scene.random.below(count) as usize];
             letters.push(Letter { to: scene.honest(), what: Content::Known(message.clone()) });

@@ -44,7 +44,8 @@ pub(super) struct ViewLiar {
 /// Builds a ViewChange that claims certificates below `target`: the highest if `best` is set, else random
 /// ones or none.
 fn claims(scene: &mut Scene<'_>, target: View, best: bool) -> Unsigned {
-    let (epoch, quorum) = (scene.context.epoch, scene.quorum());
+    let epoch = scene.context.epoch;
+    let quorum = scene.quorum();
     let mut prepared = scene.library.prepared(epoch, target, quorum);
     let mut committed = scene.library.committed(epoch, target, quorum);
     committed.sort_by_key(|c| (c.height, c.view));
@@ -111,7 +112,9 @@ impl Led {
         let anchor = new_view.anchor().filter(|anchor| anchor.kind == AnchorKind::Prepared);
         let mut letters = vec![own(half.clone(), Unsigned::NewView(new_view))];
         letters.extend(anchor.map(|anchor| {
-            let (epoch, height, block) = (scene.context.epoch, anchor.height, anchor.block);
+            let epoch = scene.context.epoch;
+            let height = anchor.height;
+            let block = anchor.block;
             own(half, Unsigned::Prepare(PrepareVote { epoch, view, height, block }))
         }));
         letters
@@ -142,7 +145,8 @@ impl Fixture for ViewLiar {
     fn hears(&mut self, scene: &mut Scene<'_>, message: &Message) -> Vec<Letter> {
         match message {
             Message::ViewChange(change) => {
-                let (epoch, view) = (change.claims.payload.epoch, change.claims.payload.target);
+                let epoch = change.claims.payload.epoch;
+                let view = change.claims.payload.target;
                 if epoch != scene.context.epoch || !scene.leads(view) {
                     return Vec::new();
                 }
@@ -173,7 +177,8 @@ impl Fixture for ViewLiar {
             return late;
         }
         let target = scene.view.next();
-        let (all, best) = (scene.honest(), scene.random.chance(50));
+        let all = scene.honest();
+        let best = scene.random.chance(50);
         vec![own(all, claims(scene, target, best))]
     }
 }

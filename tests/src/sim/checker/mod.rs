@@ -244,7 +244,8 @@ impl Checker {
         certificate: &CommitCertificate,
         path: &[Header],
     ) -> Result<(), Violation> {
-        let (height, hash) = (block.height(), block.hash());
+        let height = block.height();
+        let hash = block.hash();
         check_path(node, (block, result), certificate, path)?;
         self.check_certificate(node, certificate)?;
         match self.committed.insert(height, (hash, result)) {
@@ -327,7 +328,8 @@ fn check_path(
     certificate: &CommitCertificate,
     path: &[Header],
 ) -> Result<(), Violation> {
-    let (height, epoch) = (block.height(), block.header().epoch);
+    let height = block.height();
+    let epoch = block.header().epoch;
     let mut last = (block.header(), block.hash(), Some(result));
     for header in path {
         let bound = last.2.is_none_or(|result| header.parent_result == result);

@@ -21,12 +21,16 @@ fn say(checker: &mut Checker, seat: u16, message: Unsigned) -> Result<(), Violat
 }
 
 fn prepare(epoch: u64, view: u64, height: u64, block: u8) -> Unsigned {
-    let (view, height, block) = (View(view), Height(height), BlockHash([block; 32]));
+    let view = View(view);
+    let height = Height(height);
+    let block = BlockHash([block; 32]);
     Unsigned::Prepare(PrepareVote { epoch: Epoch(epoch), view, height, block })
 }
 
 fn commit(epoch: u64, view: u64, height: u64, block: u8, result: u8) -> Unsigned {
-    let (view, height, block) = (View(view), Height(height), BlockHash([block; 32]));
+    let view = View(view);
+    let height = Height(height);
+    let block = BlockHash([block; 32]);
     let result = ResultHash([result; 32]);
     Unsigned::Commit(CommitVote { epoch: Epoch(epoch), view, height, block, result })
 }
@@ -71,7 +75,8 @@ fn finds_a_prepared_certificate_beside_a_commit_certificate_of_a_lower_view() {
 fn finds_an_anchor_beside_a_commit_certificate_of_a_lower_view() {
     let anchored = |before: bool, view: u64, height: u64, block: u8| {
         let mut checker = checker();
-        let (height, block) = (Height(height), BlockHash([block; 32]));
+        let height = Height(height);
+        let block = BlockHash([block; 32]);
         let anchor = Anchor { kind: AnchorKind::Prepared, view: Some(View(0)), height, block };
         let mut result = Ok(());
         for step in [before, !before] {

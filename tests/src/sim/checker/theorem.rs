@@ -10,7 +10,8 @@ impl Checker {
     /// Records that an honest node started a view on this block (the anchor), and checks that it extends
     /// every block that can be certified in a lower view.
     pub(in super::super) fn entered(&mut self, term: Term, anchor: &Anchor) -> Result<(), Violation> {
-        let (height, block) = (anchor.height, anchor.block);
+        let height = anchor.height;
+        let block = anchor.block;
         if self.anchors.entry(term).or_default().insert((height, block)) {
             return self.extends_lower_views(term, height, block, "the anchor");
         }
@@ -27,7 +28,8 @@ impl Checker {
     ) -> Result<(), Violation> {
         match self.certified.iter().rev().find(|(_, c)| c.term < term) {
             Some((at, c)) if !self.extends(height, block, *at, c.block) => {
-                let (view, below) = (term.1, c.term.1);
+                let view = term.1;
+                let below = c.term.1;
                 violation(format!(
                     "S1: {what} of view {view} at {height} does not extend the C of view {below} at {at}"
                 ))
@@ -61,7 +63,8 @@ impl Checker {
 
     /// Whether the block at `height` is or descends from `ancestor` at `at`.
     pub(super) fn extends(&self, height: Height, block: BlockHash, at: Height, ancestor: BlockHash) -> bool {
-        let (mut height, mut block) = (height, block);
+        let mut height = height;
+        let mut block = block;
         while height > at {
             let Some((_, parent)) = self.blocks.get(&block) else { return false };
             (height, block) = (height.previous(), *parent);

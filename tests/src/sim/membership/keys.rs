@@ -18,14 +18,17 @@ impl World {
     /// Returns the epoch context for a ledger's next block. The first node to enter an epoch defines where it
     /// starts, and all other nodes must agree.
     pub(in super::super) fn context_at(&mut self, tip: &Tip) -> Result<EpochContext, Violation> {
-        let (epoch, set) = (tip.epoch, &tip.validators);
+        let epoch = tip.epoch;
+        let set = &tip.validators;
         if tip.ends_epoch && epoch == self.roster.last().next() {
             if !self.members.order.take().is_some_and(|order| self.roster.enter(order.change, set)) {
                 return Err(Violation(format!("S7: epoch {epoch} begins by a change that nobody wants")));
             }
             self.checker.enter(set);
             self.members.links.ended.push(tip.timestamp_ms);
-            let (start_height, start_block, start_result) = (tip.height, tip.block, tip.result.hash());
+            let start_height = tip.height;
+            let start_block = tip.block;
+            let start_result = tip.result.hash();
             self.contexts.push(EpochContext {
                 chain: CHAIN,
                 epoch,

@@ -36,8 +36,11 @@ impl World {
     /// Alternates an attacker's break-ins into validators with their scheduled proactive recoveries until the
     /// attacker has broken in f + `more` times.
     pub(super) fn mobile(&mut self, more: usize) -> Step {
-        let (n, mut leapt, mut break_ins) = (self.seated().len(), 0, Vec::new());
-        let (rota, f) = (Rota { began: TimestampMs::ZERO, every_ms: EVERY_MS, seats: n }, Quorum::of(n).f());
+        let n = self.seated().len();
+        let mut leapt = 0;
+        let mut break_ins = Vec::new();
+        let rota = Rota { began: TimestampMs::ZERO, every_ms: EVERY_MS, seats: n };
+        let f = Quorum::of(n).f();
         let window = rota.window_ms(RECOVERY_MS) / if self.slips(Slip::HalfWindow) { 2 } else { 1 };
         // For each validator: the time of its last recovery, and whether a peer will really be missing at its
         // next turn.

@@ -67,7 +67,8 @@ impl World {
     /// `None` if no approver is a validator in it.
     pub(super) fn transaction(&self, paper: &Paper) -> Option<Transaction> {
         let epoch = self.roster.last();
-        let (set, attended) = (self.roster.set(epoch), paper.attended.unwrap_or_else(|| self.time_at(0)));
+        let set = self.roster.set(epoch);
+        let attended = paper.attended.unwrap_or_else(|| self.time_at(0));
         let instruction = paper.change.with(|change| {
             let seats =
                 set.seats().zip(self.roster.nodes(epoch)).filter(|(_, node)| paper.approvers.contains(node));

@@ -160,7 +160,9 @@ impl World {
     /// Scenario 10: some validators sign Commits for a block that the next view drops. An attacker later
     /// breaks into the validators whose signatures are missing, each after the previous one has recovered.
     pub(super) fn years_apart(&mut self) -> Step {
-        let (n, few, height) = (self.settings.replicas, self.cast().2, self.checker.height().next());
+        let n = self.settings.replicas;
+        let few = self.cast().2;
+        let height = self.checker.height().next();
         self.members.links.hold(PREPARE, ALL, !of(&few));
         self.pay(1)?;
         self.until("a few sign Commits", |world| world.checker.commits_at(height) == few.len())?;
@@ -197,7 +199,8 @@ impl World {
     /// blocks.
     pub(super) fn end_that_the_dead_saw(&mut self) -> Step {
         let (d, e, z) = self.cast();
-        let (b, mut survivors) = (1, (0..=z.len()).collect::<Vec<_>>());
+        let b = 1;
+        let mut survivors = (0..=z.len()).collect::<Vec<_>>();
         self.reseat(Some(b), Some(e))?;
         self.members.links.hold(COMMIT | CHAIN, ALL, of(&survivors));
         self.until_changed()?;

@@ -24,9 +24,10 @@ impl World {
     /// Returns the signed statement of its last blocks that a running node would write with its uncompromised
     /// keys, from which disaster recovery starts a new chain.
     fn seal(&self, node: usize) -> Option<Seal> {
-        let (one, executor) = (&self.nodes[node], self.nodes[node].executor()?);
-        let (context, certificate) =
-            (&self.contexts[executor.tip().epoch.0 as usize], executor.tip().certificate.as_ref());
+        let one = &self.nodes[node];
+        let executor = self.nodes[node].executor()?;
+        let context = &self.contexts[executor.tip().epoch.0 as usize];
+        let certificate = executor.tip().certificate.as_ref();
         let keys = one.storage.keys.keys().filter(|key| !self.members.spent.contains(key));
         let words = keys.filter_map(|key| {
             // Only the open vote log can hold votes of the ledger's epoch.

@@ -35,7 +35,8 @@ impl World {
     }
 
     fn episode(&mut self, drawn: u64) -> Step {
-        let (n, liars) = (self.seated().len(), self.coalition.len());
+        let n = self.seated().len();
+        let liars = self.coalition.len();
         let node = self.some_honest(1, &[])[0];
         let newcomer = self.some(1, self.unseated()).pop();
         match (drawn % 16, newcomer) {
@@ -96,7 +97,8 @@ impl World {
     /// Injects faults while the pending validator set change proceeds. The change must complete before the
     /// stopped validators return, and without the old key of the node `unfit`.
     pub(super) fn storm(&mut self, unfit: Option<usize>) -> Step {
-        let (seated, leaver) = (self.seated(), self.members.leaver.map(|(node, _)| node));
+        let seated = self.seated();
+        let leaver = self.members.leaver.map(|(node, _)| node);
         let change = self.members.order.as_ref().map(|order| order.change);
         let next = change.map_or(seated.len(), |change| self.roster.after(change).len());
         let leaves = change.and_then(|change| change.leaves);
@@ -124,7 +126,8 @@ impl World {
                 let fault = Fault::random(&mut self.random, self.nodes.len());
                 self.fault(fault)?;
             }
-            let (pays, ms) = (self.random.chance(40), self.random.below(40 << gust));
+            let pays = self.random.chance(40);
+            let ms = self.random.below(40 << gust);
             self.pay(usize::from(pays))?;
             self.pass(ms)?;
             let count = dispensable(seated.len()) + self.random.below(3) as usize;

@@ -21,9 +21,11 @@ const STEPS: u64 = 2_000;
 /// and only the durable contents.
 fn at_every_step(mut look: impl FnMut(&World, &[Disk], bool)) {
     let seeds = std::env::var("QUORATE_FIRE_SEEDS").map_or(5, |text| text.parse().unwrap());
-    let (mut blocks, mut later_views) = (0, 0);
+    let mut blocks = 0;
+    let mut later_views = 0;
     for seed in 0..seeds {
-        let (mut world, mut random) = (World::new(1), Random::new(seed));
+        let mut world = World::new(1);
+        let mut random = Random::new(seed);
         for step in 1..=STEPS {
             if step % 600 == 200 {
                 world.slow = SEATS.get(((seed + step / 600) % 5) as usize).copied();
@@ -70,7 +72,8 @@ fn last(ending: &Ending, ledger: &CommittedTip) -> BlockHash {
 
 #[test]
 fn r49_two_of_four_burn_and_nothing_is_lost() {
-    let (mut fires, mut by_seals) = (0, 0);
+    let mut fires = 0;
+    let mut by_seals = 0;
     at_every_step(|world, disks, _| {
         for pair in [[0, 1], [0, 2], [0, 3], [1, 2], [1, 3], [2, 3]] {
             let ledger =
@@ -90,7 +93,9 @@ fn r49_two_of_four_burn_and_nothing_is_lost() {
 
 #[test]
 fn r49_three_of_four_burn_and_what_the_survivor_voted_for_is_kept() {
-    let (mut fires, mut losses, mut bodiless) = (0, 0, 0);
+    let mut fires = 0;
+    let mut losses = 0;
+    let mut bodiless = 0;
     at_every_step(|world, disks, power_lost| {
         for seat in SEATS {
             let ledger = &disks[usize::from(seat)].tip;
@@ -122,7 +127,8 @@ fn r49_three_of_four_burn_and_what_the_survivor_voted_for_is_kept() {
 #[test]
 fn r49_one_survivor_cannot_know_what_three_have_committed() {
     let [one, other] = [1, 1_000].map(|amount| {
-        let (mut world, mut random) = (World::new(amount), Random::new(1));
+        let mut world = World::new(amount);
+        let mut random = Random::new(1);
         world.slow = Some(3);
         (0..STEPS).for_each(|_| world.step(&mut random));
         world
@@ -137,13 +143,15 @@ fn r49_one_survivor_cannot_know_what_three_have_committed() {
 
 #[test]
 fn r22_r49_a_ledger_that_lacks_the_block_of_its_certificate_still_has_a_successor() {
-    let (mut world, mut random) = (World::new(1), Random::new(1));
+    let mut world = World::new(1);
+    let mut random = Random::new(1);
     let [below, above] = [(); 2].map(|()| {
         (0..500).for_each(|_| world.step(&mut random));
         told(&world).clone()
     });
     let ledger = CommittedTip { certificate: above.certificate, ..below };
-    let (certified, given_up) = ((ledger.height, ledger.result), Some(above.height));
+    let certified = (ledger.height, ledger.result);
+    let given_up = Some(above.height);
     assert_eq!(
         survivors(&world, &[], &[], &ledger).salvage(),
         Ok(Ending { blocks: Vec::new(), certified, given_up })

@@ -77,8 +77,10 @@ pub(crate) struct World {
 
 impl World {
     pub(crate) fn new(amount: u128) -> Self {
-        let (height, block) = (Height::ZERO, CHAIN.genesis_block());
-        let (result, set) = (ResultHash(block.0), Arc::new(validator_set(4)));
+        let height = Height::ZERO;
+        let block = CHAIN.genesis_block();
+        let result = ResultHash(block.0);
+        let set = Arc::new(validator_set(4));
         let context = EpochContext {
             chain: CHAIN,
             epoch: Epoch::ZERO,
@@ -187,8 +189,9 @@ impl World {
             }
             // Clients are notified now, and the sync comes later (R47b).
             Effect::Commit { block, certificate, .. } => {
-                let (height, timestamp_ms, block) =
-                    (block.height(), block.header().timestamp_ms, block.hash());
+                let height = block.height();
+                let timestamp_ms = block.header().timestamp_ms;
+                let block = block.hash();
                 let tip = CommittedTip {
                     height,
                     block,
@@ -219,7 +222,8 @@ impl World {
     }
 
     fn payment(&self, height: Height) -> Transaction {
-        let (key, amount) = (consensus_key(9), Amount(self.amount));
+        let key = consensus_key(9);
+        let amount = Amount(self.amount);
         let pay = Instruction::Transfer {
             to: AccountId([1; 32]),
             asset: AssetId::NATIVE,

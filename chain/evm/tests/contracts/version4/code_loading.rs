@@ -152,7 +152,8 @@ fn large_code_pays_for_the_bytes_that_are_not_free() {
 fn a_raised_limit_does_not_raise_the_margin_for_small_code() {
     let mut world = World::with_large_code();
     let exhaust = exhausting(&mut world);
-    let (small, large) = (world.deploy(&[STOP]), world.deploy_large(&vec![STOP; 30_000]));
+    let small = world.deploy(&[STOP]);
+    let large = world.deploy_large(&vec![STOP; 30_000]);
     for (target, needed) in [(small, 3 + 100 + 24_576_u128), (large, 3 + 2_600 + 30_000)] {
         let callee = world.deploy(&size_of_code(target));
         for gas in [needed - 1, needed] {

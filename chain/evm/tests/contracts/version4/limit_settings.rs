@@ -53,7 +53,8 @@ fn a_transaction_or_a_factory_deploys_code_up_to_the_setting() {
     for (deployment, failure) in ways {
         let mut world = World::with_large_code();
         for bytes in [CODE_BYTES_MAX + 1, 2 * CODE_BYTES_MAX, LIMIT] {
-            let (code, stored_before) = (code_of(bytes), world.stored_bytes(ALICE));
+            let code = code_of(bytes);
+            let stored_before = world.stored_bytes(ALICE);
             let receipt = world.commit(vec![deployment(&world, &deploying(&code))]).remove(0);
             let address = receipt.events[0].new_contracts()[0];
             assert!(world.stored_bytes(ALICE) > stored_before + bytes as u64);
@@ -90,7 +91,8 @@ fn the_mempool_and_the_evm_agree_on_the_largest_init_code() {
         (checked, verdicts(&world.commit(vec![transaction])).concat())
     };
     let mut world = World::version_4();
-    let (bytes, max) = (52_001, 52_000);
+    let bytes = 52_001;
+    let max = 52_000;
     let rejection = ContractRejection::InitCode { bytes: max };
     assert_eq!(create(&mut world, max), (Err(rejection.into()), "halted".to_owned()));
     world.ok(BOB, world.setting_step(Setting::CodeBytesMax(26_000)));
@@ -150,7 +152,8 @@ fn the_largest_code_is_read_whole_or_not_at_all() {
         let mut world = World::version_4();
         world.ok(BOB, world.setting_step(Setting::CodeBytesMax(CODE_SETTING_BYTES_MAX as u32)));
         // No transaction has the gas for such code, so it replaces that of a small contract.
-        let (address, code) = (world.deploy(&[STOP]), code_of(bytes));
+        let address = world.deploy(&[STOP]);
+        let code = code_of(bytes);
         let hash = Word::keccak(&code);
         world.entries.insert(StateKey::Contract(address), StateValue::Contract(hash));
         world.entries.extend(code_entries(hash, &code));

@@ -138,7 +138,8 @@ fn s2_a_program_without_the_service_refuses_even_an_empty_block() {
     let mut world = with_service();
     let parameters = world.parameters().unwrap();
     let refusal = |executor: &dyn BlockExecutor, world: &World| {
-        let (state, block) = (ParentState::new(world, &parameters, CHAIN), world.block(Vec::new()));
+        let state = ParentState::new(world, &parameters, CHAIN);
+        let block = world.block(Vec::new());
         let error = executor.execute(&state, &block).unwrap_err();
         assert_eq!(
             executor.validate(&state, &world.parent, &block, &|_| true),
@@ -159,7 +160,8 @@ fn s2_a_program_without_the_service_refuses_even_an_empty_block() {
 #[test]
 fn s3_without_a_service_an_operation_fails_and_undoes_its_payment() {
     let mut world = World::version_4();
-    let (steps, before) = (vec![pay(id(2), 5), call("")], world.balance(id(2)));
+    let steps = vec![pay(id(2), 5), call("")];
+    let before = world.balance(id(2));
     let rejected = mempool_check(Services::none(), &world, &world.native(1, steps.clone()));
     assert_eq!(rejected, Err(ContractRejection::NoService.into()));
     assert_eq!(verdict(&world.steps(1, steps)), "not_permitted");
@@ -293,8 +295,8 @@ impl StateReader for Damaged<'_> {
 #[test]
 fn s6_a_failed_read_is_never_a_receipt_even_if_the_service_ignores_it() {
     let world = with_service();
-    let (parameters, block) =
-        (world.parameters().unwrap(), world.block(vec![world.native(1, vec![call("try-get a")])]));
+    let parameters = world.parameters().unwrap();
+    let block = world.block(vec![world.native(1, vec![call("try-get a")])]);
     for panics in [false, true] {
         let state = Damaged { world: &world, panics };
         assert!(world.executor.execute(&ParentState::new(&state, &parameters, CHAIN), &block).is_err());

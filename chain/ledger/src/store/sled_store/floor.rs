@@ -147,7 +147,8 @@ struct Segment {
 /// sign inverted (`SegmentHeader` in sled's logger.rs). Free segments are skipped, because their zeros decode
 /// to no valid start position.
 fn segments(log: &File) -> io::Result<Vec<Segment>> {
-    let (mut segments, mut numbers) = (Vec::new(), [[0; 8]; 2]);
+    let mut segments = Vec::new();
+    let mut numbers = [[0; 8]; 2];
     for offset in (0..log.metadata()?.len().saturating_sub(19)).step_by(SEGMENT_BYTES as usize) {
         log.read_exact_at(numbers.as_flattened_mut(), offset + 4)?;
         let [place, last] = numbers.map(|number| i64::from_le_bytes(number) ^ i64::MAX);

@@ -79,7 +79,8 @@ impl SledStore {
         let (database, tables) = open_sled(&path, cache_bytes)?;
         // Make the directory name of a new store durable.
         File::open(directory.join(".."))?.sync_all()?;
-        let (floor, watch) = (Floor::new(directory, &database)?, Arc::new(Watch::new()));
+        let floor = Floor::new(directory, &database)?;
+        let watch = Arc::new(Watch::new());
         let waker = Waker::start(&database, lookout(Arc::clone(&watch), directory.to_path_buf()))
             .map_err(no_threads)?;
         let runs = RunDirectory::new(Arc::new(FsDisk), directory.join(RUNS));

@@ -78,7 +78,8 @@ impl SledStore {
         let copied = self.check_space();
         let copied = copied.and_then(|()| guarded(|| copy_runs(&self)).map_err(|error| self.unopened(error)));
         let copied = copied.and_then(|()| self.copy_database());
-        let (directory, runs) = (self.directory.clone(), self.runs.path().to_path_buf());
+        let directory = self.directory.clone();
+        let runs = self.runs.path().to_path_buf();
         drop(self);
         if let Err(Unopened::Refused(error)) = &copied {
             tracing::error!(

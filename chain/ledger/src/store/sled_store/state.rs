@@ -137,7 +137,8 @@ fn overlaid(
     older: impl Iterator<Item = Result<Change, StoreError>>,
     newer: impl Iterator<Item = Result<Change, StoreError>>,
 ) -> impl Iterator<Item = Result<Change, StoreError>> {
-    let (mut older, mut newer) = (older.fuse().peekable(), newer.fuse().peekable());
+    let mut older = older.fuse().peekable();
+    let mut newer = newer.fuse().peekable();
     std::iter::from_fn(move || {
         let order = match (older.peek(), newer.peek()) {
             (Some(Ok((old, _))), Some(Ok((new, _)))) => old.cmp(new),

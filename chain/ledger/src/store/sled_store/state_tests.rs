@@ -118,7 +118,9 @@ fn apply(model: &mut Model, (key, value): Change) {
 /// Changes a growing state, and crashes after a few writes again and again. As the ledger does, it then repeats the changes
 /// since the last checkpoint. Returns the number of crashes, or `None` if a read was wrong.
 fn crash_repeatedly(maps: &Maps) -> Option<usize> {
-    let (mut model, mut state_writer, mut crashes) = (Model::new(), maps.restart(), 0);
+    let mut model = Model::new();
+    let mut state_writer = maps.restart();
+    let mut crashes = 0;
     let mut unsynced: Vec<Change> = Vec::new();
     for seed in 0..20_000 {
         let change = drawn(seed, 1_000 + seed / 8);
@@ -225,7 +227,8 @@ fn the_copies_of_an_interrupted_split_never_become_visible() {
 
 #[test]
 fn a_small_state_has_no_pages_and_keeps_nothing_of_what_is_removed() {
-    let (maps, mut state_writer) = (Maps::new().0, StateWriter::new(64 * CACHE_BYTES));
+    let maps = Maps::new().0;
+    let mut state_writer = StateWriter::new(64 * CACHE_BYTES);
     state_writer.fill(&maps, accounts(2_000)).unwrap();
     assert_eq!((maps.len(Layer::Rows), maps.len(Layer::Pages)), (2_000, 0));
     (0..2_000).for_each(|number| state_writer.set(&maps, &key(number), None).unwrap());
@@ -342,7 +345,8 @@ fn applied() -> Applied {
 #[test]
 fn who_reads_beside_folds_misses_nothing() {
     let directory = tempfile::tempdir().unwrap();
-    let (store, done) = (SledStore::open(directory.path(), CACHE_BYTES).unwrap(), AtomicBool::new(false));
+    let store = SledStore::open(directory.path(), CACHE_BYTES).unwrap();
+    let done = AtomicBool::new(false);
     let all: Vec<_> = accounts(1_500).into_iter().map(|(key, _)| (key, vec![0; 10])).collect();
     store.fill(all.clone()).unwrap();
     std::thread::scope(|scope| {
@@ -372,7 +376,8 @@ fn who_reads_beside_folds_misses_nothing() {
 #[test]
 fn the_real_store_keeps_its_entries_while_pages_are_removed() {
     const LIVE: u32 = 300;
-    let (directory, mut model) = (tempfile::tempdir().unwrap(), Model::new());
+    let directory = tempfile::tempdir().unwrap();
+    let mut model = Model::new();
     for round in 0..4 {
         let store = SledStore::open(directory.path(), CACHE_BYTES).unwrap();
         begin_paging(&store).unwrap();

@@ -136,7 +136,8 @@ mod tests {
 
     #[test]
     fn a_call_is_charged_with_what_it_computes_and_with_nothing_else() {
-        let (watch, some) = (Watch::new(), Duration::from_millis(100));
+        let watch = Watch::new();
+        let some = Duration::from_millis(100);
         watch.over(|| {
             watch.look();
             std::thread::scope(|scope| drop(scope.spawn(|| compute(2 * some))));

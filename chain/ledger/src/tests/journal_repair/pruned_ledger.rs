@@ -6,8 +6,8 @@ use super::*;
 fn a_pruned_ledger_computes_receipts_from_its_oldest_snapshot_on() {
     let mut node = pruned();
     let peer = Node::new(3, false);
-    let (first, snapshot) =
-        (node.opened.reader.first_block(), node.opened.reader.shelf().good()[0].id.height);
+    let first = node.opened.reader.first_block();
+    let snapshot = node.opened.reader.shelf().good()[0].id.height;
     assert!(Height(1) < first && first <= snapshot, "{first} {snapshot}");
     for (record, is_repaired) in [
         (node.place(TIP - 1).commit, true),

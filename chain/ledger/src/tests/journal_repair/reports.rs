@@ -25,8 +25,10 @@ fn verify_does_not_call_a_missing_first_segment_pruned() {
 
 #[test]
 fn an_obstacle_is_reported_no_longer_than_its_cause_lasts() {
-    let (mut node, peer) = (Node::new(3, false), Node::new(3, false));
-    let (reader, record) = (node.opened.reader.clone(), node.place(9).commit);
+    let mut node = Node::new(3, false);
+    let peer = Node::new(3, false);
+    let reader = node.opened.reader.clone();
+    let record = node.place(9).commit;
     flip(node.data.path(), record);
     node.scrub();
     assert!(node.repair(&[]).obstacle.is_some());

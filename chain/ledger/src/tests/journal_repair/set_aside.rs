@@ -4,7 +4,8 @@ use super::*;
 
 #[test]
 fn r71_segments_whose_blocks_a_pruned_ledger_cannot_regain_are_never_deleted() {
-    let (node, peer) = (pruned(), Node::new(3, false));
+    let node = pruned();
+    let peer = Node::new(3, false);
     let lost = node.opened.ledger.journal.first().segment
         ..=node.place(node.opened.reader.first_block().0).commit.segment;
     let name = format!("journal/chain/{:010}.1.kept", lost.end() + 1);
@@ -39,7 +40,8 @@ fn r71_a_ledger_that_cannot_be_restored_needs_only_its_damaged_blocks_from_peers
                 fs::remove_dir_all(data.join("state")).unwrap();
             }
         });
-        let (mut service, mut fetched) = (node.service(), Vec::new());
+        let mut service = node.service();
+        let mut fetched = Vec::new();
         while node.opened.ledger.tip().height < Height(TIP) {
             let mut blocks = service.set_aside_blocks(&mut go_on).unwrap();
             if blocks.is_empty() {

@@ -117,16 +117,19 @@ impl<R: Read> ArchiveReader<R> {
         if version != ARCHIVE_VERSION {
             return Err(fail(ArchiveFault::Version(version)));
         }
-        let (mut chain, mut first) = ([0; 32], [0; 8]);
+        let mut chain = [0; 32];
+        let mut first = [0; 8];
         chain.copy_from_slice(&found[16..48]);
         first.copy_from_slice(&found[48..56]);
-        let (chain, first) = (ChainId(chain), Height(u64::from_le_bytes(first)));
+        let chain = ChainId(chain);
+        let first = Height(u64::from_le_bytes(first));
         // Encoding the header again checks its checksum and padding. No block can have height 0 or
         // `u64::MAX`.
         if header(chain, first) != found || first == Height::ZERO || first.0 == u64::MAX {
             return Err(fail(ArchiveFault::Header));
         }
-        let (offset, key) = (HEADER_BYTES as u64, record_key(&found));
+        let offset = HEADER_BYTES as u64;
+        let key = record_key(&found);
         Ok(Self { source, chain, first, key, number: 0, offset, record_at: offset, ended: false })
     }
 
@@ -184,7 +187,8 @@ impl<R: Read> ArchiveReader<R> {
         if fill(&mut self.source, &mut found)? < RECORD_HEADER_BYTES {
             return Err(ArchiveFault::Cut);
         }
-        let (mut start, mut checksum) = ([0; 8], [0; CHECKSUM_BYTES]);
+        let mut start = [0; 8];
+        let mut checksum = [0; CHECKSUM_BYTES];
         start.copy_from_slice(&found[..8]);
         checksum.copy_from_slice(&found[8..]);
         let length = u32::from_le_bytes([start[0], start[1], start[2], start[3]]);

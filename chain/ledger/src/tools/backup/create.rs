@@ -40,7 +40,8 @@ pub fn create_backup(
     mut sink: impl Write,
     progress: &mut dyn Progress,
 ) -> Result<Backup, BackupError> {
-    let (chain, directory) = (genesis.chain, journal_directory(data));
+    let chain = genesis.chain;
+    let directory = journal_directory(data);
     if !data_directory::is_of(data, chain)? || !directory.is_dir() {
         return Err(ToolError::NoLedger(data.to_owned()).into());
     }
@@ -99,8 +100,9 @@ fn write_snapshot(
     sink: &mut impl Write,
     progress: &mut dyn Progress,
 ) -> Result<(), BackupError> {
-    let (file, mut verifier, mut done) =
-        (shelf.file(snapshot)?, SnapshotVerifier::new(shelf, snapshot.id, None), 0);
+    let file = shelf.file(snapshot)?;
+    let mut verifier = SnapshotVerifier::new(shelf, snapshot.id, None);
+    let mut done = 0;
     shelf.ends(&snapshot.id)?;
     while let Some(ask) = verifier.wants() {
         let answer = shelf.find(ask)?.unwrap_or_default();

@@ -132,7 +132,8 @@ pub(in crate::tools) fn plant(
         .create_dir_all(&journal)
         .map_err(|source| ToolError::from(LedgerError::Io { path: journal, source }))?;
     data_directory::claim(data, genesis.chain)?;
-    let (shelf, pace) = (Shelf::open(data, genesis)?, &mut || ControlFlow::Continue(()));
+    let shelf = Shelf::open(data, genesis)?;
+    let pace = &mut || ControlFlow::Continue(());
     let mut verifier = SnapshotVerifier::new(&shelf, id, None);
     while let Some(ask) = verifier.wants() {
         verifier = verifier.take(&answer(ask)?).map_err(refused)?;

@@ -65,7 +65,8 @@ impl History {
         if is_short || history.bytes(0, HEAD_BYTES, Height::ZERO)? != head(last.chain, last.height) {
             return Err(HistoryError::Other);
         }
-        let (mut parent, mut entries) = (last.chain.genesis_block(), 0);
+        let mut parent = last.chain.genesis_block();
+        let mut entries = 0;
         for stretch in 0..last.height.0.div_ceil(STRETCH) {
             let first = stretch * STRETCH + 1;
             for (height, Row { header, offset, length }) in (first..).map(Height).zip(history.rows(stretch)?)
@@ -79,7 +80,8 @@ impl History {
                 parent = header.hash();
                 entries += 1 + u64::from(header.transaction_count);
                 if entries >= RUN_ENTRIES || height == last.height {
-                    let (offset, entries) = (offset.saturating_add(length), std::mem::take(&mut entries));
+                    let offset = offset.saturating_add(length);
+                    let entries = std::mem::take(&mut entries);
                     history.runs.push(Run { offset, entries, height });
                 }
             }
@@ -182,7 +184,8 @@ impl History {
                     self.bytes(run.offset.saturating_add(at * ENTRY_BYTES), ENTRY_BYTES, run.height)?;
                 decode::<Entry>(&bytes).map_err(|_| HistoryError::Damaged(run.height))
             };
-            let (mut low, mut high) = (0, run.entries);
+            let mut low = 0;
+            let mut high = run.entries;
             while low < high {
                 let middle = low.midpoint(high);
                 if entry(middle)?.0 < sought { low = middle + 1 } else { high = middle }
@@ -205,11 +208,14 @@ impl History {
     /// # Errors
     /// Returns the first damage that is found.
     pub fn verify(&self, progress: &mut dyn Progress) -> Result<(), HistoryError> {
-        let (mut run, total) = (NextRun::default(), self.file.metadata()?.len());
+        let mut run = NextRun::default();
+        let total = self.file.metadata()?.len();
         for stretch in 0..self.last.height.0.div_ceil(STRETCH) {
             for proven in self.proven(stretch)? {
-                let (past, (row, _)) = (self.record(&proven)?, proven);
-                let (end, height) = (row.offset + row.length, row.header.height);
+                let past = self.record(&proven)?;
+                let (row, _) = proven;
+                let end = row.offset + row.length;
+                let height = row.header.height;
                 tell(progress, Stage::Archive, end, total).map_err(Box::new)?;
                 if let Some(bytes) = run.after(&past.block, self.last.height)
                     && self.bytes(end, bytes.len() as u64, height)? != bytes

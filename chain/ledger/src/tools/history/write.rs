@@ -40,7 +40,8 @@ fn write(
     file: &File,
 ) -> Result<(), HistoryError> {
     file.write_all_at(&head(chain, last), 0)?;
-    let (mut offset, mut run) = (row_at(last.0 + 1), NextRun::default());
+    let mut offset = row_at(last.0 + 1);
+    let mut run = NextRun::default();
     for (height, past) in (1..).zip(blocks) {
         let past = past.map_err(Box::new)?;
         let mut bytes = encode(&past);

@@ -46,7 +46,8 @@ impl Blocks {
         WithExecutor { options, executor }: &WithExecutor<VerifyOptions>,
         journal: journal::Reader,
     ) -> Result<Self, ToolError> {
-        let (first, mut tip) = (shelf.first(), Tip::genesis(genesis)?);
+        let first = shelf.first();
+        let mut tip = Tip::genesis(genesis)?;
         let mut link = Link::tip(&tip);
         if let Some(snapshot) = shelf.good().into_iter().find(|snapshot| snapshot.id.height.next() == first) {
             tip = shelf.tip(&snapshot)?;
@@ -211,7 +212,8 @@ impl Blocks {
         store: &mut StoreCheck,
         findings: &mut Findings,
     ) -> Result<(), ToolError> {
-        let (height, next) = (commit.height, self.next_height());
+        let height = commit.height;
+        let next = self.next_height();
         let mut report = |height, what: String| {
             findings.add(Part::Journal, Some(height), format!("{place}: block {height}: {what}"));
         };

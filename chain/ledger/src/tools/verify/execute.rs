@@ -38,7 +38,8 @@ impl Execution {
         shelf: &Shelf,
         executor: &Arc<dyn BlockExecutor>,
     ) -> Result<Self, ToolError> {
-        let (directory, mut height) = (scratch(directory), Height::ZERO);
+        let directory = scratch(directory);
+        let mut height = Height::ZERO;
         remove_directory(&directory)?;
         if let Some(snapshot) = shelf.good().first().filter(|_| shelf.is_pruned()) {
             height = snapshot.id.height;

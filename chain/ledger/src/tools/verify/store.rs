@@ -104,7 +104,8 @@ impl StoreCheck {
         if commit.height > applied.height {
             return;
         }
-        let (height, store) = (commit.height, store.as_ref());
+        let height = commit.height;
+        let store = store.as_ref();
         let commit = Commit { record: commit.as_ref(), position, block };
         if let Some(runs) = &mut self.runs {
             runs.block(height, commit.run_entries(applied.index));
@@ -129,7 +130,8 @@ impl StoreCheck {
     ) -> Result<StateVerdict, ToolError> {
         let Self { store, runs, later, expected, first } = self;
         let Some((store, applied)) = store else { return Ok(StateVerdict::Damaged) };
-        let (before, journal_is_whole) = (findings.count(), findings.in_journal() == 0);
+        let before = findings.count();
+        let journal_is_whole = findings.in_journal() == 0;
         let mut walk = Walk { store: store.as_ref(), findings, progress, done: 0, holdings: 0 };
         let verdict = walk.tree(&later)?;
         // Compare entry counts only with intact sources, because the indexes may still have what those have
@@ -197,7 +199,8 @@ impl Walk<'_> {
     fn tree(&mut self, later: &BTreeMap<KeyHash, Option<ValueHash>>) -> Result<Option<Tree>, ToolError> {
         let mut stored = Pages::new(self.store, Table::State).peekable();
         let mut later = later.iter().peekable();
-        let (mut stopped, mut whole) = (None, true);
+        let mut stopped = None;
+        let mut whole = true;
         let pairs = std::iter::from_fn(|| {
             loop {
                 let key = match stored.peek() {

@@ -64,7 +64,8 @@ fn organisations_are_the_chain_admins() {
 
 #[test]
 fn accounts_are_made_by_their_admins_and_where_the_chain_is_open_by_members() {
-    let (bank, both) = (Some(organisation(20)), Roles::MEMBER | Roles::ISSUER);
+    let bank = Some(organisation(20));
+    let both = Roles::MEMBER | Roles::ISSUER;
     let mut open = state();
     let cases = vec![
         (ADMIN, register(50, bank, both), Ok(())),
@@ -98,9 +99,12 @@ fn weak_and_broken_keys_are_never_registered() {
     let mut identity = [0; 32];
     identity[0] = 1;
     for bad in [identity, [2; 32]] {
-        let memo = Bytes::default();
-        let pay =
-            Instruction::Transfer { to: AccountId(bad), asset: AssetId::NATIVE, amount: Amount(1), memo };
+        let pay = Instruction::Transfer {
+            to: AccountId(bad),
+            asset: AssetId::NATIVE,
+            amount: Amount(1),
+            memo: Bytes::default(),
+        };
         let account = Instruction::RegisterAccount {
             account: AccountId(bad),
             organisation: None,

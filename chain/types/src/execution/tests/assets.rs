@@ -5,7 +5,8 @@ use crate::codec::Text;
 use ExecutionError as E;
 
 fn create(rules: AssetRules, supply: u128, supply_max: Option<u128>) -> Instruction {
-    let (symbol, supply) = (Text::new("EUR").unwrap(), Amount(supply));
+    let symbol = Text::new("EUR").unwrap();
+    let supply = Amount(supply);
     Instruction::CreateAsset { symbol, decimals: 2, rules, supply_max: supply_max.map(Amount), supply }
 }
 

@@ -212,8 +212,8 @@ fn check_permissions(before: &Memory, after: &Memory, transaction: &Transaction)
 /// account history.
 fn check_writes(before: &Memory, transaction: &Transaction, executed: &Executed) {
     let entry = |Entry { key, value }: &Entry| {
-        let (key_bytes, value_bytes) =
-            (encode(key).len(), value.as_ref().map_or(0, |value| encode(value).len()));
+        let key_bytes = encode(key).len();
+        let value_bytes = value.as_ref().map_or(0, |value| encode(value).len());
         let stored = 32 + if value.is_some() { 8 + key_bytes + value_bytes } else { 0 };
         let held = if matches!(key, StateKey::Balance(..)) { 64 + 8 } else { 0 };
         key_bytes + 1 + value_bytes + stored + held

@@ -45,8 +45,11 @@ fn documented(name: &str, version: u16) -> Vec<u64> {
 
 #[test]
 fn the_documented_costs_are_the_real_ones() {
-    let (one, asset, namespace) = (Amount(1), AssetId::NATIVE, id(1));
-    let (key, account) = (Bytes::default(), id(1));
+    let one = Amount(1);
+    let asset = AssetId::NATIVE;
+    let namespace = id(1);
+    let key = Bytes::default();
+    let account = id(1);
     let create_asset = Instruction::CreateAsset {
         symbol: crate::codec::Text::new("A").unwrap(),
         decimals: 0,

@@ -32,7 +32,8 @@ fn parameters() -> impl Strategy<Value = Parameters> {
 /// Moves each parameter that the `quorate` commands would reject back to its default, so that the others are
 /// still tested.
 fn accepted(wanted: Parameters, current: &Parameters) -> Parameters {
-    let (mut fields, defaults) = (serde_json::json!(wanted), serde_json::json!(Parameters::default()));
+    let mut fields = serde_json::json!(wanted);
+    let defaults = serde_json::json!(Parameters::default());
     loop {
         let parameters: Parameters = serde_json::from_value(fields.clone()).unwrap();
         let Err(error) = check_parameters(2, &parameters).and(parameters.check_change(current)) else {
@@ -59,7 +60,8 @@ fn exhaust_quotas(state: &mut Memory, parameters: &Parameters, now: u64) {
 /// Commits a governance proposal that sets the chain parameters to `wanted`, in a block at `now`, under the
 /// parameters that are in the state.
 fn vote(state: &mut Memory, wanted: &Parameters, now: u64) {
-    let (current, decision) = (state.parameters().unwrap(), Decision::Parameters(wanted, 2));
+    let current = state.parameters().unwrap();
+    let decision = Decision::Parameters(wanted, 2);
     assert_eq!(wanted.check_change(&current), Ok(()));
     let approve = |seat| decision.approve(CHAIN, ValidatorIndex(seat), TimestampMs(now), &identity_key(seat));
     let approvals = List::new((0..3).map(approve).collect()).unwrap();

@@ -341,7 +341,8 @@ impl Tree {
     /// Follows a key's path down to `depth`, or to a leaf above it, and returns the depth and the
     /// node reached.
     fn descend(&self, key: &KeyHash, depth: usize) -> (usize, &Node) {
-        let (mut node, mut level) = (&self.root, 0);
+        let mut node = &self.root;
+        let mut level = 0;
         while let Node::Inner(inner) = node
             && level < depth
         {

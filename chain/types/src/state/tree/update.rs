@@ -65,7 +65,8 @@ fn joined(children: [Node; 16], source: &dyn LeafSource, prefix: &Prefix) -> Res
 fn merged(old: &[Pair], changes: &[Change]) -> Vec<Pair> {
     // Most changes update existing keys.
     let mut new = Vec::with_capacity(old.len().max(changes.len()));
-    let (mut old, mut changes) = (old.iter().peekable(), changes.iter().peekable());
+    let mut old = old.iter().peekable();
+    let mut changes = changes.iter().peekable();
     loop {
         let order = match (old.peek(), changes.peek()) {
             (None, None) => return new,

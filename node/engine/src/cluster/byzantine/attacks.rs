@@ -104,8 +104,11 @@ impl Means {
     pub(super) async fn keep_up(self) {
         loop {
             if let Some(tip) = self.doors.furthest().map(|view| view.reader.tip()) {
-                let (epoch, view, tip_block) = (tip.epoch, View(0), tip.block);
-                let (tip, prepared) = (tip.height, tip.height);
+                let epoch = tip.epoch;
+                let view = View(0);
+                let tip_block = tip.block;
+                let tip = tip.height;
+                let prepared = tip;
                 self.say(Unsigned::Status(Status { epoch, view, tip, tip_block, prepared }));
             }
             sleep(10 * PAUSE).await;
@@ -117,7 +120,9 @@ impl Means {
         loop {
             let tip = self.doors.furthest().map(|view| view.reader.tip().height.0).unwrap_or_default();
             let tip = Height([tip + random.random_range(1..50), u64::MAX / 2][random.random_range(0..2)]);
-            let (epoch, view, tip_block) = (Epoch(0), View(0), BlockHash(random.random()));
+            let epoch = Epoch(0);
+            let view = View(0);
+            let tip_block = BlockHash(random.random());
             self.say(Unsigned::Status(Status { epoch, view, tip, tip_block, prepared: tip }));
             sleep(10 * PAUSE).await;
         }
@@ -147,7 +152,8 @@ impl Means {
     /// Forges Prepare and Commit votes in the name of every validator, for an execution result that no node
     /// has computed.
     async fn impostor(&self) {
-        let (mut last, result) = (None, ResultHash([9; 32]));
+        let mut last = None;
+        let result = ResultHash([9; 32]);
         loop {
             let (epoch, view, height, block) = self.proposed(&mut last).await;
             let prepare = Unsigned::Prepare(PrepareVote { epoch, view, height, block });
@@ -218,7 +224,8 @@ impl Means {
     async fn chatter(&self) {
         let mut random = self.random();
         for sequence in 0..u64::MAX {
-            let (epoch, view) = (Epoch(0), View(random.random_range(0..4)));
+            let epoch = Epoch(0);
+            let view = View(random.random_range(0..4));
             let counter = AskCounter { start: 1, sequence };
             self.say(Unsigned::Ask(Ask { epoch, target: view, counter }));
             let transaction = TransactionId(random.random());

@@ -137,7 +137,9 @@ impl ByzantineValidator {
             Builder::new_multi_thread().worker_threads(1).thread_name("byzantine").enable_all().build();
         let runtime = threads.unwrap();
         let config = NodeConfig::load(home, None, &Default::default()).unwrap();
-        let (wires, doors, misdeeds) = (wires.clone(), doors.clone(), misdeeds.to_vec());
+        let wires = wires.clone();
+        let doors = doors.clone();
+        let misdeeds = misdeeds.to_vec();
         runtime.spawn(async move {
             let chain = config.genesis.chain_id();
             let current = doors.furthest().map(|view| (*view.reader.tip().validators).clone());

@@ -89,7 +89,8 @@ fn forged_block(reader: &Reader, height: Height) -> Bytes {
     let found = reader.block(height).ok().flatten().map(|found| {
         let mut header = found.block.header.clone();
         header.timestamp_ms.0 += 1;
-        let (block_hash, transactions) = (header.hash(), found.block.transactions.clone());
+        let block_hash = header.hash();
+        let transactions = found.block.transactions.clone();
         let certificate = CommitCertificate { block_hash, height, ..found.certificate.clone() };
         CertifiedBlock { block: Block { header, transactions }, path: List::default(), certificate }
     });
@@ -101,7 +102,8 @@ fn blocks(reader: &Reader, from: Height, count: u64) -> Bytes {
     let mut bytes = 0;
     let found = (from.0..from.0.saturating_add(count)).map_while(|height| {
         let found = reader.block(Height(height)).ok()??;
-        let (block, path) = (found.block.clone(), found.path.clone());
+        let block = found.block.clone();
+        let path = found.path.clone();
         bytes += block.transactions.iter().map(|one| one.bytes().len()).sum::<usize>();
         let certificate = found.certificate.clone();
         (bytes <= ANSWER_BYTES_MAX).then_some(CertifiedBlock { block, path, certificate })

@@ -118,7 +118,8 @@ impl Consortium {
 
     /// Signs a payment with the payer's next nonce.
     pub(super) fn payment(&self) -> Transaction {
-        let (key, to) = (members::client(PAYER), members::client(PAYEE).public().into());
+        let key = members::client(PAYER);
+        let to = members::client(PAYEE).public().into();
         let pay =
             Instruction::Transfer { to, asset: AssetId::NATIVE, amount: Amount(1), memo: Bytes::default() };
         let body = TransactionBody::new(self.chain, key.public().into(), self.nonce(), vec![pay]).unwrap();
@@ -136,7 +137,8 @@ impl Consortium {
 
     /// Submits a payment until it is committed.
     pub(super) async fn pay(&mut self) {
-        let (payment, began) = (self.payment(), Instant::now());
+        let payment = self.payment();
+        let began = Instant::now();
         while began.elapsed() < patience() {
             self.offer(&payment).await;
             if self.within(RESUBMIT_AFTER, |this| this.nonce() > payment.body().nonce).await {

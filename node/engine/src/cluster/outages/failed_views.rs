@@ -39,19 +39,24 @@ impl Consortium {
         self.machines[WRONG_CLOCK].clock.advance(FAR_AHEAD_MS);
         let stored = |this: &Self| this.stored_bodies(SOUND[0]).min(this.stored_bodies(SOUND[1]));
         let view = |this: &Self| this.doors.get(SOUND[0]).unwrap().status.borrow().view.0;
-        let (enough, height) = (stored(self) + BODIES_MAX as u64 - 8, self.ledger().tip().height);
+        let enough = stored(self) + BODIES_MAX as u64 - 8;
+        let height = self.ledger().tip().height;
         let waiting = self.payment();
         for _ in validators() {
             self.offer(&waiting).await;
         }
-        let (mut speed, mut last_view, mut progress_at) = (TOP_SPEED / 4.0, None, Instant::now());
+        let mut speed = TOP_SPEED / 4.0;
+        let mut last_view = None;
+        let mut progress_at = Instant::now();
         while last_view.is_none_or(|last| view(self) < last) {
             self.machines.iter().for_each(|machine| machine.clock.set_speed(speed));
-            let (bodies, views) = (stored(self), view(self));
+            let bodies = stored(self);
+            let views = view(self);
             tokio::time::sleep(ADJUST_EVERY).await;
             // Half of the views can leave a block body behind. If far fewer do, the timeout is too short for
             // this machine.
-            let (bodies, views) = (stored(self) - bodies, view(self) - views);
+            let bodies = stored(self) - bodies;
+            let views = view(self) - views;
             speed = if 3 * bodies >= views { (1.25 * speed).min(TOP_SPEED) } else { (speed / 1.5).max(4.0) };
             if last_view.is_none() && stored(self) >= enough {
                 last_view = Some(view(self) + FURTHER_VIEWS);

@@ -82,8 +82,8 @@ fn places(request: Request, block: BlockHash) -> Vec<u16> {
 #[test]
 fn few_bytes_are_sent_with_their_proposal_and_more_are_named() {
     for (bytes, whole) in [(WHOLE_BYTES_MAX / 2, true), (WHOLE_BYTES_MAX / 2 + 1, false)] {
-        let ((message, block), known) =
-            (proposal(transactions(0..2, bytes)), VerifiedTransactions::default());
+        let (message, block) = proposal(transactions(0..2, bytes));
+        let known = VerifiedTransactions::default();
         assert_eq!(
             first(message.clone(), &known, &CommitLatency::default()) == Frame::Consensus(message),
             whole,
@@ -105,7 +105,8 @@ fn more_bytes_are_sent_with_it_while_others_are_not_told_of_transactions() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn nothing_is_asked_for_a_proposal_that_the_core_would_drop() {
-    let (mut bench, all) = (Bench::start(&[]).await, transactions(0..20, 200));
+    let mut bench = Bench::start(&[]).await;
+    let all = transactions(0..20, 200);
     bench.filler.tempo.set(Height(1_000), None);
     let (far, _) = proposal_at(Height(1_001 + REACH), all.clone());
     let (near, block) = proposal_at(Height(1_000 + REACH), all.clone());
@@ -144,7 +145,9 @@ async fn so_many_signatures_are_verified_where_proposals_are_read() {
     for more in [0, 1] {
         let mut bench = Bench::start(&[]).await;
         let all = transactions(0..(VERIFIED_HERE_MAX + more) as u64, 200);
-        let (from, bytes, transactions) = (bench.peer.0.local_key(), Bytes::new(), all.clone());
+        let from = bench.peer.0.local_key();
+        let bytes = Bytes::new();
+        let transactions = all.clone();
         let delivery = Delivery { from, transactions, verdict: None, bytes };
         assert!(bench.filler.sources.known.arrived(delivery));
         let (message, _) = proposal(all);
@@ -197,7 +200,8 @@ async fn of_so_many_proposals_of_a_peer_the_rest_is_asked_for_at_once() {
     let all = transactions(0..20, 200);
     let mut bench = Bench::start(&all[1..]).await;
     let at = |height: usize| proposal_at(Height(height as u64), all.clone()).0;
-    let (message, mut asked) = (at(ASKED_MAX), Vec::new());
+    let message = at(ASKED_MAX);
+    let mut asked = Vec::new();
     for height in 1..=ASKED_MAX {
         assert_eq!(
             [bench.fill(&at(height)), bench.fill(&at(height))],

@@ -43,7 +43,8 @@ impl Executor {
     /// Validates a proposal. Its total work (the cost measure of transactions) is checked first, because that
     /// limit bounds the time for its signatures.
     fn check(&self, block: &SealedBlock) -> Result<(), BlockError> {
-        let (transactions, parent) = (&block.block().transactions, block.header().parent);
+        let transactions = &block.block().transactions;
+        let parent = block.header().parent;
         let parameters = self.ledger.parameters_at(parent).unwrap_or_else(|| self.ledger.parameters());
         if let Ok(rules) = Rules::known(self.ledger.version_at(parent))
             && transactions.iter().map(|transaction| rules.work(transaction)).sum::<u64>()
@@ -62,7 +63,8 @@ impl Executor {
     fn unverified<'a>(&self, transactions: &'a [Transaction]) -> Vec<&'a Transaction> {
         let mut unknown = self.links.known.unknown(transactions);
         if unknown.len() >= LARGE_FROM {
-            let (ids, (answer, pooled)) = (unknown.iter().map(|one| one.id()).collect(), oneshot::channel());
+            let ids = unknown.iter().map(|one| one.id()).collect();
+            let (answer, pooled) = oneshot::channel();
             let _ = self.links.mempool.send(MempoolJob::Pooled(ids, answer));
             let pooled: HashSet<_> = pooled.blocking_recv().iter().flatten().map(Transaction::id).collect();
             unknown.retain(|transaction| !pooled.contains(&transaction.id()));
@@ -150,7 +152,8 @@ impl Executor {
         // R47b: a quorum of Commits is enough to publish the block. The journal is synced afterwards.
         let committed = settle(&mut self.ledger, block.hash(), path, certificate)?;
         // R62: the mempool may already be waiting for this. If its thread has ended, the node is stopping.
-        let (state, written) = (self.ledger.tip_state(), self.ledger.written());
+        let state = self.ledger.tip_state();
+        let written = self.ledger.written();
         let _ = self.links.commits.send(Committed { block: Arc::clone(&committed), state, written });
         self.last_commit = Some(Instant::now());
         let height = block.height();

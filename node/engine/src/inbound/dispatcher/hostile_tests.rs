@@ -41,8 +41,10 @@ impl Node {
     }
 
     fn wire(network: Network, events: mpsc::Receiver<Event>, wants_gossip: super::WantsGossip) -> Self {
-        let (chain, known, metrics, fatal) =
-            (Chain::open(), VerifiedTransactions::default(), Metrics::new(), Fatal::new().0);
+        let chain = Chain::open();
+        let known = VerifiedTransactions::default();
+        let metrics = Metrics::new();
+        let fatal = Fatal::new().0;
         let (mempool, jobs) = crate::runtime::mailbox::Mailbox::channel();
         let (inserting, inserted) = std::sync::mpsc::sync_channel(INSERTS_WAITING_MAX);
         let (low, disk_low) = watch::channel(None);
@@ -69,12 +71,14 @@ impl Node {
         let (clients, submitted) = mpsc::channel(SUBMISSIONS_WAITING_MAX);
         let ingest = ingest.start(unlimited(), submitted, &fatal).unwrap();
         let (core, messages) = mpsc::channel(MESSAGES_WAITING_MAX);
-        let (of, sources) = (metrics.clone(), (known.clone(), network.clone()));
+        let of = metrics.clone();
+        let sources = (known.clone(), network.clone());
         let sources = Sources { chain: CHAIN, known: sources.0, network: sources.1, metrics: of.clone() };
         let filler =
             ProposalAssembler::new(sources, CommitLatency::default(), core.clone(), Default::default());
         let inlet = IntakeHandle { known: known.clone(), ingest: ingest.clone(), metrics: metrics.clone() };
-        let (to_mempool, reader) = (mempool.clone(), chain.reader.clone());
+        let to_mempool = mempool.clone();
+        let reader = chain.reader.clone();
         let puller = Puller::new(announcements::Sources {
             network: network.clone(),
             inlet,
@@ -151,12 +155,15 @@ async fn who_sends_frames_without_end_is_refused() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn gossip_that_a_node_has_no_use_for_costs_it_no_signature() {
-    let (((own, events), peers), (asked, was_asked)) = (star(1).await, watch::channel(false));
+    let ((own, events), peers) = star(1).await;
+    let (asked, was_asked) = watch::channel(false);
     let refuses = move || {
         asked.send_replace(true);
         false
     };
-    let (node, peer, mut nonce) = (Node::wire(own, events, Box::new(refuses)), &peers[0].0, 0);
+    let node = Node::wire(own, events, Box::new(refuses));
+    let peer = &peers[0].0;
+    let mut nonce = 0;
     until("gossip has come", || {
         nonce += 1;
         outlet(peer).publish(vec![transaction(nonce, 1)]);

@@ -64,7 +64,8 @@ pub(super) struct Turn {
 impl RequestScheduler {
     pub(super) fn new(share: Share) -> Self {
         let places = |count: usize| Arc::new(Semaphore::new(count));
-        let (all, of_observers) = (places(share.at_once), places(share.at_once.div_ceil(2)));
+        let all = places(share.at_once);
+        let of_observers = places(share.at_once.div_ceil(2));
         Self { share, places: all, of_observers, peers: Arc::default() }
     }
 
@@ -94,7 +95,8 @@ impl Waiting {
             places.push(place(&self.turns.of_observers).await.ok()?);
         }
         places.push(place(&self.turns.places).await.ok()?);
-        let (share, free) = (self.turns.share, Arc::clone(&self.peer.free));
+        let share = self.turns.share;
+        let free = Arc::clone(&self.peer.free);
         Some(Turn { share, began: Instant::now(), free, _places: places })
     }
 }
@@ -150,12 +152,14 @@ mod tests {
 
     #[tokio::test]
     async fn who_had_much_or_made_much_work_waits() {
-        let (second, short) = (Duration::from_secs(1), Duration::from_millis(1));
+        let second = Duration::from_secs(1);
+        let short = Duration::from_millis(1);
         assert_eq!(SHARE.pause(3 * 1024 * 1024, short), 3 * second);
         assert_eq!(SHARE.pause(1024, 2 * second), 6 * second);
         assert_eq!(SHARE.pause(0, short), second / 16, "nothing is for nothing");
         let turns = RequestScheduler::new(SHARE);
-        let (one, other) = (turns.enter(PEERS[0]).unwrap(), turns.enter(PEERS[1]).unwrap());
+        let one = turns.enter(PEERS[0]).unwrap();
+        let other = turns.enter(PEERS[1]).unwrap();
         turn(&one, true).unwrap().end(usize::MAX / 1024);
         assert!(turn(&one, true).is_none());
         assert!(turn(&other, true).is_some());

@@ -23,13 +23,16 @@ struct Bench {
 
 impl Bench {
     async fn start() -> Self {
-        let (chain, wire) = (Chain::open(), lone().await);
+        let chain = Chain::open();
+        let wire = lone().await;
         let (mempool, jobs) = Mailbox::channel();
         let (places, taken) = std::sync::mpsc::sync_channel(INSERTS_WAITING_MAX);
         let reader = chain.reader.clone();
         let (low, disk_low) = watch::channel(None);
-        let (inserting, known) = (places.clone(), VerifiedTransactions::default());
-        let (metrics, core) = (Metrics::new(), watch::channel(primary(wire.0.local_key())).1);
+        let inserting = places.clone();
+        let known = VerifiedTransactions::default();
+        let metrics = Metrics::new();
+        let core = watch::channel(primary(wire.0.local_key())).1;
         let courier =
             Forwarder::start(outlet(&wire.0), core, known.clone(), CommitLatency::default(), &Fatal::new().0)
                 .into();
@@ -101,7 +104,8 @@ fn signed(nonces: std::ops::Range<u64>) -> Vec<Transaction> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn so_many_are_checked_together_and_the_next_with_the_next() {
     let bench = Bench::start().await;
-    let ((clients, queue), others) = (mpsc::channel(TOGETHER_MAX + 1), closed());
+    let (clients, queue) = mpsc::channel(TOGETHER_MAX + 1);
+    let others = closed();
     let all = TOGETHER_MAX as u64 + 1;
     for nonce in 0..all {
         assert!(clients.try_send(submitted(nonce)).is_ok());
@@ -209,7 +213,8 @@ async fn so_many_insertions_wait_and_then_the_checks_do() {
 async fn other_nodes_go_first_and_clients_have_their_share() {
     let bench = Bench::start().await;
     let (clients, queue, others) = clients();
-    let (share, each) = (CLIENTS_SHARE as u64, 32);
+    let share = CLIENTS_SHARE as u64;
+    let each = 32;
     for first in (0..3 * TOGETHER_MAX as u64).step_by(each) {
         bench.deliver(PEERS[0], signed(first..first + each as u64));
     }
@@ -261,7 +266,8 @@ async fn who_brings_a_forged_transaction_is_not_heard_any_more() {
 
 #[tokio::test]
 async fn c1_a_delivery_that_needs_version_3_is_not_blamed_before_it() {
-    let (bench, mut together) = (Bench::start().await, VerificationGroup::default());
+    let bench = Bench::start().await;
+    let mut together = VerificationGroup::default();
     for (from, transaction) in PEERS.into_iter().zip([ethereum(0, 21_000), transaction(0, 1)]) {
         together.deliver(Delivery {
             from,
@@ -278,10 +284,12 @@ async fn c1_a_delivery_that_needs_version_3_is_not_blamed_before_it() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn r75_an_overloaded_node_rejects_clients_unverified_but_neither_peers_nor_repetitions() {
-    let (bench, pending) = (Bench::start().await, transaction(1, 1));
+    let bench = Bench::start().await;
+    let pending = transaction(1, 1);
     let Intake { known, reader, metrics, .. } = &bench.ingest;
     known.verify(reader.chain(), &[&pending], metrics);
-    let (mut together, (answer, mut verdict)) = (VerificationGroup::default(), oneshot::channel());
+    let mut together = VerificationGroup::default();
+    let (answer, mut verdict) = oneshot::channel();
     together.add(forged(0), Some(answer), None);
     together.add(pending, Some(oneshot::channel().0), None);
     together.add(transaction(2, 1), None, None);

@@ -18,7 +18,9 @@ const SECOND: Duration = Duration::from_secs(1);
 fn payment(organisation: u8, sender: u32, nonce: u64) -> (Transaction, Claim) {
     let mut account = AccountId([organisation; 32]);
     account.0[..4].copy_from_slice(&sender.to_be_bytes());
-    let (asset, amount, memo) = (AssetId::NATIVE, Amount(1), Bytes::default());
+    let asset = AssetId::NATIVE;
+    let amount = Amount(1);
+    let memo = Bytes::default();
     let steps = vec![Instruction::Transfer { to: account, asset, amount, memo }];
     let body = TransactionBody::new(CHAIN, account, Nonce(nonce), steps).unwrap();
     let transaction =
@@ -120,7 +122,8 @@ fn nothing_is_limited_at_a_light_load_during_an_outage_or_if_the_operator_says_s
 #[test]
 fn the_gaps_of_senders_that_never_return_are_dropped_after_an_overload() {
     let mut node = Watched::new(WAIT, 3_000);
-    let (sender, opened) = (sender_of(&payment(1, 0, 0).0), node.now);
+    let sender = sender_of(&payment(1, 0, 0).0);
+    let opened = node.now;
     let has_gap = |node: &Watched| node.overload.gaps.precedes(sender, Nonce::ZERO, Nonce(1), opened);
     node.commit(SECOND, 100);
     node.overload.gaps.open(sender, Nonce::ZERO, opened);

@@ -187,7 +187,8 @@ mod tests {
 
     #[test]
     fn r76_an_old_backlog_does_not_cause_one_nearly_empty_block_after_another() {
-        let (mut node, pause_ms) = (primary_with(100, 2), u64::from(SEARCH_PAUSE_MS));
+        let mut node = primary_with(100, 2);
+        let pause_ms = u64::from(SEARCH_PAUSE_MS);
         let within_pause = after(pause_ms - 1);
         node.commit(next_block(&node.executor.ledger, transactions(0..1, 200)));
         // The remaining transaction has now waited for a whole interval.

@@ -73,10 +73,8 @@ impl MempoolService {
             allowance = after;
             true
         };
-        let (count, bytes) = (
-            parameters.block_transactions_max as usize,
-            request.bytes.min(parameters.block_bytes_max as usize),
-        );
+        let count = parameters.block_transactions_max as usize;
+        let bytes = request.bytes.min(parameters.block_bytes_max as usize);
         let batch = self.pool.batch(request.height, count, bytes, |id| next_nonce(state, id), admit);
         self.pace.proposed(request.height, &allowance);
         self.defer_invalid(&rejected);
@@ -102,7 +100,8 @@ impl MempoolService {
         state: &BlockState,
         at: TimestampMs,
     ) -> Option<Transaction> {
-        let (chain, parameters) = (state.chain(), state.chain_parameters());
+        let chain = state.chain();
+        let parameters = state.chain_parameters();
         // The checks that verify no signature come first.
         let is_ready = |transaction: &&Transaction| {
             next_nonce(state, transaction.body().account) == Some(transaction.body().nonce)

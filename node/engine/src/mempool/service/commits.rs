@@ -24,7 +24,8 @@ impl MempoolService {
 
     fn committed(&mut self, Committed { block: committed, state, written }: Committed) {
         self.tip = state;
-        let (block, height) = (&committed.block, self.height());
+        let block = &committed.block;
+        let height = self.height();
         self.committed_transactions += block.transactions.len() as u64;
         self.pool.committed(height, &block.transactions, |transaction| claim(&self.tip, transaction).ok());
         self.pace.find_heavy_writers(&self.tip, &block.transactions, &committed.receipts, written);

@@ -52,15 +52,18 @@ struct Candidate {
 impl MempoolService {
     /// Determines which pending transactions the next block could include.
     pub(super) fn waiting(&mut self) -> Upcoming {
-        let (state, parameters) = (&self.tip, self.tip.chain_parameters());
-        let (height, at) = (self.height().next(), quota_time(&self.tip));
+        let state = &self.tip;
+        let parameters = self.tip.chain_parameters();
+        let height = self.height().next();
+        let at = quota_time(&self.tip);
         // Read once, because many transactions may be pending. If the read fails, the node is about to stop.
         let Ok(rules) = self.tip.rules() else { return Upcoming::default() };
         let unreadable = self.decisions.waiting(&self.pool).filter(|one| !self.is_readable(one));
         let unreadable: Vec<_> = unreadable.map(Transaction::id).collect();
         let mut is_any_early = self.decisions.waiting(&self.pool).any(|one| earliest_block_time(one) > at);
         // A transaction that no primary could include now must not start the backups' timers (R33).
-        let (mut allowance, clock) = (self.pace.allowance(), now().max(at));
+        let mut allowance = self.pace.allowance();
+        let clock = now().max(at);
         let chance = |transaction: &Transaction| {
             let earliest = earliest_block_time(transaction);
             let check_at =
@@ -124,7 +127,8 @@ impl MempoolService {
         // Told again after each commit: the core forgets it when a batch turns out empty.
         if any || self.pending {
             let parameters = self.tip.chain_parameters();
-            let (count, bytes) = (parameters.block_transactions_max, parameters.block_bytes_max);
+            let count = parameters.block_transactions_max;
+            let bytes = parameters.block_bytes_max;
             let full = self.pool.fills(count as usize, bytes as usize);
             let pending = if any { Pending::Some { oldest, full } } else { Pending::Nothing };
             self.answer(Input::Pending(pending));
@@ -132,10 +136,12 @@ impl MempoolService {
         self.pending = any;
         self.links.metrics.pool_bytes.set(self.pool.bytes() as i64);
         self.links.metrics.pool_gapped.set(self.pool.gapped() as i64);
-        let (height, waiting) = (self.height(), self.pool.len());
+        let height = self.height();
+        let waiting = self.pool.len();
         let proposals = self.decisions.describe(&self.pool, &self.tip);
         let overdue = self.overdue(pool_time());
-        let (backlog, committed_transactions) = (self.pool.backlog(), self.committed_transactions);
+        let backlog = self.pool.backlog();
+        let committed_transactions = self.committed_transactions;
         self.links.progress.send_replace(Progress {
             height,
             waiting,
@@ -151,7 +157,9 @@ impl MempoolService {
     /// Inserts transactions into the mempool, and returns the accepted ones that came from local clients.
     pub(super) fn insert(&mut self, insertions: Vec<Insertion>) -> Vec<Transaction> {
         let count = insertions.len();
-        let (mut taken, mut newest, mut clients) = (0, None, Vec::new());
+        let mut taken = 0;
+        let mut newest = None;
+        let mut clients = Vec::new();
         for Insertion { transaction, client } in insertions {
             let id = transaction.id();
             let brought = client.is_some().then(|| transaction.clone());
@@ -203,12 +211,14 @@ impl MempoolService {
 
     /// Inserts a client's transaction, unless it is a replacement beyond its sender's rate.
     fn insert_submitted(&mut self, transaction: Transaction) -> Result<(), Rejection> {
-        let (account, bytes) = (transaction.body().account, transaction.bytes().len());
+        let account = transaction.body().account;
+        let bytes = transaction.bytes().len();
         let candidate = self.examine(transaction)?;
         if !candidate.is_replacement {
             return self.insert_within_budget(candidate);
         }
-        let (sender, now) = (Sender::new(candidate.claim.organisation(), account, bytes), Instant::now());
+        let sender = Sender::new(candidate.claim.organisation(), account, bytes);
+        let now = Instant::now();
         self.replacements.check(sender, now)?;
         self.insert_within_budget(candidate)?;
         self.replacements.charge(sender, bytes, now);
@@ -247,7 +257,9 @@ impl MempoolService {
         if let Some(invalid) = self.replaced_by(&transaction).map(Transaction::id) {
             self.pool.remove(invalid);
         }
-        let (id, account, before) = (transaction.id(), transaction.body().account, self.pool.displaced());
+        let id = transaction.id();
+        let account = transaction.body().account;
+        let before = self.pool.displaced();
         self.drop_void_decisions(account);
         let subject = Subject::of(&transaction, transaction.body().nonce == next, self.tip.validators());
         if let Some(subject) = subject.filter(|_| !self.pool.contains(id)) {
@@ -320,7 +332,8 @@ impl MempoolService {
     pub(super) fn sent_before(&mut self, age: Duration, batches: usize) -> Vec<Vec<Transaction>> {
         // Quotas refill over time, and on an idle chain no other event would report that.
         self.show();
-        let (now, age_ms) = (pool_time(), millis(age));
+        let now = pool_time();
+        let age_ms = millis(age);
         let mut all = Vec::new();
         while all.len() < batches {
             let batch = self.pool.send_again(now, age_ms, BATCH_TRANSACTIONS_MAX, BATCH_BYTES_MAX);

@@ -77,14 +77,17 @@ impl MempoolService {
     /// Returns the transactions that must precede a probe transaction (one that times the primary), if the
     /// next block could hold all of them and one request can fetch them.
     fn path_to_probe(&self, id: TransactionId) -> Option<Vec<TransactionId>> {
-        let (state, body) = (&self.tip, self.pool.get(id)?.body());
+        let state = &self.tip;
+        let body = self.pool.get(id)?.body();
         let rules = state.rules().ok()?;
         let next = next_nonce(state, body.account)
             .filter(|next| body.nonce.0.checked_sub(next.0).is_some_and(|count| count <= EARLIER_MAX))?;
         // The primary's mempool must accept them too, although its clock or its tip may be behind.
         let earlier = TimestampMs(quota_time(&self.tip).0.saturating_sub(QUOTA_MARGIN_MS));
         let mut admission = Admission::new(state, self.tip.chain_parameters(), earlier);
-        let (mut allowance, mut bytes, mut ids) = (self.pace.allowance(), 0, Vec::new());
+        let mut allowance = self.pace.allowance();
+        let mut bytes = 0;
+        let mut ids = Vec::new();
         for nonce in next.0..=body.nonce.0 {
             let transaction = self.pool.with_nonce(body.account, Nonce(nonce))?;
             bytes += transaction.bytes().len() + 4;
@@ -123,7 +126,8 @@ mod tests {
     fn a_probe_brings_its_predecessors_and_has_no_gap_before_it() {
         let all = transactions(0..EARLIER_MAX + 2, 200);
         let ids: Vec<_> = all.iter().map(Transaction::id).collect();
-        let (whole, last) = (holding(&all).mempool, EARLIER_MAX as usize);
+        let whole = holding(&all).mempool;
+        let last = EARLIER_MAX as usize;
         assert_eq!(
             [0, last, last + 1].map(|index| whole.path_to_probe(ids[index])),
             [Some(vec![]), Some(ids[..last].to_vec()), None]
@@ -146,7 +150,9 @@ mod tests {
     fn offers_are_bounded_and_a_crowded_block_withdraws_them() {
         let one = transaction(0, 1);
         let node = &mut holding(std::slice::from_ref(&one));
-        let (ledger, mempool, heard) = (&node.executor.ledger, &mut node.mempool, &mut node.probes);
+        let ledger = &node.executor.ledger;
+        let mempool = &mut node.mempool;
+        let heard = &mut node.probes;
         for _ in 0..2 * PROBES_MAX {
             mempool.probes.paused_until = None;
             mempool.offer_probe(one.id());

@@ -53,7 +53,8 @@ mod tests {
 
     #[test]
     fn a_sender_beyond_its_rate_waits_alone_and_is_then_forgotten() {
-        let (mut rate, now) = (ReplacementRate::default(), Instant::now());
+        let mut rate = ReplacementRate::default();
+        let now = Instant::now();
         let [greedy, other] = [1, 2].map(|byte| Sender::new(None, AccountId([byte; 32]), 60_000));
         for _ in 0..2 {
             assert_eq!(rate.check(greedy, now), Ok(()));

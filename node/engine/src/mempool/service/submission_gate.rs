@@ -62,8 +62,10 @@ impl SubmissionGate {
         organisation: Option<OrganisationId>,
         transaction: &Transaction,
     ) -> Result<Charge, Rejection> {
-        let (body, bytes) = (transaction.body(), transaction.bytes().len());
-        let (payer, is_long) = (body.sponsor.unwrap_or(body.account), bytes > LONG_ABOVE);
+        let body = transaction.body();
+        let bytes = transaction.bytes().len();
+        let payer = body.sponsor.unwrap_or(body.account);
+        let is_long = bytes > LONG_ABOVE;
         let reserve = if is_long || self.payers.contains(&payer) { 0 } else { ALLOWANCE_BYTES };
         let allowance = (organisation, is_long);
         if self.passed.get(&allowance).copied().unwrap_or(0) + bytes <= ALLOWANCE_BYTES + reserve {

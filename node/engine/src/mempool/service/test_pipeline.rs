@@ -32,7 +32,8 @@ impl Pipeline {
     }
 
     pub(super) fn from(genesis: &GenesisState) -> Self {
-        let (disk, store) = (Arc::new(MemDisk::new(1)), Box::new(MemoryStore::default()));
+        let disk = Arc::new(MemDisk::new(1));
+        let store = Box::new(MemoryStore::default());
         Self::new(
             without_threads().open_with(disk, Path::new("/journal"), store, genesis).unwrap().ledger,
             readers(),
@@ -40,8 +41,8 @@ impl Pipeline {
     }
 
     pub(super) fn new(ledger: Ledger, readers: Readers) -> Self {
-        let ((inputs, core), known, metrics) =
-            (mpsc::unbounded_channel(), VerifiedTransactions::default(), Metrics::new());
+        let (inputs, core) = mpsc::unbounded_channel();
+        let metrics = Metrics::new();
         let (links, ends) = Links::new(inputs.clone(), readers, metrics.clone());
         let (mempool, commits) = MempoolService::new(&ledger, links);
         let links = executor::Links {
@@ -55,7 +56,7 @@ impl Pipeline {
                 metrics: metrics.clone(),
             },
             syncs: std::sync::mpsc::sync_channel(0).0,
-            known,
+            known: VerifiedTransactions::default(),
             workers: Default::default(),
             contract_time: Default::default(),
             metrics,

@@ -64,8 +64,10 @@ fn what_the_pool_refuses_goes_to_nobody() {
 
 #[test]
 fn a_cancellation_is_forwarded_and_counted_but_only_the_sender_can_sign_one() {
-    let (mut mempool, payment) = (Pipeline::open().mempool, transaction(1, 1));
-    let (account, marker) = (payment.body().account, replacement_marker(now()).instruction);
+    let mut mempool = Pipeline::open().mempool;
+    let payment = transaction(1, 1);
+    let account = payment.body().account;
+    let marker = replacement_marker(now()).instruction;
     let body = TransactionBody::new(CHAIN, account, Nonce(1), vec![marker]).unwrap();
     let [own, foreign] = [1, 2]
         .map(|seed| Transaction::sign(body.clone(), CHAIN, &[&SecretKey::from_seed(&[seed; 32])]).unwrap());
@@ -87,7 +89,8 @@ fn a_cancellation_is_forwarded_and_counted_but_only_the_sender_can_sign_one() {
 fn a_restart_keeps_the_transactions_behind_a_nonce_gap() {
     let limits = Limits { gapped_max: 2, ..pool_limits() };
     let [mut before, mut after] = [(); 2].map(|()| Pipeline::open().mempool.with_limits(limits));
-    let (all, directory) = (transactions(0..8, 200), tempfile::tempdir().unwrap());
+    let all = transactions(0..8, 200);
+    let directory = tempfile::tempdir().unwrap();
     for nonce in [1, 0, 3, 2, 7, 6] {
         before.insert_one(all[nonce].clone()).unwrap();
     }
@@ -114,7 +117,8 @@ fn r62_a_job_sees_every_commit_that_clients_can_see() {
     let Pipeline { mut executor, mut mempool, .. } = Pipeline::open();
     let all = transactions(0..COMMITS_WAITING_MAX as u64 + 2, 200);
     all.iter().for_each(|transaction| mempool.insert_one(transaction.clone()).unwrap());
-    let (reader, (pending, committed)) = (executor.ledger.reader(), all.split_last().unwrap());
+    let reader = executor.ledger.reader();
+    let (pending, committed) = all.split_last().unwrap();
     std::thread::scope(|scope| {
         scope.spawn(move || {
             for transaction in committed {
@@ -135,9 +139,11 @@ fn r62_a_job_sees_every_commit_that_clients_can_see() {
 
 #[test]
 fn r62_a_batch_is_selected_on_its_parent_whatever_is_committed_meanwhile() {
-    let (mut node, all) = (Pipeline::open(), transactions(0..3, 200));
+    let mut node = Pipeline::open();
+    let all = transactions(0..3, 200);
     all.iter().for_each(|transaction| node.mempool.insert_one(transaction.clone()).unwrap());
-    let (stale, first) = (node.request(now()), next_block(&node.executor.ledger, all[..1].to_vec()));
+    let stale = node.request(now());
+    let first = next_block(&node.executor.ledger, all[..1].to_vec());
     node.executor.ledger.execute(&first).unwrap();
     let request = BatchRequest { parent: first.hash(), height: Height(2), ..stale };
     let parents = [stale, request].map(|request| (request, node.executor.parent_of(request)));

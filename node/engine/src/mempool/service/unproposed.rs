@@ -74,7 +74,8 @@ mod tests {
 
     #[test]
     fn r76_a_block_is_full_by_count_bytes_work_gas_or_links() {
-        let (usual, long) = (Parameters::default, &transactions(0..1, 10_000)[0]);
+        let usual = Parameters::default;
+        let long = &transactions(0..1, 10_000)[0];
         for (parameters, transaction, expected) in [
             (Parameters { block_transactions_max: 5, ..usual() }, long, 5),
             (Parameters { block_bytes_max: 65_536, ..usual() }, long, 6),
@@ -103,7 +104,8 @@ mod tests {
 
     #[test]
     fn r76_an_account_does_not_run_out_of_room_while_the_primary_waits() {
-        let (transaction, limit) = (&transactions(0..1, 200)[0], pool_limits().per_account_max as u64);
+        let transaction = &transactions(0..1, 200)[0];
+        let limit = pool_limits().per_account_max as u64;
         let is_full = |queued| {
             let mut unproposed = Unproposed::default();
             unproposed.add(space(transaction, 1), queued);

@@ -135,7 +135,8 @@ impl WriteThrottle {
 
     /// Returns the write allowance that is currently available for the next block.
     pub(super) fn allowance(&self) -> Allowance {
-        let (spent, proposed) = (self.bucket.spent(Instant::now()), self.proposed.values().sum());
+        let spent = self.bucket.spent(Instant::now());
+        let proposed = self.proposed.values().sum();
         let left = (EXCESS_MAX - spent).saturating_sub(proposed);
         // With a full bucket, backups expect every transaction, and they may not know of the call.
         let has_waited = |call: &Uncovered| (REFILL..2 * REFILL).contains(&call.since.elapsed());
@@ -296,8 +297,8 @@ impl Allowance {
                     && transaction.gas_limit() > 0
                     && !self.heavy_writers.contains(transaction)
                 {
-                    let (id, excess) =
-                        (transaction.id(), excess(state, transaction, EXCESS_MAX).unwrap_or(0));
+                    let id = transaction.id();
+                    let excess = excess(state, transaction, EXCESS_MAX).unwrap_or(0);
                     self.uncovered = Some(Uncovered { id, excess, since: Instant::now() });
                 }
                 Chance::None

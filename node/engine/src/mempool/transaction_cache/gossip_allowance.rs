@@ -47,8 +47,10 @@ mod tests {
 
     #[test]
     fn above_the_budget_a_peer_uses_up_only_its_own_allowance_of_long_transactions() {
-        let (flooder, other) = (NetworkKey([1; 32]), NetworkKey([2; 32]));
-        let (long, short) = (transactions(0..1, ALLOWANCE_BYTES / 16), transactions(0..1, LONG_ABOVE));
+        let flooder = NetworkKey([1; 32]);
+        let other = NetworkKey([2; 32]);
+        let long = transactions(0..1, ALLOWANCE_BYTES / 16);
+        let short = transactions(0..1, LONG_ABOVE);
         let mut allowance = GossipAllowance::default();
         for (is_above_budget, admitted) in [(true, 16), (true, 16), (false, 99)] {
             allowance.renew(is_above_budget);

@@ -36,7 +36,8 @@ async fn trimmed_gossip_remains_gossip_and_is_not_propagated() {
         }
     };
     let handle = timeout(PATIENCE, gossip).await.unwrap();
-    let (known, short) = (VerifiedTransactions::default(), transactions(0..1, 200));
+    let known = VerifiedTransactions::default();
+    let short = transactions(0..1, 200);
     known.apply_measurement(true);
     let batch = [transactions(1..20, 16_384), short.clone()].concat();
     let verdict = Some(DueVerdict { handle, is_whole: true });
@@ -48,7 +49,8 @@ async fn trimmed_gossip_remains_gossip_and_is_not_propagated() {
 
 #[test]
 fn what_is_known_is_found_until_it_is_committed() {
-    let (known, all) = (VerifiedTransactions::default(), transactions(0..4, 200));
+    let known = VerifiedTransactions::default();
+    let all = transactions(0..4, 200);
     verify(&known, &all[..3]);
     let ids: Vec<_> = all.iter().map(|one| one.id().short()).collect();
     let found = |known: &VerifiedTransactions| {
@@ -71,11 +73,13 @@ fn what_is_known_is_found_until_it_is_committed() {
 /// are still served in turn.
 #[test]
 fn so_much_of_a_peer_waits_and_nobody_else_notices() {
-    let (known, long) = (VerifiedTransactions::default(), transactions(0..100, 16_384));
+    let known = VerifiedTransactions::default();
+    let long = transactions(0..100, 16_384);
     let deliver = |from, some: &[Transaction]| known.arrived(delivery(from, some));
     let fit = ARRIVED_BYTES_MAX / (100 * long[0].footprint());
     assert_eq!((0..=fit).filter(|_| deliver(PEERS[0], &long)).count(), fit);
-    let (short, rest) = (transactions(200..201, 200), ARRIVED_BYTES_MAX % (100 * long[0].footprint()));
+    let short = transactions(200..201, 200);
+    let rest = ARRIVED_BYTES_MAX % (100 * long[0].footprint());
     let fill = (0..=rest).take_while(|_| deliver(PEERS[0], &short)).count();
     assert_eq!(fill, rest / short[0].footprint());
     assert!(known.has_room(PEERS[1]) && deliver(PEERS[1], &short));
@@ -90,9 +94,13 @@ fn so_much_of_a_peer_waits_and_nobody_else_notices() {
 /// threads get the same result.
 #[test]
 fn what_several_ask_for_is_verified_once() {
-    let (known, all, metrics) = (VerifiedTransactions::default(), transactions(0..300, 200), Metrics::new());
+    let known = VerifiedTransactions::default();
+    let all = transactions(0..300, 200);
+    let metrics = Metrics::new();
     let ask = |_| {
-        let (known, all, metrics) = (known.clone(), all.clone(), metrics.clone());
+        let known = known.clone();
+        let all = all.clone();
+        let metrics = metrics.clone();
         std::thread::spawn(move || known.verify(CHAIN, &all.iter().collect::<Vec<_>>(), &metrics))
     };
     let asked: Vec<_> = (0..8).map(ask).collect();
@@ -138,11 +146,12 @@ fn each_transaction_is_judged_by_its_own_signatures() {
 
 #[test]
 fn r63_any_number_of_workers_finds_the_same_forged_transactions() {
-    let (mut block, places) =
-        (transactions(0..3 * SHARE_MIN as u64, 200), [0, SHARE_MIN + 10, 3 * SHARE_MIN - 1]);
+    let mut block = transactions(0..3 * SHARE_MIN as u64, 200);
+    let places = [0, SHARE_MIN + 10, 3 * SHARE_MIN - 1];
     places.into_iter().for_each(|place| block[place] = crate::test_support::forged(place as u64));
     for count in [1, 2, 8] {
-        let (known, metrics) = (VerifiedTransactions::default(), Metrics::new());
+        let known = VerifiedTransactions::default();
+        let metrics = Metrics::new();
         verify(&known, &block[1..10]);
         let forged = known.forged(CHAIN, &known.unknown(&block), &Workers::start(count).unwrap(), &metrics);
         assert_eq!(forged, places.iter().map(|place| block[*place].id()).collect());

@@ -80,7 +80,8 @@ impl Arrived {
     /// Adds a batch of transactions to the queue of the peer that sent it. Returns `false` if the queue has
     /// no room.
     pub(super) fn add(&mut self, delivery: Delivery) -> bool {
-        let (from, transactions) = (delivery.from, &delivery.transactions);
+        let from = delivery.from;
+        let transactions = &delivery.transactions;
         let bytes = delivery.bytes.len() + transactions.iter().map(Transaction::footprint).sum::<usize>();
         if !self.lanes.has_room(from, bytes) {
             return false;

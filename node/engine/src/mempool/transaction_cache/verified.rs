@@ -120,7 +120,8 @@ mod tests {
 
     #[test]
     fn what_is_committed_in_its_order_takes_no_room() {
-        let (all, mut verified) = (transactions(0..100, 180), Verified::default());
+        let all = transactions(0..100, 180);
+        let mut verified = Verified::default();
         for (one, committed) in all[1..].iter().zip(&all) {
             verified.add(PEER, one);
             verified.remove(committed.id().short());

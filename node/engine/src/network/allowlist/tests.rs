@@ -15,7 +15,8 @@ fn admitted(admission: &mut Admission, at_ms: u64) -> Vec<u16> {
 /// admitted.
 #[test]
 fn r50_the_sets_of_the_last_ten_minutes_are_let_in() {
-    let (mut chain, later) = (Chain::open(), FORMER_MS + 100);
+    let mut chain = Chain::open();
+    let later = FORMER_MS + 100;
     let reader = chain.reader.clone();
     let started = || Admission::of_chain(PathBuf::new(), reader.clone());
     let mut running = started();
@@ -37,9 +38,11 @@ fn r50_the_sets_of_the_last_ten_minutes_are_let_in() {
 
 #[test]
 fn r50_so_many_cards_let_their_nodes_in_until_they_have_had_a_seat() {
-    let (mut chain, folder) = (Chain::open(), tempfile::tempdir().unwrap());
+    let mut chain = Chain::open();
+    let folder = tempfile::tempdir().unwrap();
     let mut admission = Admission::of_chain(folder.path().to_owned(), chain.reader.clone());
-    let (path, last) = (|number| folder.path().join(format!("{number:03}.json")), 4 + CARDS_MAX as u16);
+    let path = |number| folder.path().join(format!("{number:03}.json"));
+    let last = 4 + CARDS_MAX as u16;
     for number in 4..=last {
         std::fs::write(path(number), member::card_json(&card(number, number)).unwrap()).unwrap();
     }
@@ -54,9 +57,11 @@ fn r50_so_many_cards_let_their_nodes_in_until_they_have_had_a_seat() {
 
 #[test]
 fn a_peer_file_admits_an_observer_until_it_is_removed_even_while_it_is_half_written() {
-    let (chain, folder) = (Chain::open(), tempfile::tempdir().unwrap());
+    let chain = Chain::open();
+    let folder = tempfile::tempdir().unwrap();
     let mut admission = Admission::of_chain(folder.path().to_owned(), chain.reader.clone());
-    let (path, key) = (folder.path().join("auditor.peer"), network_key(7).public().to_string());
+    let path = folder.path().join("auditor.peer");
+    let key = network_key(7).public().to_string();
     for text in [format!("{key}\n").as_str(), &key[..9], ""] {
         std::fs::write(&path, text).unwrap();
         assert_eq!(admitted(&mut admission, 1), [0, 1, 2, 3, 7], "{text}");

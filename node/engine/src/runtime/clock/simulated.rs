@@ -46,7 +46,8 @@ impl SimulatedClock {
 
     /// Sets how many times faster than real time the consensus timers run.
     pub(crate) fn set_speed(&self, speed: f64) {
-        let (mut setting, now) = (self.0.lock().unwrap(), Instant::now());
+        let mut setting = self.0.lock().unwrap();
+        let now = Instant::now();
         *setting = Setting { speed, changed: (now, setting.at(now)), ..*setting };
     }
 }

@@ -196,7 +196,8 @@ pub(crate) async fn body(
     first: Option<NetworkKey>,
     hash: BlockHash,
 ) -> Option<SealedBlock> {
-    let (mut peers, mut asking) = (peers(network, first).into_iter(), JoinSet::new());
+    let mut peers = peers(network, first).into_iter();
+    let mut asking = JoinSet::new();
     let mut next_after = NEXT_AFTER;
     loop {
         if let Some(peer) = peers.next() {

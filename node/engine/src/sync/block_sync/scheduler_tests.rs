@@ -226,12 +226,14 @@ fn blocks_that_are_larger_than_all_that_may_be_ahead_come_one_by_one() {
 /// The validators of a later epoch are unknown until that epoch has begun.
 #[test]
 fn what_is_of_a_later_epoch_is_asked_for_when_that_has_begun() {
-    let (now, peer) = (Instant::now(), NetworkKey([1; 32]));
+    let now = Instant::now();
+    let peer = NetworkKey([1; 32]);
     let mut plan = Plan::new(Height::ZERO, now);
     plan.connected(&[peer], now);
     plan.says(Some(peer), Height(5), now);
     let ask = plan.next(now).unwrap();
-    let (blocks, took) = (Ok(vec![1, 2]), Duration::from_millis(5));
+    let blocks = Ok(vec![1, 2]);
+    let took = Duration::from_millis(5);
     plan.answered(Answer { ask, blocks, beyond: Vec::new(), bytes: 200, later_epoch: true, took }, now);
     assert_eq!(plan.hand(now), [1, 2]);
     plan.committed(Height(2), now);
@@ -242,7 +244,8 @@ fn what_is_of_a_later_epoch_is_asked_for_when_that_has_begun() {
 
 #[test]
 fn a_distant_peer_is_asked_in_stripes_and_no_block_behind_a_gap_is_fetched_twice() {
-    let (now, peer) = (Instant::now(), NetworkKey([1; 32]));
+    let now = Instant::now();
+    let peer = NetworkKey([1; 32]);
     let mut plan = Plan::<u64>::new(Height::ZERO, now);
     plan.says(Some(peer), Height(500), now);
     plan.distant(|_| true);
@@ -276,7 +279,8 @@ fn a_distant_peer_is_asked_in_stripes_and_no_block_behind_a_gap_is_fetched_twice
 /// connection is new.
 fn round_trips_for_large_blocks() -> usize {
     const BLOCK_BYTES: usize = 300_000;
-    let (now, tip) = (Instant::now(), Height(100));
+    let now = Instant::now();
+    let tip = Height(100);
     let mut plan = Plan::<u64>::new(Height::ZERO, now);
     plan.says(Some(NetworkKey([1; 32])), tip, now);
     plan.distant(|_| true);
@@ -287,7 +291,8 @@ fn round_trips_for_large_blocks() -> usize {
         let stripe = |(from, to): (Height, Height)| {
             let ask = Ask { from, to, bytes: ask.bytes.min(1 << 20), ..ask };
             let blocks: Vec<_> = (from.0..=to.min(tip).0).take(ask.bytes.div_ceil(BLOCK_BYTES)).collect();
-            let (bytes, blocks) = (blocks.len() * BLOCK_BYTES, Ok(blocks));
+            let bytes = blocks.len() * BLOCK_BYTES;
+            let blocks = Ok(blocks);
             Answer { ask, blocks, beyond: Vec::new(), bytes, later_epoch: false, took }
         };
         plan.answered(super::requests::join(ask, ask.stripes.ranges().map(stripe).collect()), now);

@@ -136,7 +136,8 @@ async fn so_many_bodies_are_fetched_at_once_and_the_next_is_left() {
     }
     // Jobs are taken in order: when this one is asked for, the last body has been left.
     bench.says(0, 1).await;
-    let (mut asked, mut history) = (Vec::new(), None);
+    let mut asked = Vec::new();
+    let mut history = None;
     while asked.len() < BODIES_MAX || history.is_none() {
         match bench.asked(0).await {
             (Request::Body(hash), responder) => asked.push((hash, responder)),
@@ -191,7 +192,9 @@ async fn nobody_holds_up_the_others() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn nobody_is_blamed_for_blocks_of_an_epoch_that_has_ended_since() {
     let ((own, _events), mut peers) = star(1).await;
-    let (peer, from, to) = (peers[0].0.local_key(), Height(1), Height(3));
+    let peer = peers[0].0.local_key();
+    let from = Height(1);
+    let to = Height(3);
     let _serving = serve(&chain(3), peers.remove(0));
     let next = EpochContext { epoch: Epoch(1), start_height: to, ..context() };
     let asked = scheduler::Ask { peer, from, to, bytes: 1 << 20, stripes: Default::default() };
@@ -201,12 +204,15 @@ async fn nobody_is_blamed_for_blocks_of_an_epoch_that_has_ended_since() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn only_an_auditor_verifies_what_a_quorum_has_verified() {
-    let (((own, _events), mut peers), mut chain, true_one) = (star(1).await, chain(1), transaction(1, 1));
+    let ((own, _events), mut peers) = star(1).await;
+    let mut chain = chain(1);
+    let true_one = transaction(1, 1);
     let signatures = true_one.signers().map(|key| (key, quorate_types::Signature([1; 64]))).collect();
     chain.commit(vec![
         quorate_types::Transaction::with_signatures(true_one.body().clone(), signatures).unwrap(),
     ]);
-    let (peer, _serving) = (peers[0].0.local_key(), serve(&chain, peers.remove(0)));
+    let peer = peers[0].0.local_key();
+    let _serving = serve(&chain, peers.remove(0));
     for (to, verify_all, is_taken) in [(1, true, true), (2, true, false), (2, false, true)] {
         let asked = scheduler::Ask {
             peer,
@@ -226,10 +232,13 @@ async fn only_an_auditor_verifies_what_a_quorum_has_verified() {
 async fn what_proves_nothing_is_not_used() {
     let mut bench = Bench::start(2).await;
     bench.says(0, 5).await;
-    let (chain, other) = (chain(5), chain(6));
+    let other = chain(6);
+    let chain = chain(5);
     let (_, responder) = bench.asked(0).await;
     let wrong = other.reader.block(Height(6)).unwrap().unwrap();
-    let (block, path, certificate) = (wrong.block.clone(), wrong.path.clone(), wrong.certificate.clone());
+    let block = wrong.block.clone();
+    let path = wrong.path.clone();
+    let certificate = wrong.certificate.clone();
     let wrong = crate::network::wire_format::CertifiedBlock { block, path, certificate };
     responder.respond(encode(&Blocks::new(vec![wrong]).unwrap()).into());
     let _serving = serve(&chain, bench.peers.remove(1));

@@ -95,7 +95,8 @@ impl Thread {
             self.stuck = stranded_because(&offers, tip.height, is_lost, &other_way);
             return false;
         }
-        let (mut is_refused, mut is_proven) = (false, false);
+        let mut is_refused = false;
+        let mut is_proven = false;
         let is_wanted = |choice: &Choice, header: Option<&Header>| {
             let is_wanted = match header {
                 None => self.may_transfer(choice, None, (need, &offers, &witnesses)),
@@ -185,7 +186,8 @@ impl Thread {
         header: Option<&Header>,
         round: (Need, &Offers, &Witnesses),
     ) -> bool {
-        let ((need, offers, witnesses), tip) = (round, self.with.reader.tip());
+        let (need, offers, witnesses) = round;
+        let tip = self.with.reader.tip();
         let is_stuck = need == Need::Stuck(tip.height);
         // Blocks are arriving again, and a single peer's snapshot was only a last resort.
         let has_resumed = !is_stuck && !witnesses.vouch_for(choice);
@@ -209,14 +211,16 @@ impl Thread {
 
     /// Returns a height that an honest validator has reached. A node with too few validators among its peers knows none.
     pub(super) fn reached(&self, tip: &Tip) -> Option<Height> {
-        let (seats, neighbours) = (ValidatorKeys::of(&tip.validators), self.with.neighbours.borrow());
+        let seats = ValidatorKeys::of(&tip.validators);
+        let neighbours = self.with.neighbours.borrow();
         let validators = peer_status::recent(&neighbours).filter(|(peer, _)| seats.seat_of(*peer).is_some());
         peer_status::reached(validators.map(|(_, said)| said.height), seats.keys().len())
     }
 
     /// Returns a time that both this node's clock and an honest validator's have reached, or zero if too few are connected.
     fn confirmed_time(&self, tip: &Tip) -> TimestampMs {
-        let (seats, neighbours) = (ValidatorKeys::of(&tip.validators), self.with.neighbours.borrow());
+        let seats = ValidatorKeys::of(&tip.validators);
+        let neighbours = self.with.neighbours.borrow();
         let validators = peer_status::recent(&neighbours).filter(|(peer, _)| seats.seat_of(*peer).is_some());
         let mut ahead: Vec<_> = validators.map(|(_, said)| said.clock_ahead_ms.min(0)).collect();
         ahead.sort_unstable_by(|one, other| other.cmp(one));
@@ -227,7 +231,8 @@ impl Thread {
     /// Checks whether at least f + 1 peers are ahead, or all responding peers if there are fewer. Otherwise
     /// the node does not report why it cannot catch up.
     pub(super) fn is_surely_behind(&self) -> bool {
-        let (tip, heights) = (self.with.reader.tip(), self.heights());
+        let tip = self.with.reader.tip();
+        let heights = self.heights();
         let ahead = heights.iter().filter(|height| **height > tip.height).count();
         ahead >= heights.len().min(tip.validators.quorum().one_honest())
     }
@@ -258,7 +263,8 @@ impl Thread {
     }
 
     fn tell(&mut self, tip: Height, lacks: u64) {
-        let (before, since) = (self.told.0, self.told.1.elapsed());
+        let before = self.told.0;
+        let since = self.told.1.elapsed();
         if since >= TELL_EVERY && tip > before {
             let blocks_per_s = (tip.0 - before.0).div_ceil(since.as_secs());
             tracing::info!(
@@ -306,10 +312,10 @@ mod tests {
             if let Some(from) = consumer_from {
                 consumers.register("indexer", Height(from)).unwrap();
             }
-            let (epoch, digest) = (Epoch::ZERO, [0; 32]);
+            let digest = [0; 32];
             let bases = [200, 100].map(|height| BaseId {
                 height: Height(height),
-                epoch,
+                epoch: Epoch::ZERO,
                 bytes: 1,
                 ranges: 1,
                 table: digest,

@@ -53,7 +53,8 @@ pub(super) struct JournalRepairs {
 impl JournalRepairs {
     pub(super) fn new(repair: JournalRepair, reader: Reader, blocks: &Fetcher) -> Self {
         let Fetcher { network, executor, core, context, .. } = blocks.clone();
-        let (runtime, now) = (Handle::current(), Instant::now());
+        let runtime = Handle::current();
+        let now = Instant::now();
         Self { repair, reader, network, runtime, executor, core, context, repair_at: now, read_at: now }
     }
 
@@ -83,7 +84,8 @@ impl JournalRepairs {
 
     fn repair_segments(&self, rest: &mut Rest) -> Result<(), LedgerError> {
         let segments = self.on_executor(Ledger::release_damaged_segments)?;
-        let (peers, rest) = (self.network.connected(), RefCell::new(rest));
+        let peers = self.network.connected();
+        let rest = RefCell::new(rest);
         let mut fetch = |peer: usize, from| self.fetch(peers[peer], from, &rest.borrow()).unwrap_or_default();
         let validators = ValidatorKeys::of(&self.reader.tip().validators);
         let mut outcome = |peer: usize, height, offset| {
@@ -145,7 +147,8 @@ impl JournalRepairs {
         request: &Request,
         rest: &Rest,
     ) -> Option<T> {
-        let (network, (answer, answered)) = (self.network.clone(), channel());
+        let network = self.network.clone();
+        let (answer, answered) = channel();
         let request = encode(request).into();
         self.runtime.spawn(async move {
             let _ = answer.send(network.request(peer, request).await);

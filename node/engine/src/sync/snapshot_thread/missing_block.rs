@@ -73,7 +73,8 @@ mod tests {
 
     /// Returns whether block 5, which is missing in minute 0, is given up after further rounds in these minutes.
     fn is_given_up(rounds: &[(u64, Round)]) -> bool {
-        let (start, mut block) = (Instant::now(), MissingBlock::default());
+        let start = Instant::now();
+        let mut block = MissingBlock::default();
         for (minute, round) in std::iter::once(&(0, Missing)).chain(rounds) {
             let now = start + Duration::from_mins(*minute);
             match round {

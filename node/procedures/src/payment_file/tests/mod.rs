@@ -92,10 +92,13 @@ fn written_amount(cents: usize, mark: char, grouping: &str) -> String {
 
 /// Saves random payments in a random dialect.
 fn random_file(choices: &mut Choices) -> (Vec<u8>, Vec<Expected>) {
-    let (separator, line_break) = (choices.pick(&[",", ";", "\t", "|"]), choices.pick(&["\n", "\r\n", "\r"]));
+    let separator = choices.pick(&[",", ";", "\t", "|"]);
+    let line_break = choices.pick(&["\n", "\r\n", "\r"]);
     let (mark, grouping) =
         choices.pick(&[('.', ""), ('.', ","), ('.', "'"), (',', ""), (',', "."), (',', "\u{202f}")]);
-    let (rotation, quotes_all, padding) = (choices.below(5), choices.below(2) == 0, choices.below(3));
+    let rotation = choices.below(5);
+    let quotes_all = choices.below(2) == 0;
+    let padding = choices.below(3);
     let line = |cells: [&str; 5]| {
         let needs_quotes = |cell: &str| quotes_all || cell.contains(separator) || cell.contains(['"', '\n']);
         let mut cells = cells.map(|cell| {
@@ -117,7 +120,8 @@ fn random_file(choices: &mut Choices) -> (Vec<u8>, Vec<Expected>) {
     let mut expected = Vec::new();
     for index in 0..=choices.below(6) {
         lines.extend(choices.pick(&[None, None, Some(""), Some(separator)]).map(str::to_owned));
-        let (cents, reference) = (1 + choices.below(99_999_999), format!("März-A{index}"));
+        let cents = 1 + choices.below(99_999_999);
+        let reference = format!("März-A{index}");
         let memo = choices.pick(&["", "a, b; c|d", "5\" nails", "two\nlines", "東京 💶"]);
         let amount = written_amount(cents, mark, grouping) + choices.pick(&["", " €", "\u{a0}EUR"]);
         let written = reference.replace('ä', choices.pick(&["ä", "a\u{308}"]));
@@ -173,7 +177,8 @@ fn damaged_files_never_panic_and_never_pay_another_account() {
 
 #[test]
 fn an_ambiguous_amount_needs_evidence_of_its_own_kind_or_an_option() {
-    let (euros, dinars) = (paying("EUR"), paying("KWD"));
+    let euros = paying("EUR");
+    let dinars = paying("KWD");
     for cells in [&["1,250"][..], &["1.250"], &["1.250", "12.50"], &["1,250", "12.50"], &["1,250", "12,50"]] {
         assert!(amounts(cells, &euros).unwrap_err().starts_with("row 2: the amount \"1"), "{cells:?}");
     }
@@ -431,7 +436,8 @@ fn rows_columns_and_assets_are_limited() {
 #[test]
 fn a_result_file_replaces_only_a_result_file_and_cannot_be_paid() {
     let directory = tempfile::tempdir().unwrap();
-    let (input, result) = (directory.path().join("in.csv"), directory.path().join("out.csv"));
+    let input = directory.path().join("in.csv");
+    let result = directory.path().join("out.csv");
     std::fs::write(&input, "to;amount;reference;memo\n").unwrap();
     let file = read("to;amount;reference;memo\n@;1,5;7;=1+1\n", &paying("EUR"));
     assert!(file.write_result(&input).is_err());

@@ -57,7 +57,8 @@ impl Run {
     }
 
     fn change_access(&mut self, site: usize) -> &'static str {
-        let (id, latest) = (self.any_collection(), self.world.chain.time_of(self.world.chain.height()));
+        let id = self.any_collection();
+        let latest = self.world.chain.time_of(self.world.chain.height());
         let members = self.members(id);
         let action = match self.below(10) {
             0 => {
@@ -78,8 +79,8 @@ impl Run {
                 "remove the member, and erase"
             }
             _ => {
-                let (since_ms, writes) =
-                    (if self.chance(60) { latest } else { TimestampMs(0) }, self.chance(85));
+                let since_ms = if self.chance(60) { latest } else { TimestampMs(0) };
+                let writes = self.chance(85);
                 self.world
                     .amend_member(id, site, |member| (member.since_ms, member.writes) = (since_ms, writes));
                 "add or change the member"
@@ -192,7 +193,8 @@ impl Run {
     /// Ends all injected faults of one simulated vault and its node, except for the wrong responses of the
     /// Byzantine member.
     fn mend(&mut self, site: usize) -> &'static str {
-        let (key, node) = (self.world.sites[site].key(), self.world.sites[site].node.clone());
+        let key = self.world.sites[site].key();
+        let node = self.world.sites[site].node.clone();
         let is_behind = node.height() < self.world.chain.height() || !self.world.sites[site].is_running();
         node.catch_up();
         node.condition().clock_error_ms = 0;

@@ -30,7 +30,8 @@ impl Run {
             }
             _ => {
                 // The keys of honest members are tried too, as if they had been stolen.
-                let (site, id) = (self.below(SITES), self.any_collection());
+                let site = self.below(SITES);
+                let id = self.any_collection();
                 let records: Vec<_> =
                     (0..6).filter_map(|_| self.pick_record(|_, one| one.write.collection == id)).collect();
                 for (key, _) in self.keys.clone() {
@@ -91,11 +92,12 @@ impl Run {
     /// Asks the vaults to store these contents as the Byzantine member's record, and submits the transaction
     /// step that commits it. Returns whether it succeeded.
     async fn write_copy(&mut self, collection: CollectionId, contents: &Contents) -> bool {
-        let (world, writer) = (&self.world, organisation(BYZANTINE));
-        let (offer, key) =
-            (offer(world, BYZANTINE, collection, contents), &world.sites[BYZANTINE].settings.key);
-        let (claim, descriptor) =
-            (offer.claim, world.chain.latest().vaults_entry(writer).unwrap().unwrap().descriptor);
+        let world = &self.world;
+        let writer = organisation(BYZANTINE);
+        let offer = offer(world, BYZANTINE, collection, contents);
+        let key = &world.sites[BYZANTINE].settings.key;
+        let claim = offer.claim;
+        let descriptor = world.chain.latest().vaults_entry(writer).unwrap().unwrap().descriptor;
         let Some(own) = claim.sign(world.chain.id, &descriptor, key) else { return false };
         let height = world.chain.height();
         let mut receipts = Vec::new();

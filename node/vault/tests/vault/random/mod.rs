@@ -80,9 +80,10 @@ fn run_seed(seed: u64, is_verbose: bool) -> Counts {
 #[test]
 fn records_reach_all_their_readers_and_nobody_else() {
     let number = |name| std::env::var(name).ok().map(|text| text.parse::<u64>().unwrap());
-    let (only, seeds) =
-        (number("QUORATE_VAULT_SEED"), number("QUORATE_VAULT_SEEDS").unwrap_or(DEFAULT_SEEDS));
-    let (mut total, mut failed) = (Counts::new(), Vec::new());
+    let only = number("QUORATE_VAULT_SEED");
+    let seeds = number("QUORATE_VAULT_SEEDS").unwrap_or(DEFAULT_SEEDS);
+    let mut total = Counts::new();
+    let mut failed = Vec::new();
     for seed in only.map_or(0..seeds, |seed| seed..seed + 1) {
         match catch_unwind(|| run_seed(seed, only.is_some())) {
             Ok(counts) => {

@@ -82,7 +82,8 @@ impl Run {
             Err(VaultError::CatchingUp | VaultError::UnknownCollection(_)) => return None,
             Err(error) => panic!("site {site}: {error}"),
         };
-        let (chain, height) = (&self.world.chain, self.world.node(site).height());
+        let chain = &self.world.chain;
+        let height = self.world.node(site).height();
         let entry = chain.at(height).record_entry(write.collection, *commitment).unwrap();
         let time = chain.time_of(height).max(self.world.node(site).now());
         let expected: &[_] = match entry {
@@ -142,8 +143,8 @@ impl Run {
             else {
                 continue;
             };
-            let (members, terms) =
-                (self.members(record.write.collection), self.world.terms(record.write.collection));
+            let members = self.members(record.write.collection);
+            let terms = self.world.terms(record.write.collection);
             let mut has_source = false;
             for site in members.iter().copied().filter(|site| *site != BYZANTINE) {
                 let must_have = record.signers.contains(&organisation(site))
@@ -161,7 +162,8 @@ impl Run {
 
     /// Checks that a vault stores only the records that it serves or may retain.
     async fn check_stored(&mut self, site: usize) {
-        let (mut served, mut retained) = (0, 0);
+        let mut served = 0;
+        let mut retained = 0;
         for index in 0..self.records.len() {
             let view = self.read(site, index).await.unwrap();
             assert!(
@@ -184,7 +186,8 @@ impl Run {
     /// Returns whether the chain has a state in which a record is erased and the organisation of the vault at
     /// index `site` is not a member of its collection.
     fn was_outside_after_erasure(&self, site: usize, index: usize) -> bool {
-        let (id, commitment) = (self.records[index].write.collection, self.records[index].commitment);
+        let id = self.records[index].write.collection;
+        let commitment = self.records[index].commitment;
         (0..=self.world.chain.height().0).map(|height| self.world.chain.at(Height(height))).any(|state| {
             state.record_entry(id, commitment).unwrap().is_some_and(|entry| entry.erased)
                 && state.collection_entry(id).unwrap().unwrap().terms.member(organisation(site)).is_none()

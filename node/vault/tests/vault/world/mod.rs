@@ -81,8 +81,9 @@ pub(crate) struct World {
 impl World {
     /// Publishes and starts the vaults of the first organisations.
     pub(crate) fn new(sites: usize) -> Self {
-        let (chain, network) = (Arc::new(Chain::new()), Arc::default());
-        let mut world = Self { chain, network, sites: Vec::new(), directory: scratch_directory() };
+        let chain = Arc::new(Chain::new());
+        let mut world =
+            Self { chain, network: Arc::default(), sites: Vec::new(), directory: scratch_directory() };
         for index in 0..sites {
             world.add_site(index);
             world.publish(index, &[world.sites[index].key()]);

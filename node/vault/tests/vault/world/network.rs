@@ -57,7 +57,8 @@ impl Network {
 
     /// Creates the transport of a vault that is about to start.
     pub(crate) fn endpoint(self: &Arc<Self>, key: PublicKey, node: &Arc<Node>) -> Arc<Endpoint> {
-        let (network, node) = (Arc::clone(self), Arc::clone(node));
+        let network = Arc::clone(self);
+        let node = Arc::clone(node);
         Arc::new(Endpoint { network, key, node, vault: Mutex::default(), peers: Mutex::default() })
     }
 
@@ -79,7 +80,8 @@ impl Network {
     /// Passes a request to a vault even if it does not admit the sender, so that only its access checks apply.
     pub(crate) async fn deliver(&self, from: PublicKey, to: PublicKey, request: Request) -> Option<Response> {
         let receiver = self.traffic().endpoints.get(&to).cloned()?;
-        let (vault, height) = (receiver.vault()?, receiver.node.height());
+        let vault = receiver.vault()?;
+        let height = receiver.node.height();
         let response = vault.answer(from, decode(&encode(&request)).unwrap()).await;
         // A vault that has crashed in the meantime sends nothing.
         receiver.vault()?;
@@ -139,10 +141,12 @@ impl Endpoint {
     }
 
     fn record(&self, to: PublicKey, request: &Request, is_sent: bool) {
-        let (height, mut traffic) = (self.node.height(), self.network.traffic());
+        let height = self.node.height();
+        let mut traffic = self.network.traffic();
         match request {
             Request::Offer(offer) => {
-                let (collection, commitment) = (offer.claim.collection, offer.claim.commitment);
+                let collection = offer.claim.collection;
+                let commitment = offer.claim.commitment;
                 let (_, first) = *traffic.offers.entry(commitment).or_insert((offer.claim.version, height));
                 let heights = first.min(height).0..=first.max(height).0;
                 let transmission = Transmission { from: self.key, to, collection, commitment, heights };
@@ -157,7 +161,8 @@ impl Endpoint {
 impl Transport for Endpoint {
     fn request(&self, to: PublicKey, request: Request) -> BoxFuture<'_, Result<Response, Unreachable>> {
         Box::pin(async move {
-            let (from, network) = (self.key, Arc::clone(&self.network));
+            let from = self.key;
+            let network = Arc::clone(&self.network);
             let is_admitted = self.admits(to) && network.admits(to, from);
             let is_cut = self.is_cut_from(to);
             self.record(to, &request, is_admitted && !is_cut);

@@ -32,7 +32,8 @@ pub(crate) async fn page(
         return Ok(Redirect::to(&format!("/explorer/assets/{asset}")).into_response());
     }
     let contract = open(&explorer, &segment).await?;
-    let (at, path) = (contract.address, contract_path(contract.address));
+    let at = contract.address;
+    let path = contract_path(contract.address);
     let transactions = match explorer.call(&transactions_of(at, filters.order()?, filters.cursor())).await {
         Err(error @ ExplorerError::BadParameters(_)) => return Err(error.into()),
         Err(error) => Err(error),

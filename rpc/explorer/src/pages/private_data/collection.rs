@@ -90,7 +90,8 @@ fn read(
         records.push((next, record));
         next = record.previous;
     }
-    let (height, time_ms) = (state.height(), state.tip().timestamp_ms);
+    let height = state.height();
+    let time_ms = state.tip().timestamp_ms;
     Ok(Some(Collection { id, terms: entry.terms, count: head.count, records, height, time_ms }))
 }
 

@@ -67,7 +67,8 @@ pub(crate) async fn page(
 
 fn read(reader: &Reader, collection: CollectionId, commitment: Commitment) -> Result<Record, ExplorerError> {
     let at_tip = |state: &StateAt| {
-        let (height, time_ms) = (state.height(), state.tip().timestamp_ms);
+        let height = state.height();
+        let time_ms = state.tip().timestamp_ms;
         let entry = state.judge(state.record_entry(collection, commitment))?;
         Ok(entry.map(|entry| Record { collection, commitment, entry, height, time_ms }))
     };

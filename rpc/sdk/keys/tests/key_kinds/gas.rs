@@ -72,7 +72,8 @@ fn an_estimate_covers_the_gas_that_a_call_needs_and_keeps_given_limits() {
 
 #[test]
 fn an_estimate_keeps_the_idempotency_key_valid() {
-    let (mut body, key) = (body(&[ESTIMATED_GAS]), "INV-7".parse::<IdempotencyKey>().unwrap());
+    let mut body = body(&[ESTIMATED_GAS]);
+    let key = "INV-7".parse::<IdempotencyKey>().unwrap();
     body.instructions =
         List::new(protect(body.account, body.instructions.to_vec(), Some(&key), None).unwrap()).unwrap();
     assert_eq!(IdempotencyKey::of(&estimate(&body, |_| Some(40_000)).unwrap()).unwrap().0, key);

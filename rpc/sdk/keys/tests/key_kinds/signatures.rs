@@ -30,7 +30,8 @@ fn every_form_of_an_ecdsa_signature_gives_the_same_witness() {
     for (kind, seed) in
         [KeyKind::Secp256k1, KeyKind::P256].into_iter().flat_map(|kind| (1..=6).map(move |seed| (kind, seed)))
     {
-        let (other, key) = (key(kind, 99), key(kind, seed));
+        let other = key(kind, 99);
+        let key = key(kind, seed);
         let witness = key.witness(b"pay");
         let plain = plain_signature(&witness).0.to_vec();
         for form in [high_der(kind, &plain), [&plain[..], &[27]].concat(), plain] {
@@ -69,7 +70,8 @@ fn an_assertion_must_be_for_the_transaction_and_verify_the_user() {
 
 #[test]
 fn a_transaction_file_keeps_signatures_of_all_kinds() {
-    let (chain, steps) = (ChainId([1; 32]), vec![Instruction::RequireHeightBelow { height: Height(9) }]);
+    let chain = ChainId([1; 32]);
+    let steps = vec![Instruction::RequireHeightBelow { height: Height(9) }];
     let body = TransactionBody::new(chain, AccountId([2; 32]), Nonce(0), steps).unwrap();
     let mut file = TransactionFile::new(chain, body);
     let message = file.signing_bytes();

@@ -16,7 +16,8 @@ fn with_token(name: &str, test: impl FnOnce(&Path)) {
     }
     assert!(Path::new(MODULE).exists(), "skipped: SoftHSM is not installed");
     let directory = tempfile::tempdir().unwrap();
-    let (tokens, settings) = (directory.path().join("tokens"), directory.path().join("softhsm.conf"));
+    let tokens = directory.path().join("tokens");
+    let settings = directory.path().join("softhsm.conf");
     fs::create_dir(&tokens).unwrap();
     fs::write(&settings, format!("directories.tokendir = {}\n", tokens.display())).unwrap();
     let mut child = Command::new(env::current_exe().unwrap());

@@ -39,7 +39,8 @@ fn scalars(file: &str, signature: &[u8]) -> Option<(Word, Word)> {
 
 /// Checks one vector, and returns the name of its outcome.
 fn check(file: &str, key: &[u8], test: &Value) -> &'static str {
-    let (is_valid, hash) = (test["result"] == "valid", signing_digest(&bytes(&test["msg"])));
+    let is_valid = test["result"] == "valid";
+    let hash = signing_digest(&bytes(&test["msg"]));
     let place = format!("{file}, vector {}", test["tcId"]);
     let Some((r, s)) = scalars(file, &bytes(&test["sig"])) else {
         assert!(!is_valid, "{place}");
@@ -73,8 +74,8 @@ fn check(file: &str, key: &[u8], test: &Value) -> &'static str {
 fn has_large_x(key: &[u8], hash: Word, r: Word, s: Word) -> bool {
     use k256::ecdsa::{RecoveryId, Signature, VerifyingKey};
     let signature = Signature::from_scalars(r.0, s.0).unwrap();
-    let (signature, key) =
-        (signature.normalize_s().unwrap_or(signature), VerifyingKey::from_sec1_bytes(key).unwrap());
+    let signature = signature.normalize_s().unwrap_or(signature);
+    let key = VerifyingKey::from_sec1_bytes(key).unwrap();
     let recovered =
         |parity| VerifyingKey::recover_from_prehash(&hash.0, &signature, RecoveryId::new(parity, true));
     [false, true].into_iter().any(|parity| recovered(parity).is_ok_and(|found| found == key))

@@ -193,7 +193,8 @@ impl Host for TokioHost {
 
     fn request(&self, request: Request) -> BoxFuture<'_, Result<Response, String>> {
         Box::pin(async move {
-            let (connections, timeout) = (Arc::clone(&self.connections), request.timeout);
+            let connections = Arc::clone(&self.connections);
+            let timeout = request.timeout;
             let (mut respond, responded) = oneshot::channel();
             tokio::spawn(async move {
                 let abandoned = async {

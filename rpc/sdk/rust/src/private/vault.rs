@@ -79,7 +79,8 @@ impl Vault {
     }
 
     pub(super) async fn call<T: DeserializeOwned>(&self, method: &str, params: &Value) -> Result<T, Error> {
-        let (node, deadline) = (&self.node, self.node.deadline());
+        let node = &self.node;
+        let deadline = self.node.deadline();
         loop {
             let timeout = node.time_left(deadline).max(node.0.request_timeout);
             let error = match self.read(&node.post_call(0, method, params, timeout).await?) {

@@ -125,7 +125,8 @@ impl Account {
 
     /// Checks that a request is possible, and returns terms that still lack their content and their carrier.
     async fn draft(&self, payer: AccountId, lifetime: Duration) -> Result<Terms, Error> {
-        let (client, lifetime_ms) = (&self.client, checked_lifetime_ms(lifetime)?);
+        let client = &self.client;
+        let lifetime_ms = checked_lifetime_ms(lifetime)?;
         check_version_3("a payment request", client.proven_version().await?).map_err(Error::invalid)?;
         let found = client.payer(payer).await?;
         if fewest_keys(keys_of(payer, Some(&found.value)), found.value.threshold).is_none() {

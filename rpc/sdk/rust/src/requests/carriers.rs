@@ -121,7 +121,8 @@ impl Account {
             )));
         }
         let registration = self.registration().await?;
-        let (carriers, mut steps) = (self.carriers().await?, Vec::new());
+        let carriers = self.carriers().await?;
+        let mut steps = Vec::new();
         for index in 0..count {
             let address = carriers.key(index).public().into();
             if self.client.state(state::Account::new(address)).await?.value.is_none() {
@@ -230,7 +231,9 @@ impl Account {
         // After a new transaction's receipt, no node can hide a reservation behind an older state.
         let marker = unique_marker(self.client.0.host.random());
         Box::pin(self.send(vec![marker], SendOptions::default())).await?;
-        let (mut withdrawn, mut failure, mut indexes) = (0, None, 0..PROBES);
+        let mut withdrawn = 0;
+        let mut failure = None;
+        let mut indexes = 0..PROBES;
         // An author uses a range of carriers only if some exist in the range before it.
         let mut has_carriers = true;
         while has_carriers && indexes.start < CARRIERS_MAX {

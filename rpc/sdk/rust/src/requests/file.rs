@@ -87,7 +87,8 @@ impl TryFrom<Form> for PaymentRequest {
             return Err(Error::invalid(format_args!("its format {payment_request} needs a newer release")));
         }
         let bodies = terms.bodies()?;
-        let (id, carrier) = (terms.id(&bodies), PublicKey(terms.carrier.0));
+        let id = terms.id(&bodies);
+        let carrier = PublicKey(terms.carrier.0);
         let message = [AUTHOR_TAG, &id.0[..]].concat();
         let is_by = |witness: &KeyWitness, key| witness.name() == key && witness.verify(&message);
         if !is_by(&author_signature, terms.author) || !is_by(&carrier_signature, carrier) {
@@ -119,7 +120,8 @@ fn witnesses(part: &TransactionFile) -> Vec<KeyWitness> {
 
 /// Has a signer sign messages in one call, and verifies the signatures.
 pub(super) async fn sign_all(signer: &dyn Signer, messages: Vec<Vec<u8>>) -> Result<Vec<KeyWitness>, Error> {
-    let (key, witnesses) = (signer.public_key(), signer.witnesses(messages.clone()).await?);
+    let key = signer.public_key();
+    let witnesses = signer.witnesses(messages.clone()).await?;
     let is_valid =
         |(witness, message): (&KeyWitness, &Vec<u8>)| witness.name() == key && witness.verify(message);
     if witnesses.len() != messages.len() || !witnesses.iter().zip(&messages).all(is_valid) {
@@ -263,7 +265,8 @@ impl PaymentRequest {
 
     /// Returns the transaction of one part, with the signatures of the carrier and of these keys only.
     pub(super) fn transaction(&self, part: usize, keys: &[PublicKey]) -> Result<Transaction, Error> {
-        let (part, carrier) = (&self.parts[part], PublicKey(self.terms.carrier.0));
+        let part = &self.parts[part];
+        let carrier = PublicKey(self.terms.carrier.0);
         let mut chosen = witnesses(part);
         chosen.retain(|witness| witness.name() == carrier || keys.contains(&witness.name()));
         Ok(Transaction::with_witnesses(part.body.clone(), chosen)?)

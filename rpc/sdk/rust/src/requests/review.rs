@@ -69,7 +69,8 @@ impl RequestReview {
 
     /// Adds the numbers of payments in each state, unless all are waiting, and says what to do about them.
     fn add_outcome(&mut self) {
-        let (waiting, unpaid) = (self.count(PaymentState::Waiting), self.count(PaymentState::Unpaid));
+        let waiting = self.count(PaymentState::Waiting);
+        let unpaid = self.count(PaymentState::Unpaid);
         if waiting == self.payments.len() {
             return;
         }
@@ -201,7 +202,8 @@ impl Client {
         standing: &Standing,
         labels: &Labels,
     ) -> Result<Vec<String>, Error> {
-        let (payer, mut warnings) = (&standing.payer, Vec::new());
+        let payer = &standing.payer;
+        let mut warnings = Vec::new();
         if self.is_overdue(request) {
             warnings.push(
                 "By this machine's clock, the request has expired. The next block will confirm that."

@@ -158,7 +158,8 @@ pub fn known_balance(account: &AccountView, asset: AssetId) -> Option<Amount> {
 /// Returns the fewest of these keys that reach a threshold, if they fit into a transaction beside the carrier's key.
 pub(super) fn fewest_keys(mut keys: Vec<AccountKey>, threshold: u16) -> Option<Vec<PublicKey>> {
     keys.sort_by_key(|listed| Reverse(listed.weight));
-    let (mut chosen, mut weight) = (Vec::new(), 0);
+    let mut chosen = Vec::new();
+    let mut weight = 0;
     for listed in keys.into_iter().take(WITNESSES_MAX - 1) {
         chosen.push(listed.key);
         weight += u32::from(listed.weight);

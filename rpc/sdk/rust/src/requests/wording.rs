@@ -125,7 +125,8 @@ pub(super) fn summary(
     standing: &Standing,
     labels: &Labels,
 ) -> Result<Vec<String>, Error> {
-    let (payer, count) = (visible(request.payer()), request.references().len());
+    let payer = visible(request.payer());
+    let count = request.references().len();
     let mut lines = vec![if request.is_cancellation() {
         format!("Cancellation of {} of {payer}, for ever.", counted(count, "payment reference"))
     } else {

@@ -7,7 +7,8 @@ use serde_json::Value;
 fn the_table_of_amounts_is_read() {
     let table: Value = serde_json::from_str(include_str!("../../../../../tests/amounts/table.json")).unwrap();
     for row in table["amounts"].as_array().unwrap() {
-        let (text, mut asset) = (row["text"].as_str().unwrap(), Asset::native());
+        let text = row["text"].as_str().unwrap();
+        let mut asset = Asset::native();
         asset.symbol = row["asset"].as_str().unwrap().to_owned();
         asset.decimals = table["decimals"][&asset.symbol].as_u64().unwrap().try_into().unwrap();
         let expected = row["outcome"].as_str().unwrap();

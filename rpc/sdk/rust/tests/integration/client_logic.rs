@@ -134,7 +134,8 @@ async fn an_accepted_payment_that_the_node_has_pruned_is_not_signed_again() {
 async fn a_payment_that_each_call_signs_for_a_given_nonce_is_not_safe_to_repeat() {
     let node = ScriptedNode::start(Script::Pruned("commit_timeout"));
     let client = Client::builder([&node.url]).timeout(Duration::from_secs(5)).build().unwrap();
-    let (account, chain) = (client.account(Arc::new(payer())), client.chain_id().await.unwrap());
+    let account = client.account(Arc::new(payer()));
+    let chain = client.chain_id().await.unwrap();
     let mut sending = Sending::default();
     sending.nonce = Some(Nonce(FIRST_NONCE));
     let sign =

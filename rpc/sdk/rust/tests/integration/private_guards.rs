@@ -67,7 +67,8 @@ fn a_vault_has_one_url_with_tls_or_on_loopback() {
 
 #[tokio::test]
 async fn a_client_refuses_a_private_call_that_its_vault_sends() {
-    let (client, call) = (client(&["https://node.example"]), PrivateStatus::default());
+    let client = client(&["https://node.example"]);
+    let call = PrivateStatus::default();
     assert_eq!(client.ask(&call).await.unwrap_err().kind(), ErrorKind::InvalidInput);
     let vault = client.vault(client.clone()).unwrap();
     assert_eq!(vault.ask(&call).await.unwrap_err().kind(), ErrorKind::Unavailable);
@@ -137,8 +138,8 @@ async fn only_the_identity_key_signs_a_descriptor() {
         serial: 1,
         vaults: List::new(vaults).unwrap(),
     };
-    let (given, sorted) =
-        (descriptor(keys.iter().map(vault).collect()), descriptor(keys.iter().rev().map(vault).collect()));
+    let given = descriptor(keys.iter().map(vault).collect());
+    let sorted = descriptor(keys.iter().rev().map(vault).collect());
     let expected = Instruction::SetVaults { signature: sorted.sign(CHAIN, &keys[0]), descriptor: sorted };
     assert_eq!(sign_vaults(CHAIN, given.clone(), &keys[0]).await.unwrap(), expected.into());
     assert_eq!(sign_vaults(CHAIN, given, &keys[1]).await.unwrap_err().kind(), ErrorKind::InvalidInput);

@@ -85,7 +85,8 @@ fn build(instruction: I) -> Result<Step, Error> {
 
 #[test]
 fn the_builders_of_version_3_agree_with_the_json_form() {
-    let (id, address) = ("ab".repeat(32), format!("0x{}", "cd".repeat(20)));
+    let id = "ab".repeat(32);
+    let address = format!("0x{}", "cd".repeat(20));
     for written in [
         serde_json::json!({ "type": "require_time_before", "time_ms": "2027-03" }),
         serde_json::json!({ "type": "require_time_from", "time_ms": 5 }),
@@ -147,7 +148,8 @@ fn a_changed_byte_is_rejected_or_changes_no_meaning() {
     };
     for name in ["account.proof", "tx.proof"] {
         let original = read(&format!("rpc/verifier/samples/rules-2/{name}")).into_bytes();
-        let (expected, mut rejected) = (meaning(&original).unwrap(), 0);
+        let expected = meaning(&original).unwrap();
+        let mut rejected = 0;
         for _ in 0..changes / 2 {
             let mut changed = original.clone();
             changed[draw(original.len())] =

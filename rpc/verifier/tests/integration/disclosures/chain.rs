@@ -63,7 +63,8 @@ pub(crate) fn members() -> Vec<u8> {
 }
 
 fn card(index: u8, consensus: u16) -> Card {
-    let (identity, network) = (identity(index), key(20 + index));
+    let identity = identity(index);
+    let network = key(20 + index);
     let validator = Validator {
         name: Text::new(format!("bank-{index}")).unwrap(),
         organisation: organisation(index),
@@ -184,19 +185,22 @@ impl Chain {
     pub(crate) fn new() -> Self {
         let account = GenesisAccount { roles: Roles::ALL, ..GenesisAccount::member(actor(), Amount(1_000)) };
         let cards = (0..4).map(|index| card(index, index.into())).collect();
-        let (parameters, time) = (Parameters::default(), TimestampMs(GENESIS_MS));
+        let parameters = Parameters::default();
+        let time = TimestampMs(GENESIS_MS);
         let genesis =
             Genesis::merge(cards, vec![account], parameters, "Private", time).unwrap().by_rules(3).unwrap();
         let directory = tempfile::tempdir().unwrap();
         let opened = LedgerOptions::default().open(directory.path(), &genesis.to_state()).unwrap();
-        let (ledger, reader) = (opened.ledger, opened.reader);
+        let ledger = opened.ledger;
+        let reader = opened.reader;
         let mut chain = Self { genesis, reader, records: records(), ledger, nonce: 0, _directory: directory };
         chain.fill();
         chain
     }
 
     fn fill(&mut self) {
-        let (id, records) = (self.genesis.chain_id(), records());
+        let id = self.genesis.chain_id();
+        let records = records();
         let set_vaults = |member| Instruction::SetVaults {
             descriptor: descriptor(member),
             signature: descriptor(member).sign(id, &identity(member)),
@@ -213,7 +217,8 @@ impl Chain {
         assert_eq!(self.block([0, 1, 0, 5].map(|index| vec![self.put(&records[index], None)]).into()), 1);
         assert_eq!(self.block(vec![vec![self.put(&records[2], Some(records[0].commitment))]]), 0);
 
-        let (collection, commitment) = (invoices().id(), records[1].commitment);
+        let collection = invoices().id();
+        let commitment = records[1].commitment;
         let signatures = self.signed(&ErasureConsent { collection, version: 1, commitment });
         let steps = vec![
             self.put(&records[3], None),
@@ -222,7 +227,8 @@ impl Chain {
         ];
         assert_eq!(self.block(vec![steps]), 0);
 
-        let (card, at) = (card(2, 9), self.ledger.tip().timestamp_ms.next());
+        let card = card(2, 9);
+        let at = self.ledger.tip().timestamp_ms.next();
         let change = SeatChange { leaves: Some(card.validator.identity), card: Some(&card) };
         let change =
             agreed(id, self.genesis.validator_set(), change, at, |_| identity(2), Some(&consensus_key(9)));
@@ -270,7 +276,8 @@ impl Chain {
 
     pub(crate) fn read<C: StateCall>(&self, call: &C, height: u64) -> (Option<C::Value>, Proof) {
         let block = self.reader.block(Height(height)).unwrap().unwrap().certified();
-        let (state, after) = (self.reader.at(Height(height)).unwrap(), (&block.header).into());
+        let state = self.reader.at(Height(height)).unwrap();
+        let after = (&block.header).into();
         let (value, content) = state.prove_read(|state| call.read(state, after)).unwrap();
         (value, Proof { block, content })
     }
@@ -280,7 +287,8 @@ impl Chain {
     pub(crate) fn file<C: StateCall>(&self, call: C, height: u64, disclosure: Option<Disclosure>) -> Value {
         let call = call.proven();
         let (value, proof) = self.read(&call, height);
-        let (height, timestamp_ms) = (proof.block.header.height, proof.block.header.timestamp_ms);
+        let height = proof.block.header.height;
+        let timestamp_ms = proof.block.header.timestamp_ms;
         let answer = match value {
             Some(value) => Ok(json!(StateAnswer {
                 value,

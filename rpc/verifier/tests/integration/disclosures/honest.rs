@@ -28,7 +28,8 @@ fn column(records: &Value, pointer: &str) -> Value {
 
 #[test]
 fn the_public_state_is_proven_and_so_is_its_absence() {
-    let (chain, id) = (Chain::new(), invoices().id());
+    let chain = Chain::new();
+    let id = invoices().id();
     let commitment = |index: usize| chain.records[index].commitment;
     let files = [
         chain.file(VaultsOf::new(organisation(BUYER)), TIP, None),
@@ -83,7 +84,8 @@ fn a_disclosure_shows_the_chosen_fields_and_contains_nothing_of_the_others() {
     assert_eq!([&transaction["height"], &transaction["ended"]], [&json!(2), &json!(0)]);
     assert_eq!(value["disclosure"]["complete"], false);
 
-    let (text, seed) = (file.to_string(), "65".repeat(32));
+    let text = file.to_string();
+    let seed = "65".repeat(32);
     for secret in ["margin", "concealed", "Müller", &seed] {
         assert!(!text.contains(secret), "{secret}");
     }
@@ -157,7 +159,8 @@ fn a_disclosure_may_be_larger_than_other_proofs_up_to_its_own_limit() {
 #[test]
 #[ignore = "manual: commits 40,000 records, which takes minutes"]
 fn a_collection_of_40_000_records_fits_into_one_file() {
-    let (mut chain, id) = (Chain::new(), quotes().id());
+    let mut chain = Chain::new();
+    let id = quotes().id();
     let record = |number: u32| {
         let mut seed = [0; 32];
         seed[..4].copy_from_slice(&number.to_le_bytes());
@@ -169,8 +172,10 @@ fn a_collection_of_40_000_records_fits_into_one_file() {
             block.chunks(50).map(|steps| steps.iter().map(|record| chain.put(record, None)).collect());
         assert_eq!(chain.block_after(1_000, steps.collect()), 0);
     }
-    let (height, first) = (chain.reader.tip().height.0, CollectionRecords::new(id, None, None));
-    let (mut next, mut pages) = (chain.read(&first, height).0.unwrap().next, Vec::new());
+    let height = chain.reader.tip().height.0;
+    let first = CollectionRecords::new(id, None, None);
+    let mut next = chain.read(&first, height).0.unwrap().next;
+    let mut pages = Vec::new();
     while next.is_some() {
         let (page, proof) = chain.read(&CollectionRecords::new(id, next, Some(COLLECTION_PAGE_MAX)), height);
         next = page.unwrap().next;

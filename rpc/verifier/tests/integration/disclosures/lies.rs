@@ -97,7 +97,8 @@ pub(crate) fn about_lists(chain: &Chain) -> Vec<Lie> {
 }
 
 fn about_structure(chain: &Chain) -> Vec<Lie> {
-    let (id, first) = (invoices().id(), chain.records[0].commitment);
+    let id = invoices().id();
+    let first = chain.records[0].commitment;
     let open = |index: usize| chain.records[index].open(&["amount"]);
     let list = |records: Vec<OpenedRecord>| chain.of_invoices(4, vec![chain.page(2, 3, 4)], records);
     let single = |pages, records, height| {
@@ -191,7 +192,9 @@ fn changes(value: &Value) -> Vec<Value> {
 fn a_change_to_any_part_is_rejected_or_proves_nothing_new() {
     let chain = Chain::new();
     for file in [chain.invoice_with_receipts(), chain.all_invoices()] {
-        let (truth, mut places, mut rejected) = (chain.verify(&file), Vec::new(), 0);
+        let truth = chain.verify(&file);
+        let mut places = Vec::new();
+        let mut rejected = 0;
         assert_eq!(truth["valid"], true, "{truth}");
         pointers(&file, String::new(), &mut places);
         // The tests of other proofs cover the validator set changes.

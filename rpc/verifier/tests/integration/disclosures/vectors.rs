@@ -19,10 +19,12 @@ fn hex(bytes: &[u8]) -> String {
 
 fn record(record: &Record) -> Value {
     let opening = record.contents.open(|_| true).unwrap();
-    let (mut fields, mut leaves) = (Vec::new(), Vec::new());
+    let mut fields = Vec::new();
+    let mut leaves = Vec::new();
     for opened in opening.fields.iter() {
         let leaf = hash(Domain::PrivateField, &(opened.salt, &opened.field));
-        let (name, value) = (&opened.field.name, &opened.field.value);
+        let name = &opened.field.name;
+        let value = &opened.field.value;
         fields
             .push(json!({ "name": name, "value": value, "salt": Digest(opened.salt), "leaf": Digest(leaf) }));
         leaves.push(leaf);
@@ -52,7 +54,8 @@ fn signed_parts(chain: &Chain) -> Value {
     let id = chain.genesis.chain_id();
     let descriptors = [SELLER, BUYER].map(|member| {
         let fields = descriptor(member);
-        let (message, signature) = (signed_bytes(Domain::Vaults, id, &fields), fields.sign(id, &identity(member)));
+        let message = signed_bytes(Domain::Vaults, id, &fields);
+        let signature = fields.sign(id, &identity(member));
         json!({ "fields": fields, "bytes": Hexed(&fields), "signed_bytes": hex(&message), "signature": signature })
     });
     let terms = [invoices(), quotes()].map(|terms| {
@@ -80,7 +83,8 @@ fn signed_parts(chain: &Chain) -> Value {
 }
 
 fn entries(chain: &Chain) -> Value {
-    let (id, records) = (invoices().id(), &chain.records);
+    let id = invoices().id();
+    let records = &chain.records;
     let mut keys =
         vec![StateKey::Vaults(organisation(SELLER)), StateKey::Collection(id), StateKey::CollectionHead(id)];
     keys.extend(
@@ -119,7 +123,8 @@ fn disclosures(chain: &Chain) -> Value {
 #[test]
 fn the_published_vectors_are_what_the_code_produces() {
     let chain = Chain::new();
-    let (mut instructions, mut events) = (Vec::new(), Vec::new());
+    let mut instructions = Vec::new();
+    let mut events = Vec::new();
     for block in [1, 3, 4].map(|height| chain.reader.block(Height(height)).unwrap().unwrap()) {
         let steps = block.block.transactions[0].body().instructions.iter();
         instructions.extend(steps.map(|step| json!({ "step": step, "bytes": Hexed(step) })));

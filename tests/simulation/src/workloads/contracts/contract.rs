@@ -60,7 +60,8 @@ impl Storage {
                 let Some(write) = writes.iter().find(|write| Some(&*write.input()) == input) else {
                     continue;
                 };
-                let (output, receipt) = (&*write.call.output, &committed.receipt);
+                let output = &*write.call.output;
+                let receipt = &committed.receipt;
                 let expected =
                     if write.reverts { (Outcome::Failed, Some(output)) } else { (Outcome::Success, None) };
                 if (receipt.status, revert_data(receipt)) != expected {

@@ -70,7 +70,8 @@ impl Activity for Contracts {
 
     fn run(&self, world: &World) -> Result<Record> {
         let random = &mut world.random(Self::NAME);
-        let (examples, mut record) = (precompiles::examples()?, Record::default());
+        let examples = precompiles::examples()?;
+        let mut record = Record::default();
         block_on(async {
             let client = world.sdk(random).build()?;
             let account = client.account(Arc::new(key(ACCOUNT)));
@@ -97,7 +98,8 @@ impl Activity for Contracts {
                 tokio::time::sleep(world.shorten(random.below(self.longest_pause_ms))).await;
                 let height =
                     if random.chance(0.5) { latest } else { Height(random.between(deployed.0, latest.0)) };
-                let (node, slot) = (random.pick(&world.nodes()), random.index(SLOTS));
+                let node = random.pick(&world.nodes());
+                let slot = random.index(SLOTS);
                 record.reads.extend(read(random, node, height, slot));
             }
             Ok(record)
@@ -161,7 +163,9 @@ fn send_from_wallet(node: &Node, write: &Write) -> Result {
 
 /// Reads a slot with a random method.
 fn read(random: &mut Random, node: &Node, height: Height, slot: usize) -> Result<Read> {
-    let (address, word, number) = (contract::address(), Word::from(slot as u128), format!("{:#x}", height.0));
+    let address = contract::address();
+    let word = Word::from(slot as u128);
+    let number = format!("{:#x}", height.0);
     let native = |method, params| ask::<Value>(node, method, &params, Needs::States(height));
     let method = random.pick(&["contract_storage", "contract_read", "eth_getStorageAt", "eth_call"]);
     let value = match method {

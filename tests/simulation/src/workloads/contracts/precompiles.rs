@@ -56,8 +56,10 @@ pub(super) struct Example {
 
 /// Returns an example for every precompile except [`IDENTITY`].
 pub(super) fn examples() -> Result<Vec<Example>> {
-    let (g1, g2) = (field_elements(G1)?, field_elements(G2)?);
-    let (bn, bn_double) = (words(&[1, 2]), hex::decode(BN_DOUBLE)?);
+    let g1 = field_elements(G1)?;
+    let g2 = field_elements(G2)?;
+    let bn = words(&[1, 2]);
+    let bn_double = hex::decode(BN_DOUBLE)?;
     // The point at infinity consists of zeros, and adding a multiple of it changes nothing.
     let sum = |point: &[u8]| [point, &vec![0; point.len()]].concat();
     let products = |point: &[u8]| [point, &words(&[1]), &vec![0; point.len()], &words(&[7])].concat();
@@ -80,7 +82,8 @@ pub(super) fn examples() -> Result<Vec<Example>> {
         (0x10, field_elements(&MAP_TO_G1[..1])?, field_elements(&MAP_TO_G1[1..])?),
         (0x11, field_elements(&MAP_TO_G2[..2])?, field_elements(&MAP_TO_G2[2..])?),
     ];
-    let (hash, one) = (Word::keccak(&abc), Word::from(1).0);
+    let hash = Word::keccak(&abc);
+    let one = Word::from(1).0;
     let key = Secp256k1Key::from_bytes(&one).ok_or("1 is no secp256k1 key")?;
     let (r, s, parity) = key.sign(hash);
     let v = Word::from(27 + u128::from(parity));

@@ -76,7 +76,8 @@ impl ChangeLog {
         let Progress { first_needed, pass, .. } = &log.progress;
         let is_passed =
             |key: &Key, row| pass.as_ref().is_some_and(|pass| row < pass.first_row && **key < *pass.cursor);
-        let (start, mut changes) = (first_needed.to_be_bytes(), Changes::new());
+        let start = first_needed.to_be_bytes();
+        let mut changes = Changes::new();
         let mut needed = layers.scan(Layer::Log, &start);
         for number in *first_needed..log.rows.end {
             let wanted = number.to_be_bytes();
@@ -113,7 +114,8 @@ impl ChangeLog {
         if self.pending.is_empty() {
             return Ok(());
         }
-        let (key, row) = (self.rows.end.to_be_bytes(), [&encode(&self.progress)[..], &self.pending].concat());
+        let key = self.rows.end.to_be_bytes();
+        let row = [&encode(&self.progress)[..], &self.pending].concat();
         layers.put(Layer::Log, &key, Some(seal(Table::State, &key, &row)))?;
         self.rows.end += 1;
         self.pending.clear();

@@ -22,7 +22,8 @@ pub(super) fn entries(
     first: &[u8],
     last: &[u8],
 ) -> impl Iterator<Item = Result<Pair, StoreError>> {
-    let (mut pages, mut from) = (layers.scan(Layer::Pages, first), first.to_vec());
+    let mut pages = layers.scan(Layer::Pages, first);
+    let mut from = first.to_vec();
     let pages = std::iter::from_fn(move || {
         let row = (*from <= *last).then(|| pages.next())??;
         Some(row.and_then(|(key, sealed)| {
@@ -119,7 +120,9 @@ fn write(layers: &impl Layers, key: &[u8], entries: &[Entry<'_>]) -> Result<(), 
     let put = |key: &[u8], entries: &[Entry<'_>]| {
         layers.put(Layer::Pages, key, Some(seal(Table::State, key, &encode(&entries)))).map(drop)
     };
-    let (mut from, mut bytes, mut left) = (0, 0, entries.iter().map(size).sum::<usize>());
+    let mut from = 0;
+    let mut bytes = 0;
+    let mut left = entries.iter().map(size).sum::<usize>();
     for (at, entry) in entries.iter().enumerate() {
         (bytes, left) = (bytes + size(entry), left - size(entry));
         let is_beside_large = entries.get(at + 1).is_some_and(|next| is_large(entry) || is_large(next));

@@ -129,7 +129,8 @@ fn who_may_not_make_an_issuer_takes_none_over() {
 
 #[test]
 fn who_froze_an_account_or_stands_above_thaws_it() {
-    let (frozen, active) = (AccountStatus::Frozen, AccountStatus::Active);
+    let frozen = AccountStatus::Frozen;
+    let active = AccountStatus::Active;
     let outcomes = both(|chain| {
         chain.act(1, pay(TELLER, 1)).unwrap();
         chain.act(TELLER, pay(1, 1)).unwrap();

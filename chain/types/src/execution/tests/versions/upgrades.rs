@@ -21,7 +21,8 @@ fn r51_a_quorum_of_the_validators_moves_a_chain_to_the_next_rules() {
     let step = set(approvals(&decision, 0..3, 500));
     let beside = chain.made(1, vec![step.clone().into(), pay(2, 1).into()], &[1]);
     assert_eq!(chain.refused(beside), InvalidTransaction::Undecided(DecisionError::NotAlone));
-    let (decided, other) = (by(&chain, 1..4), chain.made(2, vec![pay(1, 1).into()], &[2]));
+    let decided = by(&chain, 1..4);
+    let other = chain.made(2, vec![pay(1, 1).into()], &[2]);
     let crowded = chain.block(vec![other, decided.clone()]);
     assert!(validate_with(&chain.state, &chain.parameters, &crowded).is_err());
     assert_eq!(outcome(&chain.commit(vec![decided])[0]), Ok(()));

@@ -110,7 +110,8 @@ fn lengths_and_order_of_strangers_are_bounded() {
 fn proofs_stay_short() {
     let content = content(100_000);
     let tree = loaded(&content);
-    let (mut longest, mut deepest) = (0, 0);
+    let mut longest = 0;
+    let mut deepest = 0;
     for key in content
         .keys()
         .step_by(37)

@@ -95,7 +95,8 @@ fn a_leaf_an_inner_node_and_nothing_never_share_a_digest() {
 
 #[test]
 fn a_build_refuses_keys_out_of_order() {
-    let (a, b) = (ground(0, 1), ground(0, 2));
+    let a = ground(0, 1);
+    let b = ground(0, 2);
     let value = ValueHash([0; 32]);
     for keys in [vec![b, a], vec![a, b, b], vec![a, a]] {
         let refused = Tree::build(keys.into_iter().map(|key| (key, value)));

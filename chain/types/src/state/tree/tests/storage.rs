@@ -177,7 +177,9 @@ fn evicting_in_place_copies_only_what_another_version_shares() {
     let mut changed: Vec<_> = keys(&more).collect();
     changed.sort_unstable();
     let mut own = updated(&Tree::build(pairs(&store.0)).unwrap(), &store, more.iter().copied()).unwrap();
-    let (mut other, place, loaded) = (own.clone(), root(&own), loaded_leaves(&own.root));
+    let mut other = own.clone();
+    let place = root(&own);
+    let loaded = loaded_leaves(&own.root);
     other.evict_own(&changed);
     assert_eq!((loaded_leaves(&other.root), loaded_leaves(&own.root)), (0, loaded));
     own.evict_own(&changed);

@@ -47,7 +47,8 @@ fn sent(account: u8, nonce: u64, instruction: Instruction) -> Transaction {
 }
 
 fn ordinary(account: u8, nonce: u64) -> Transaction {
-    let (key, value) = (Bytes::new(vec![1]).unwrap(), Bytes::new(vec![2]).unwrap());
+    let key = Bytes::new(vec![1]).unwrap();
+    let value = Bytes::new(vec![2]).unwrap();
     sent(account, nonce, Instruction::PutData { namespace: id(account), key, value })
 }
 
@@ -71,7 +72,8 @@ impl Primary {
     }
 
     fn with(block_executor: Arc<dyn BlockExecutor>) -> Self {
-        let (validators, directory) = (validator_set(4), tempfile::tempdir().unwrap());
+        let validators = validator_set(4);
+        let directory = tempfile::tempdir().unwrap();
         let account = |number| (StateKey::Account(id(number)), StateValue::Account(Account::default()));
         let said = Received::new(PeerSaid {
             at_ms: now(),
@@ -90,7 +92,8 @@ impl Primary {
 
     /// Requests a batch for a block dated `clock`, checks it as a backup would, and commits it unless it is empty.
     fn propose(&mut self, clock: TimestampMs) -> Vec<Transaction> {
-        let (request, tip) = (self.node.request(clock), self.node.executor.ledger.tip_state());
+        let request = self.node.request(clock);
+        let tip = self.node.executor.ledger.tip_state();
         let batch = self.node.batch(request);
         if !batch.is_empty() {
             let block = draft(&batch, request, &tip, clock.max(tip.block().timestamp_ms.next())).unwrap();
@@ -108,8 +111,10 @@ impl Primary {
 
 #[test]
 fn a_rotation_whose_signature_has_expired_by_the_time_of_the_block_is_not_proposed() {
-    let (mut primary, signed) = (Primary::new(), now());
-    let (expiring, payment) = (sent(1, 0, rotation(0, signed)), ordinary(2, 0));
+    let mut primary = Primary::new();
+    let signed = now();
+    let expiring = sent(1, 0, rotation(0, signed));
+    let payment = ordinary(2, 0);
     primary.insert(&expiring).unwrap();
     primary.insert(&payment).unwrap();
     SimulatedClock::current().advance(PRESENCE_MS as i64);
@@ -121,7 +126,8 @@ fn a_governance_proposal_that_expires_below_the_height_of_the_block_is_not_propo
     let mut primary = Primary::new();
     let body = TransactionBody { valid_until: Height(1), ..body(1, 0, name_admin(id(9), now())) };
     primary.insert(&Transaction::sign(body, CHAIN, &[&key(1)]).unwrap()).unwrap();
-    let (request, mempool) = (primary.node.request(now()), &primary.node.mempool);
+    let request = primary.node.request(now());
+    let mempool = &primary.node.mempool;
     let next = |height| {
         mempool.next_decision(BatchRequest { height: Height(height), ..request }, &mempool.tip, now())
     };
@@ -130,7 +136,8 @@ fn a_governance_proposal_that_expires_below_the_height_of_the_block_is_not_propo
 
 #[test]
 fn governance_proposals_and_other_transactions_take_turns() {
-    let (mut primary, start) = (Primary::new(), now().0);
+    let mut primary = Primary::new();
+    let start = now().0;
     // Each set of approvals is dated after the block that applies the one before it.
     for account in 1..=3 {
         let signed = TimestampMs(start + 10 * u64::from(account));
@@ -157,7 +164,8 @@ fn a_flood_of_rotations_takes_few_places_and_leaves_room_for_other_proposals() {
 
 #[test]
 fn approvals_that_are_dated_ahead_wait_for_their_time_and_apply_once() {
-    let (mut primary, signed) = (Primary::new(), TimestampMs(now().0 + 30_000));
+    let mut primary = Primary::new();
+    let signed = TimestampMs(now().0 + 30_000);
     let naming = name_admin(id(9), signed);
     primary.insert(&sent(1, 0, naming.clone())).unwrap();
     assert!(!primary.node.mempool.waiting().any && primary.node.mempool.early_since.is_some());
@@ -169,7 +177,8 @@ fn approvals_that_are_dated_ahead_wait_for_their_time_and_apply_once() {
 
 #[test]
 fn no_primary_is_suspected_for_a_rotation_that_is_about_to_expire() {
-    let (mut primary, signed) = (Primary::new(), now());
+    let mut primary = Primary::new();
+    let signed = now();
     primary.insert(&sent(1, 0, rotation(0, signed))).unwrap();
     assert!(primary.node.mempool.waiting().oldest.is_some());
     SimulatedClock::current().advance(PRESENCE_MS as i64 - 9_000);
@@ -180,7 +189,8 @@ fn no_primary_is_suspected_for_a_rotation_that_is_about_to_expire() {
 
 #[test]
 fn copies_with_approvals_that_are_dated_ahead_give_way() {
-    let (mut primary, later) = (Primary::new(), TimestampMs(now().0 + 50_000));
+    let mut primary = Primary::new();
+    let later = TimestampMs(now().0 + 50_000);
     for account in (1..).take(COPIES_MAX) {
         primary.insert(&sent(account, 0, name_admin(id(9), later))).unwrap();
     }

@@ -37,13 +37,18 @@ fn sent(from: u32, nonce: u64, instruction: Instruction) -> Transaction {
 }
 
 fn call(from: u32, nonce: u64, gas: u64) -> Transaction {
-    let (address, value, input) = (Address([1; 20]), Amount(0), Bytes::default());
-    sent(from, nonce, Instruction::CallContract { address, value, gas, input })
+    let address = Address([1; 20]);
+    let value = Amount(0);
+    sent(from, nonce, Instruction::CallContract { address, value, gas, input: Bytes::default() })
 }
 
 fn payment(from: u32, nonce: u64) -> Transaction {
-    let (asset, amount, memo) = (AssetId::NATIVE, Amount(1), Bytes::default());
-    sent(from, nonce, Instruction::Transfer { to: id(THIRD), asset, amount, memo })
+    let amount = Amount(1);
+    sent(
+        from,
+        nonce,
+        Instruction::Transfer { to: id(THIRD), asset: AssetId::NATIVE, amount, memo: Bytes::default() },
+    )
 }
 
 fn freeze(nonce: u64, account: u32) -> Transaction {
@@ -126,7 +131,8 @@ impl Primary {
 fn r38_a_flood_from_3000_accounts_delays_no_payment_and_leaves_others_their_share_of_work() {
     let mut primary = Primary::flooded();
     (0..200).for_each(|nonce| primary.insert(call(THIRD, nonce, 2_000_000)));
-    let (rules, mut all) = (primary.node.mempool.tip.rules().unwrap(), Vec::new());
+    let rules = primary.node.mempool.tip.rules().unwrap();
+    let mut all = Vec::new();
     for nonce in 0..4 {
         primary.insert(payment(PAYER, nonce));
         primary.insert(freeze(nonce, FLOOD.end - 1));
@@ -162,7 +168,8 @@ fn above_the_memory_budget_an_organisation_uses_up_only_its_own_allowance() {
     let mut primary = Primary::new();
     let above_budget = primary.node.mempool.above_budget();
     let value = |from, nonce| {
-        let (key, value) = (Bytes::new(vec![1]).unwrap(), Bytes::new(vec![2; 16_000]).unwrap());
+        let key = Bytes::new(vec![1]).unwrap();
+        let value = Bytes::new(vec![2; 16_000]).unwrap();
         sent(from, nonce, Instruction::PutData { namespace: id(from), key, value })
     };
     above_budget.send_replace(true);
@@ -232,10 +239,12 @@ fn v6_the_largest_setting_passes_a_flood_without_priority() {
 #[test]
 fn r41_a_valid_transaction_is_overdue_even_if_the_write_throttle_holds_it_back() {
     let mut primary = Primary::new();
-    let (held, frozen) = (call(THIRD, 0, 9_000_000), payment(FLOOD.start, 1));
+    let held = call(THIRD, 0, 9_000_000);
+    let frozen = payment(FLOOD.start, 1);
     primary.insert(frozen);
     primary.node.commit(next_block(&primary.node.executor.ledger, vec![freeze(0, FLOOD.start)]));
-    let (mempool, began) = (&mut primary.node.mempool, jobs::pool_time().0);
+    let mempool = &mut primary.node.mempool;
+    let began = jobs::pool_time().0;
     assert_eq!(mempool.overdue(TimestampMs(began + 10_000)), None, "an invalid one is not");
     mempool.insert_one(held.clone()).unwrap();
     let writes = next_block(&primary.node.executor.ledger, vec![call(PAYER, 0, 9_000_000); 4]);

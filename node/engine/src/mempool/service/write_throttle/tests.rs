@@ -49,7 +49,8 @@ fn genesis() -> GenesisState {
     let entries =
         (0..2 * INSTRUCTIONS_MAX).map(|number| (StateKey::Data(owner, name(number)), entry.clone()));
     let account = (StateKey::Account(owner), StateValue::Account(Account::default()));
-    let (set, parameters) = (validator_set(4), Parameters::default());
+    let set = validator_set(4);
+    let parameters = Parameters::default();
     GenesisState::new(CHAIN, TimestampMs(1), set, parameters, entries.chain([account]).collect())
 }
 
@@ -144,7 +145,8 @@ fn r06_a_fresh_block_that_is_too_heavy_is_not_prepared() {
 
 #[test]
 fn the_bucket_fills_with_time_and_no_further() {
-    let (start, second) = (Instant::now(), Duration::from_secs(1));
+    let start = Instant::now();
+    let second = Duration::from_secs(1);
     let mut bucket = Bucket { spent: 0, at: start };
     bucket.spend(start, 3 * EXCESS_PER_SECOND);
     assert_eq!(bucket.spent(start + second), 2 * EXCESS_PER_SECOND);

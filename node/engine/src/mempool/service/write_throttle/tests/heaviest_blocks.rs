@@ -56,7 +56,8 @@ static KEYS: LazyLock<List<AccountKey, 0, ACCOUNT_KEYS_MAX>> = LazyLock::new(|| 
 /// Returns a genesis state in which the client has every permission and owns everything.
 fn rich() -> GenesisState {
     let owner: AccountId = client().public().into();
-    let (plenty, name) = (Amount(1 << 100), Text::new("n".repeat(64)).unwrap());
+    let plenty = Amount(1 << 100);
+    let name = Text::new("n".repeat(64)).unwrap();
     let first = Account { balance: plenty, roles: Roles::ALL, holdings: 1, ..Account::default() };
     let rules = AssetRules { mint: true, burn: true, freeze: true };
     let made = Asset {
@@ -89,7 +90,10 @@ fn rich() -> GenesisState {
 /// Returns instruction number `number` of the given kind, or `None` if `kind` is past the last one.
 fn instruction(kind: usize, number: usize) -> Option<Instruction> {
     let own: AccountId = client().public().into();
-    let (to, key, memo, asset) = (account(number), entry_name(number), Bytes::default(), asset());
+    let to = account(number);
+    let key = entry_name(number);
+    let memo = Bytes::default();
+    let asset = asset();
     // Only a valid public key can be registered.
     let new = |kind| SecretKey::from_seed(&id(kind, number)).public().0;
     Some(match kind {

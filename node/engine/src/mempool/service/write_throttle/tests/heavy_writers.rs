@@ -29,7 +29,9 @@ fn call(seed: u8, gas: u64) -> Transaction {
 
 fn logged(transaction: &Transaction, bytes: usize) -> Receipt {
     let log = Log::new(Address([1; 20]), List::default(), Bytes::new(vec![0; bytes]).unwrap());
-    let (logs, contracts, balances) = (List::new(vec![log]).unwrap(), List::default(), List::default());
+    let logs = List::new(vec![log]).unwrap();
+    let contracts = List::default();
+    let balances = List::default();
     let events =
         List::new(vec![Event::ContractRan { gas_used: 1, created: None, contracts, logs, balances }])
             .unwrap();
@@ -38,7 +40,9 @@ fn logged(transaction: &Transaction, bytes: usize) -> Receipt {
 
 #[test]
 fn a_heavy_writer_leaves_enough_for_the_highest_gas_limit() {
-    let (mut pace, heavy, light) = (WriteThrottle::new(), call(1, 360_000), call(2, TRANSACTION_GAS_MAX));
+    let mut pace = WriteThrottle::new();
+    let heavy = call(1, 360_000);
+    let light = call(2, TRANSACTION_GAS_MAX);
     pace.find_heavy_writers(
         &Empty,
         &[heavy.clone(), light.clone()],
