@@ -130,7 +130,7 @@ def bad_files_hide_nothing(office: Office) -> None:
     os.mkfifo(board / f"{good}.pipe.json")
     (board / f"{'2' * 64}.link.json").symlink_to("missing")
     (board / "desktop.ini").write_text("")
-    shutil.copy(Path(__file__).parents[2] / "rpc/inbox/src/tests/request.json", office.directory / "foreign.json")
+    shutil.copy(Path(__file__).parents[2] / "node/apps/inbox/src/tests/request.json", office.directory / "foreign.json")
     foreign = (office.directory / "foreign.json").read_bytes()
     status, posted = call(office, "POST", "/board", foreign)
     assert status == 200, posted

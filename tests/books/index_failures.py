@@ -78,7 +78,7 @@ def check_false_blocks(net: Devnet, database: Database, port: int) -> None:
         assert indexed_height(database) == height - 1
 
 
-POSTINGS_OF_VERSION_2 = (Path(__file__).parents[2] / "rpc/index/migrations/0002_postings.sql").read_text()
+POSTINGS_OF_VERSION_2 = (Path(__file__).parents[2] / "node/apps/index/migrations/0002_postings.sql").read_text()
 UNDO_VERSION_6 = (
     f"DROP VIEW postings; {POSTINGS_OF_VERSION_2} DROP INDEX movements_by_reference; ALTER TABLE movements DROP COLUMN reference; "
     "DELETE FROM quorate_migrations WHERE version = 7; DROP VIEW account_names; "

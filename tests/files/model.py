@@ -29,7 +29,7 @@ MEMBERS = 3
 ACTIONS_PER_ROUND = 150
 PROTOCOLS = ["fuse", "webdav", "nfs"]
 FAILURES = ["kill relay", "cut relay", "kill validator", "pause validator", "pause quorum"]
-#: The faults of earlier releases that a debug build can put back. See `rpc/files/src/faults.rs`.
+#: The faults of earlier releases that a debug build can put back. See `node/apps/files/src/faults.rs`.
 FAULTS = ["listings", "moves", "conflicts", "renames", "appends"]
 #: This is short, so that writes time out and their outcome is unknown.
 PATIENCE_SECONDS = 2

@@ -45,7 +45,7 @@ tests/sdk/java.sh "$work"
 
 echo "== Scripts of the inbox and the explorer"
 tools=$PWD/rpc/sdk/typescript
-for directory in rpc/inbox/page rpc/explorer/assets/views tests/browser; do
+for directory in node/apps/inbox/page rpc/explorer/assets/views tests/browser; do
     (
         cd "$directory"
         "$tools/node_modules/.bin/eslint" --config "$tools/eslint.config.js" .

@@ -118,7 +118,7 @@ const WITH_SPLIT_TYPES: [&str; 13] = [
     "rpc",
     "rpc/abi",
     "rpc/ethereum",
-    "rpc/files",
+    "node/apps/files",
     "rpc/history",
     "rpc/sdk/keys",
     "rpc/types",

@@ -17,7 +17,7 @@ const STYLE: &str = "text/css; charset=utf-8";
 /// The path, the content type and the content of each file.
 static FILES: [(&str, &str, &[u8]); 12] = [
     ("/", "text/html; charset=utf-8", include_bytes!("../page/index.html")),
-    ("/style.css", STYLE, include_bytes!("../../explorer/assets/style.css")),
+    ("/style.css", STYLE, include_bytes!("../../../../rpc/explorer/assets/style.css")),
     ("/inbox.css", STYLE, include_bytes!("../page/inbox.css")),
     ("/board.js", SCRIPT, include_bytes!("../page/board.js")),
     ("/cards.js", SCRIPT, include_bytes!("../page/cards.js")),
@@ -27,7 +27,7 @@ static FILES: [(&str, &str, &[u8]); 12] = [
     ("/main.js", SCRIPT, include_bytes!("../page/main.js")),
     ("/queue.js", SCRIPT, include_bytes!("../page/queue.js")),
     ("/signers.js", SCRIPT, include_bytes!("../page/signers.js")),
-    ("/core.wasm", "application/wasm", include_bytes!("../../sdk/python/src/quorate/core.wasm")),
+    ("/core.wasm", "application/wasm", include_bytes!("../../../../rpc/sdk/python/src/quorate/core.wasm")),
 ];
 
 /// Returns the routes of the page's static files. They need no token, because they are the same on every server.
