@@ -1,34 +1,244 @@
-//! A facade that exports the chain's crates under one name.
+//! Validates and executes the blocks of a Quorate chain. `quorate-types` defines the data that this crate works on.
 //!
-//! This crate is internal to Quorate and has no stable API, except for the items that the examples of `quorate-consensus` use.
+//! [`Admission`] checks whether transactions can be included in a block, and [`validate_block`] checks a whole block
+//! against the state after its parent. [`execute_block`] applies a valid block and returns the state changes and the
+//! receipts. Every node must compute the same result, so the crate does not read the clock or the disk.
 //!
-//! ```text
-//!  quorate-types      ids, keys, transactions, certificates, state, execution, proofs: no disk, no clock
-//!    ├──► quorate-mempool    transactions that wait for a block
-//!    └──► quorate-journal    an append-only log that survives a loss of power
-//!           └──► quorate-ledger    journal (the truth) and sled (state, indexes)
-//! ```
+//! Every transaction in a valid block uses up its nonce and its work units. If one of its instructions fails,
+//! none of them takes effect, and the receipt names the failed instruction and the reason.
 //!
-//! A transaction arrives as bytes ([`transaction`]), waits in the [`mempool`], is ordered into a [`block`],
-//! is executed ([`execution`]) on a version of the [`state`], and is made durable by the [`ledger`]. A
-//! [`certificate`] proves a block and its result to anyone who knows the [`validator`] set. A [`proof`]
-//! extends that to a transaction, a receipt or a state entry.
-//!
-//! Without the feature `ledger`, the crate has only what a verifier needs. It then uses no disk and no
-//! randomness, and also compiles for browsers.
+//! `dispatch.rs` passes each instruction to the module of its subject, which changes the draft of the next state in
+//! `pending_state.rs`. [`Rules`] holds the costs and switches of each protocol version, and [`RIGHTS`] lists the permissions.
 
-#[cfg(feature = "ledger")]
-pub use quorate_ledger as ledger;
-#[cfg(feature = "ledger")]
-pub use quorate_mempool as mempool;
-pub use quorate_types::{
-    block, certificate, codec, crypto, decision, execution, ids, instruction, limits, merkle, parameters,
-    proof, quorum, receipt, rejection, state, text, transaction, validator,
-};
+// Protocol rule R6.
 
-pub use quorate_types::{
-    AccountId, Amount, AssetId, Block, BlockHash, BlockResult, CertifiedHeader, ChainId, CommitCertificate,
-    Digest, Epoch, Header, Height, Instruction, Nonce, OrganisationId, PreparedCertificate, PublicKey,
-    ResultHash, ShortId, Signature, StateRoot, Step, TimestampMs, Transaction, TransactionBody,
-    TransactionId, ValidatorIndex, ValidatorSet, View,
-};
+mod accounts;
+mod admins;
+mod asset_changes;
+mod assets;
+mod block_gas;
+mod block_validation;
+mod consent;
+mod contract_steps;
+mod controls;
+mod data;
+mod dispatch;
+mod engine;
+pub mod fixture;
+mod governance_proposals;
+mod links;
+mod native_calls;
+mod pending_state;
+mod permission;
+mod policy;
+mod private_steps;
+mod registry_calls;
+mod service_calls;
+mod slots;
+mod transaction_validation;
+mod wallets;
+mod write_accounting;
+mod write_back;
+
+pub use block_validation::validate_block;
+pub use contract_steps::check_effects;
+pub use engine::{AccountChange, Call, ContractEngine, Effects, Environment, Run, RunResult};
+pub use native_calls::simulate_native_call;
+pub use permission::{Act, RIGHTS, Right, Who};
+pub use policy::{check_policy, earliest_block_time};
+pub use service_calls::check_operations;
+pub use transaction_validation::Admission;
+pub use write_accounting::{EXCESS_MAX, WRITTEN_PER_BYTE, excess};
+
+use dispatch::execute_step;
+use pending_state::{Draft, Outcome, Stop};
+use quorate_types::block::Block;
+use quorate_types::codec::List;
+use quorate_types::execution::Executed;
+use quorate_types::ids::AccountId;
+use quorate_types::parameters::Parameters;
+use quorate_types::receipt::{ExecutionError, Receipt, ReceiptStatus};
+use quorate_types::rules::{Rules, refundable_work};
+use quorate_types::state::{StateError, StateReader};
+use quorate_types::transaction::Transaction;
+
+/// Executes a valid block on the state after its parent. The same inputs give the same output on every
+/// machine.
+///
+/// # Errors
+/// Fails if the state cannot be read, or if this release does not support the block's protocol version. A
+/// failed transaction is not an error, and is reported in its receipt. This function has no EVM, so it also fails
+/// for a block that calls a contract, and on a chain with a service. Use `execute_block_with` for those. Steps for private data and settings need a state that
+/// implements [`StateReader::chain_id`].
+pub fn execute_block<R: StateReader>(
+    parent_state: &R,
+    parameters: &Parameters,
+    block: &Block,
+) -> Result<Executed, StateError> {
+    execute_draft(draft_of(parent_state, parameters, block)?, block)
+}
+
+/// Executes a valid block as [`execute_block`] does, and runs its contract calls on `engine`.
+///
+/// # Errors
+/// Fails if the state cannot be read, if this release does not support the block's protocol version, or if the engine lacks the
+/// chain's service.
+pub fn execute_block_with<R: StateReader>(
+    engine: &dyn ContractEngine,
+    parent_state: &R,
+    parameters: &Parameters,
+    block: &Block,
+) -> Result<Executed, StateError> {
+    let mut draft = draft_of(parent_state, parameters, block)?;
+    draft.contracts.engine = Some(engine);
+    execute_draft(draft, block)
+}
+
+fn draft_of<'a, R: StateReader>(
+    parent_state: &'a R,
+    parameters: &'a Parameters,
+    block: &Block,
+) -> Result<Draft<'a, R>, StateError> {
+    let header = &block.header;
+    let count = block.transactions.len();
+    let rules = Rules::known(header.version)?;
+    Draft::new(parent_state, rules, parameters, header.height, header.timestamp_ms, count)
+}
+
+fn execute_draft<R: StateReader>(mut draft: Draft<'_, R>, block: &Block) -> Result<Executed, StateError> {
+    contract_steps::begin_block(&mut draft, &block.header)?;
+    let mut receipts = Vec::with_capacity(block.transactions.len());
+    for transaction in block.transactions.iter() {
+        receipts.push(execute_transaction(&mut draft, transaction)?);
+    }
+    registry_calls::end_block(&mut draft)?;
+    Ok(Executed { changes: draft.into_changes(), receipts })
+}
+
+fn execute_transaction<R: StateReader>(
+    draft: &mut Draft<'_, R>,
+    transaction: &Transaction,
+) -> Result<Receipt, StateError> {
+    let body = transaction.body();
+    if body.nonce.0 == 0 && !consent::is_implied(draft, body.account, transaction) {
+        consent::mark(draft, body.account)?;
+    }
+    if let Some(account) = draft.account_mut(body.account)? {
+        account.nonce = body.nonce.next();
+    }
+    let payer = payer(draft, transaction)?;
+    let work = draft.rules.work(transaction);
+    let work = work - refundable_work(transaction);
+    draft.charge_work(payer, work)?;
+    draft.begin();
+    let status = match execute_steps(draft, transaction)? {
+        Ok(()) => ReceiptStatus::Success,
+        Err((position, error)) => {
+            draft.roll_back();
+            ReceiptStatus::Failed { instruction: u8::try_from(position).unwrap_or(u8::MAX), error }
+        }
+    };
+    let events = draft.finish();
+    let events = {
+        count_debits(draft, body.account, &events)?;
+        contract_steps::end_transaction(draft, payer, events)?
+    };
+    let events = List::new(events).map_err(|error| StateError::Store(error.0))?;
+    Ok(Receipt { transaction: transaction.id(), status, events })
+}
+
+/// Counts the transaction for each account that it debited, other than its sender (ADR 31). No storage quota
+/// is charged for the counter, because an account has at most one.
+fn count_debits<R: StateReader>(
+    draft: &mut Draft<'_, R>,
+    sender: AccountId,
+    events: &[quorate_types::receipt::Event],
+) -> Result<(), StateError> {
+    use quorate_types::state::{ContractReader, StateKey, StateValue};
+    if draft.rules.count_debits_by_others {
+        for account in quorate_types::receipt::debited_by_others(sender, events) {
+            let count = draft.debits_by_others(account)?.saturating_add(1);
+            draft.put(StateKey::DebitsByOthers(account), Some(StateValue::DebitsByOthers(count)))?;
+        }
+    }
+    Ok(())
+}
+
+/// Returns the account whose quota pays for a transaction. If the protocol version has the switch
+/// `recheck_sponsor`, the sender pays instead of a sponsor (another account that agreed to pay) that has lost
+/// its authority in this block, for example by being frozen.
+fn payer<R: StateReader>(draft: &Draft<'_, R>, transaction: &Transaction) -> Result<AccountId, StateError> {
+    let body = transaction.body();
+    let Some(sponsor) = body.sponsor else { return Ok(body.account) };
+    let looks = draft.rules.recheck_sponsor && draft.authority_changed;
+    let pays = !looks || transaction_validation::may_still_act(draft, transaction, sponsor)?;
+    Ok(if pays { sponsor } else { body.account })
+}
+
+/// Checks whether an earlier transaction in the block has revoked the authority of the sender, another
+/// account that a step acts for, or the sponsor that pays for the transaction. If so, returns the position of
+/// the step that the receipt reports as failed.
+fn lost_authority<R: StateReader>(
+    draft: &Draft<'_, R>,
+    transaction: &Transaction,
+) -> Result<Option<usize>, StateError> {
+    if !draft.authority_changed {
+        return Ok(None);
+    }
+    let body = transaction.body();
+    let rules = draft.rules;
+    let sponsor = body.sponsor.filter(|_| rules.recheck_sponsor);
+    for id in [body.account].into_iter().chain(body.parties()).chain(sponsor) {
+        if !transaction_validation::may_still_act(draft, transaction, id)? {
+            let first = body.instructions.iter().position(|step| body.actor(step) == id);
+            return Ok(Some(first.filter(|_| rules.blame_unauthorised_step).unwrap_or(0)));
+        }
+    }
+    Ok(None)
+}
+
+/// Executes all steps of a transaction. The inner error is the position and the error of the first
+/// step that failed.
+fn execute_steps<R: StateReader>(
+    draft: &mut Draft<'_, R>,
+    transaction: &Transaction,
+) -> Result<Result<(), (usize, ExecutionError)>, StateError> {
+    if let Some(position) = lost_authority(draft, transaction)? {
+        return Ok(Err((position, ExecutionError::Unauthorised)));
+    }
+    let body = transaction.body();
+    for (position, step) in body.instructions.iter().enumerate() {
+        match begin_step(draft, body.actor(step), transaction)
+            .and_then(|()| execute_step(draft, body.actor(step), &step.instruction, transaction))
+        {
+            Ok(()) => {}
+            Err(Stop::Failed(error)) => return Ok(Err((position, error))),
+            Err(Stop::State(error)) => return Err(error),
+        }
+    }
+    Ok(Ok(()))
+}
+
+/// Checks that no earlier instruction of the transaction has closed or frozen the acting account. Also
+/// records that account's consent to being managed by its organisation, which it gives by acting in another
+/// account's transaction unless the chain requires explicit consent.
+fn begin_step<R: StateReader>(
+    draft: &mut Draft<'_, R>,
+    actor: AccountId,
+    transaction: &Transaction,
+) -> Outcome {
+    let rules = draft.rules;
+    if rules.recheck_actor_before_each_step
+        && draft.authority_changed
+        && !transaction_validation::is_active(draft, actor)?
+    {
+        return Err(ExecutionError::Unauthorised.into());
+    }
+    let new = rules.organisation_consent
+        && actor != transaction.body().account
+        && draft.account(actor)?.is_some_and(|found| found.nonce.0 == 0 && found.organisation.is_some());
+    if new { consent::note_first_step(draft, actor, transaction) } else { Ok(()) }
+}
+
+#[cfg(test)]
+mod tests;

@@ -5,10 +5,10 @@
 mod support;
 
 use borsh::{BorshDeserialize, BorshSerialize};
-use quorate_chain::ChainId;
-use quorate_chain::codec::{decode, encode};
-use quorate_chain::validator::fixture::validator_set;
 use quorate_consensus::service::{Service, Settings};
+use quorate_types::ChainId;
+use quorate_types::codec::{decode, encode};
+use quorate_types::validator::fixture::validator_set;
 use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Debug, BorshSerialize, BorshDeserialize)]

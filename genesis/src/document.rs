@@ -5,17 +5,16 @@
 
 use crate::account::GenesisAccount;
 use crate::error::GenesisError;
-use crate::names;
 use crate::predecessor::Predecessor;
-use crate::unknown_fields;
+use crate::{names, unknown_fields};
 use borsh::BorshSerialize;
 use quorate_input::FileKind;
 use quorate_types::codec::Text;
 use quorate_types::contracts::{ContractMode, ContractSettings};
 use quorate_types::crypto::{Domain, hash};
-use quorate_types::execution::{RULES_LATEST, Rules, check_parameters};
 use quorate_types::parameters::Parameters;
 use quorate_types::proof::LightClient;
+use quorate_types::rules::{RULES_LATEST, Rules, check_parameters};
 use quorate_types::state::Roles;
 use quorate_types::validator::{Card, NAME_BYTES_MAX};
 use quorate_types::{ChainId, OrganisationId, TimestampMs, ValidatorSet};

@@ -3,10 +3,11 @@
 use crate::inheritance::{Inheritance, unfit};
 use crate::{Genesis, GenesisAccount, GenesisError};
 use quorate_types::codec::List;
-use quorate_types::execution::system_entries;
 use quorate_types::genesis::GenesisState;
 use quorate_types::registry::Setting;
-use quorate_types::state::{ADMINS_MAX, Account, Organisation, Roles, RulesEntry, StateKey, StateValue};
+use quorate_types::state::{
+    ADMINS_MAX, Account, Organisation, Roles, RulesEntry, StateKey, StateValue, system_entries,
+};
 use quorate_types::{Epoch, Height};
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -98,7 +99,7 @@ impl Genesis {
         entries.insert(StateKey::Contracts, StateValue::Contracts(ContractsEntry::new(settings, 0)));
         if settings.is_enabled() {
             let existing = |id| self.accounts().iter().find(|account| account.address == id).map(entry);
-            let Ok(installed) = quorate_types::execution::preinstalled_entries(|id| {
+            let Ok(installed) = quorate_types::state::preinstalled_entries(|id| {
                 Ok::<_, std::convert::Infallible>(existing(id))
             });
             entries.extend(installed);

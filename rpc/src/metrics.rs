@@ -14,7 +14,7 @@ use quorate_rpc_types::links::LinkView;
 use quorate_rpc_types::recovery::RecoveryView;
 use quorate_rpc_types::sync::SyncView;
 use quorate_types::ValidatorIndex;
-use quorate_types::execution::Rules;
+use quorate_types::rules::Rules;
 use std::fmt::{Display, Write};
 use std::sync::atomic::Ordering;
 

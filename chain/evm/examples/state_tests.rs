@@ -10,10 +10,10 @@
 #![allow(clippy::unwrap_used, clippy::panic, reason = "a test program")]
 
 use alloy_rlp::Encodable;
+use quorate_chain::*;
 use quorate_evm::EvmExecutor;
 use quorate_types::codec::{Bytes, List};
 use quorate_types::contracts::*;
-use quorate_types::execution::*;
 use quorate_types::parameters::Parameters;
 use quorate_types::state::*;
 use quorate_types::*;

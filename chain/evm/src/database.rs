@@ -2,10 +2,10 @@
 
 use crate::code_cache::CodeCache;
 use crate::conversions::{ours, word};
+use quorate_chain::Environment;
 use quorate_types::Word;
 use quorate_types::contracts::CODE_BYTES_MAX;
-use quorate_types::execution::{Environment, EvmAccount, evm_account};
-use quorate_types::state::{ContractReader, StateError, StateReader, code_exceeds};
+use quorate_types::state::{ContractReader, EvmAccount, StateError, StateReader, code_exceeds, evm_account};
 use revm::bytecode::Bytecode;
 use revm::database_interface::DBErrorMarker;
 use revm::primitives::map::B256Map;

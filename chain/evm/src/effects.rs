@@ -2,8 +2,9 @@
 
 use crate::conversions::{log, ours, word};
 use crate::transact::{FORK, Transacted};
+use quorate_chain::{AccountChange, Call, Effects, Run, RunResult};
 use quorate_types::contracts::AccessList;
-use quorate_types::execution::{AccountChange, Call, Effects, EvmAccount, Run, RunResult};
+use quorate_types::state::EvmAccount;
 use quorate_types::{Address, Amount, Word};
 use revm::context::result::ExecutionResult;
 use revm::handler::EthPrecompiles;

@@ -35,12 +35,13 @@ mod trace;
 mod transact;
 
 use code_cache::CodeCache;
+use quorate_chain::{
+    Call, ContractEngine, Environment, Run, RunResult, execute_block_with, simulate_native_call,
+};
 use quorate_ledger::{BlockExecutor, ParentState};
 use quorate_types::Block;
 use quorate_types::contracts::AccessList;
-use quorate_types::execution::{
-    Call, ContractEngine, Environment, Executed, Run, RunResult, execute_block_with, simulate_native_call,
-};
+use quorate_types::execution::Executed;
 use quorate_types::service::Services;
 use quorate_types::state::{StateError, StateReader};
 use revm::context::{BlockEnv, TxEnv};
@@ -140,7 +141,7 @@ impl EvmExecutor {
         environment: &Environment,
         block: BlockEnv,
         transaction: TxEnv,
-    ) -> Result<(Run, Vec<quorate_types::execution::AccountChange>), StateError> {
+    ) -> Result<(Run, Vec<quorate_chain::AccountChange>), StateError> {
         let request =
             Request { environment, block, nonce: Some(transaction.nonce), transaction, recorder: None };
         self.guarded(

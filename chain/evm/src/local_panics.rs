@@ -26,8 +26,8 @@ pub(crate) fn local_cause(panic: &(dyn Any + Send)) -> Option<&str> {
 mod tests {
     use crate::EvmExecutor;
     use crate::transact::Request;
+    use quorate_chain::{Call, Environment, RunResult};
     use quorate_types::contracts::{ContractMode, ContractSettings, ContractsEntry};
-    use quorate_types::execution::{Call, Environment, RunResult};
     use quorate_types::parameters::Parameters;
     use quorate_types::state::{StateError, StateKey, StateReader, StateValue};
     use quorate_types::{Address, Height, ResultHash, TimestampMs, Word};

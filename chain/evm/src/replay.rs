@@ -4,10 +4,8 @@ use crate::opcodes::{OPCODE_LOG_BYTES_MAX, OpcodeLog, OpcodeLogger, OpcodeOption
 use crate::trace::{Frame, Recorder, TRACE_BYTES_MAX};
 use crate::transact::Request;
 use crate::{EvmExecutor, effects};
+use quorate_chain::{Call, ContractEngine, Environment, Run, execute_block_with, simulate_native_call};
 use quorate_types::codec::List;
-use quorate_types::execution::{
-    Call, ContractEngine, Environment, Run, execute_block_with, simulate_native_call,
-};
 use quorate_types::receipt::Receipt;
 use quorate_types::service::Services;
 use quorate_types::state::{StateError, StateReader};

@@ -3,8 +3,8 @@
 use crate::conversions::{self, ours, word};
 use crate::database::Database;
 use crate::opcodes::OpcodeLogger;
+use quorate_chain::{Call, Run, RunResult};
 use quorate_types::contracts::{FrameKind, Log, SERVICE};
-use quorate_types::execution::{Call, Run, RunResult};
 use quorate_types::{Address, Word};
 use revm::Inspector;
 use revm::context::CreateScheme;

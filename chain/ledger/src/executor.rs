@@ -1,8 +1,9 @@
 //! [`BlockExecutor`], the interface through which the ledger validates and executes every block.
 
 use crate::shared::VersionReader;
+use quorate_chain::{execute_block, validate_block};
 use quorate_types::block::Block;
-use quorate_types::execution::{BlockError, Executed, Parent, execute_block, validate_block};
+use quorate_types::execution::{BlockError, Executed, Parent};
 use quorate_types::ids::{ChainId, TransactionId};
 use quorate_types::parameters::Parameters;
 use quorate_types::service::Services;

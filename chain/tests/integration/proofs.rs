@@ -1,16 +1,16 @@
 //! Tests that the proofs from a small ledger verify, and that altered proofs are rejected.
 
-use quorate_chain::codec::{List, Text};
-use quorate_chain::crypto::SecretKey;
-use quorate_chain::instruction::Instruction;
-use quorate_chain::instruction::fixture::change_seat;
-use quorate_chain::ledger::fixture::{block_by, commit, next_block};
-use quorate_chain::ledger::{GenesisState, Ledger, LedgerOptions, Reader};
-use quorate_chain::parameters::Parameters;
-use quorate_chain::proof::*;
-use quorate_chain::state::{Account, AssetRules, BALANCES_MAX, StateKey, StateReader, StateValue, balances};
-use quorate_chain::validator::fixture::{consensus_key, validator_set};
-use quorate_chain::{
+use quorate_ledger::fixture::{block_by, commit, next_block};
+use quorate_ledger::{GenesisState, Ledger, LedgerOptions, Reader};
+use quorate_types::codec::{List, Text};
+use quorate_types::crypto::SecretKey;
+use quorate_types::instruction::Instruction;
+use quorate_types::instruction::fixture::change_seat;
+use quorate_types::parameters::Parameters;
+use quorate_types::proof::*;
+use quorate_types::state::{Account, AssetRules, BALANCES_MAX, StateKey, StateReader, StateValue, balances};
+use quorate_types::validator::fixture::{consensus_key, validator_set};
+use quorate_types::{
     AccountId, Amount, AssetId, CertifiedHeader, ChainId, Digest, Epoch, Height, Nonce, TimestampMs,
     Transaction, TransactionBody, ValidatorIndex,
 };
@@ -29,7 +29,7 @@ fn alice() -> AccountId {
 
 /// Returns a ledger with one block, in which Alice creates two assets.
 fn ledger() -> (Ledger, Reader, TempDir) {
-    let rich = Account { balance: Amount(9), roles: quorate_chain::state::Roles::ALL, ..Account::default() };
+    let rich = Account { balance: Amount(9), roles: quorate_types::state::Roles::ALL, ..Account::default() };
     let entries = BTreeMap::from([(StateKey::Account(alice()), StateValue::Account(rich))]);
     let genesis = GenesisState::new(CHAIN, TimestampMs(1), validator_set(4), Parameters::default(), entries);
     let folder = tempfile::tempdir().unwrap();
@@ -63,7 +63,7 @@ fn fewer_entries(entries: &[EntryProof]) -> Vec<EntryProof> {
 #[test]
 fn what_was_read_is_proven_and_nothing_can_be_left_out() {
     let (_ledger, reader, _folder) = ledger();
-    let read = |state: &quorate_chain::ledger::Recorded<'_>| {
+    let read = |state: &quorate_ledger::Recorded<'_>| {
         let account = state.account_entry(alice())?.unwrap();
         balances(state, alice(), &account)
     };
@@ -94,7 +94,7 @@ fn what_was_read_is_proven_and_nothing_can_be_left_out() {
     // Proofs of absent balances must not stand in for a balance that exists.
     let unknown =
         |i: u64| StateKey::Balance(alice(), AssetId([i.to_le_bytes(); 4].concat().try_into().unwrap()));
-    let read = |state: &quorate_chain::ledger::Recorded<'_>| {
+    let read = |state: &quorate_ledger::Recorded<'_>| {
         (1..=BALANCES_MAX as u64).try_for_each(|i| state.get(&unknown(i)).map(drop))
     };
     let ((), absences) = reader.latest().unwrap().prove_read(read).unwrap();
@@ -168,8 +168,8 @@ fn a_light_client_follows_the_validators_and_nobody_else() {
     for (epoch, height) in [(Epoch(0), Height(3)), (Epoch(0), Height(1 << 40)), (Epoch(1), Height(2))] {
         let mut header = tip.block.header.clone();
         (header.epoch, header.height) = (epoch, height);
-        let vote = quorate_chain::ledger::fixture::commit_vote(&header, tip.block.result.hash());
-        let commit = quorate_chain::certificate::fixture::commit_certificate(CHAIN, vote, &[0, 1, 2]);
+        let vote = quorate_ledger::fixture::commit_vote(&header, tip.block.result.hash());
+        let commit = quorate_types::certificate::fixture::commit_certificate(CHAIN, vote, &[0, 1, 2]);
         let block = CertifiedHeader { header, commit, ..tip.block.clone() };
         assert!(block.verify(epoch, client.validators(epoch).unwrap(), CHAIN).is_ok(), "the signatures hold");
         let refused = (epoch, client.verify(&block).unwrap_err());
@@ -190,10 +190,10 @@ fn an_attestation_answers_one_challenge_of_one_validator() {
         timestamp_ms: TimestampMs(5),
         epoch: Epoch(0),
         height: Height(7),
-        block_hash: quorate_chain::BlockHash([2; 32]),
-        result_hash: quorate_chain::ResultHash([3; 32]),
+        block_hash: quorate_types::BlockHash([2; 32]),
+        result_hash: quorate_types::ResultHash([3; 32]),
     };
-    let signature = consensus_key(2).sign(quorate_chain::crypto::Domain::Attest, CHAIN, &attestation);
+    let signature = consensus_key(2).sign(quorate_types::crypto::Domain::Attest, CHAIN, &attestation);
     let signed = SignedAttestation { attestation, validator: ValidatorIndex(2), signature };
     let set = validator_set(4);
     assert_eq!(signed.verify(Digest([1; 32]), &set, CHAIN), Ok(()));

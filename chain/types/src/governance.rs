@@ -214,7 +214,7 @@ fn approvers(set: &ValidatorSet, own_seat: Option<ValidatorIndex>) -> usize {
 }
 
 /// Checks approvals as [`Decision::check`] does, for any kind of signature. `own_seat` is the validator of a key rotation.
-pub(crate) fn check_approvals(
+pub fn check_approvals(
     approvals: &[Approval],
     set: &ValidatorSet,
     own_seat: Option<ValidatorIndex>,

@@ -1,8 +1,7 @@
-//! The data types and deterministic logic of a Quorate blockchain.
+//! The data types and proofs of a Quorate blockchain.
 //!
-//! This crate defines transactions, blocks, commit certificates, the state and its Merkle proofs, and how a
-//! block is validated and executed. Use it to build and sign transactions or to verify a node's answers.
-//! Nodes run the same code.
+//! This crate defines transactions, blocks, commit certificates, the state and its Merkle proofs. Use it to build and
+//! sign transactions or to verify a node's answers. Nodes run the same code, and execute blocks with `quorate-chain`.
 //!
 //! # Where to start
 //!
@@ -10,7 +9,7 @@
 //! - [`block`], [`certificate`], [`validator`] and [`quorum`] define blocks and their finality.
 //! - [`proof`] verifies a node's answers as a light client.
 //! - [`state`] defines accounts, assets and data entries, and [`genesis`] defines the initial state.
-//! - [`execution`] validates a block and applies it to the state.
+//! - [`rules`] defines the protocol versions and costs, and [`execution`] the outcomes of validating and executing a block.
 //! - [`parameters`] and [`decision`] define the chain parameters and governance proposals.
 //! - [`ids`], [`codec`], [`crypto`] and [`merkle`] provide identifiers, the encoding, signatures and hashes.
 //!
@@ -51,7 +50,7 @@
 //! # Cargo features
 //!
 //! - `random` enables the functions that need the operating system's random numbers: key generation,
-//!   randomised signing, batch verification of signatures, and block validation, which uses batch verification.
+//!   randomised signing and batch verification of signatures.
 //! - `schema` implements `schemars::JsonSchema` for the types that appear in the API.
 //! - `libsecp256k1` verifies secp256k1 signatures with the faster C library.
 //! - `key-tables` is internal to Quorate's engine and SDKs, and adds nothing to the public API.
@@ -79,6 +78,7 @@ pub mod quorum;
 pub mod receipt;
 pub mod registry;
 pub mod rejection;
+pub mod rules;
 #[cfg(feature = "schema")]
 mod schema;
 pub mod service;

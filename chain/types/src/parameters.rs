@@ -181,7 +181,7 @@ impl Parameters {
 mod tests {
     use super::*;
     use crate::block::{BLOCK_BYTES_MAX, BLOCK_TRANSACTIONS_MAX};
-    use crate::execution::TRANSACTION_WORK_MAX;
+    use crate::rules::TRANSACTION_WORK_MAX;
 
     #[test]
     fn defaults_are_in_range_and_others_are_named() {

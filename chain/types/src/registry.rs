@@ -21,7 +21,7 @@ use crate::validator::ValidatorSet;
 use serde::Serialize;
 
 /// The gas that every call uses beyond its intrinsic gas.
-pub(crate) const CALL_GAS: u64 = 30_000;
+pub const CALL_GAS: u64 = 30_000;
 /// The gas for verifying one approval of a setting.
 const APPROVAL_GAS: u64 = 5_000;
 /// The highest intrinsic gas of one byte of input (EIP-7623).
@@ -75,7 +75,7 @@ impl Setting {
     }
 
     /// Returns the setting's name, which is also its slot, and its value.
-    pub(crate) fn words(self) -> [Word; 2] {
+    pub fn words(self) -> [Word; 2] {
         match self {
             Self::ExplicitConsent(is_on) => [Word(EXPLICIT_CONSENT), u128::from(is_on).into()],
             Self::Service(id) => [ServiceId::SETTING, id.word()],
@@ -141,7 +141,7 @@ pub enum RegistryCall {
 }
 
 /// Returns an organisation's id as a word, which is 0 for none.
-pub(crate) fn organisation_word(organisation: Option<OrganisationId>) -> Word {
+pub fn organisation_word(organisation: Option<OrganisationId>) -> Word {
     organisation.map_or(Word::ZERO, |id| Word(id.0))
 }
 
@@ -167,7 +167,7 @@ impl RegistryCall {
     }
 
     /// Returns the gas that the call uses beyond its intrinsic gas.
-    pub(crate) fn gas(&self) -> u64 {
+    pub fn gas(&self) -> u64 {
         match self {
             Self::SetSetting(_, approvals) => CALL_GAS + APPROVAL_GAS * approvals.len() as u64,
             _ => CALL_GAS,

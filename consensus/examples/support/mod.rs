@@ -1,10 +1,10 @@
 //! A deterministic simulated network of hosts in virtual time. A seed determines the delay, loss
 //! and order of messages.
 
-use quorate_chain::validator::fixture::consensus_key;
-use quorate_chain::{TimestampMs, ValidatorIndex};
 use quorate_consensus::service::{Error, Host, Memory, Output, Reply, Service, Settings, Ticket, storage};
 use quorate_consensus::{Now, Time};
+use quorate_types::validator::fixture::consensus_key;
+use quorate_types::{TimestampMs, ValidatorIndex};
 use std::collections::BTreeMap;
 
 /// Maximum delay of a message, in milliseconds.

@@ -4,9 +4,9 @@ use crate::error::DevnetError;
 use crate::options::Options;
 use quorate_genesis::Genesis;
 use quorate_types::contracts::{ContractMode, ContractSettings};
-use quorate_types::execution::RULES_LATEST;
 use quorate_types::parameters::Parameters;
 use quorate_types::registry::Setting;
+use quorate_types::rules::RULES_LATEST;
 
 /// The EVM chain id that development networks conventionally use.
 const EVM_CHAIN_ID: u64 = 1337;

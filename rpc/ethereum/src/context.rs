@@ -88,7 +88,7 @@ impl Context {
 
     /// Returns the account that an address belongs to.
     pub(crate) fn owner_of(&self, address: Address) -> Result<Option<AccountId>> {
-        self.chain.with_latest(|state| Ok(quorate_types::execution::evm_account(state, address)?.owner))
+        self.chain.with_latest(|state| Ok(quorate_types::state::evm_account(state, address)?.owner))
     }
 
     /// Returns the transactions of an address in the mempool, in ascending order of nonce.

@@ -8,8 +8,8 @@ use quorate_types::contracts::{
     ContractMode, ContractRejection, ESCROW, EthereumTransaction, INIT_CODE_BYTES_MAX, INPUT_BYTES_MAX,
     REGISTRY, SERVICE, TRANSACTION_GAS_MAX,
 };
-use quorate_types::execution::{Rules, evm_account, intrinsic_gas};
-use quorate_types::state::{ContractReader, Roles, StateReader, code_bytes_max};
+use quorate_types::rules::{Rules, intrinsic_gas};
+use quorate_types::state::{ContractReader, Roles, StateReader, code_bytes_max, evm_account};
 use quorate_types::{Address, Amount, Rejection, Transaction, Word};
 use std::time::Duration;
 use tokio::sync::{mpsc, oneshot};

@@ -15,9 +15,9 @@ use quorate_rpc_types::state::{Account, Asset, StateCall};
 use quorate_rpc_types::status::PendingNonce;
 use quorate_rpc_types::steps::{WrittenStep, read_steps};
 use quorate_types::codec::{List, decode};
-use quorate_types::execution::check_form;
 use quorate_types::instruction::INSTRUCTIONS_MAX;
 use quorate_types::rejection::Rejection;
+use quorate_types::rules::check_form;
 use quorate_types::transaction::WITNESSES_MAX;
 use quorate_types::{
     AccountId, AssetId, Height, Instruction, PublicKey, Signature, Step, Transaction, TransactionBody,
@@ -159,7 +159,7 @@ mod version_3 {
     use quorate_rpc_types::version_4::{check_version_4, needs_version_4};
     use quorate_types::contracts::system_abi;
     use quorate_types::crypto::{Domain, KeyKind, signed_bytes};
-    use quorate_types::execution::Rules;
+    use quorate_types::rules::Rules;
     use quorate_types::state::ContractReader;
     use quorate_types::{AssetId, Instruction};
 

@@ -23,9 +23,9 @@ use quorate_rpc_types::state::{Account, Data, StateCall};
 use quorate_rpc_types::status::{
     PaymentStatus, SignedTxStatus, StatusReason, TxState, TxStatus, TxStatusView,
 };
-use quorate_types::execution::check_form;
 use quorate_types::receipt::ReceiptStatus;
 use quorate_types::rejection::Rejection;
+use quorate_types::rules::check_form;
 use quorate_types::{AccountId, Digest, Height, Nonce, Transaction, TransactionBody, TransactionId};
 use std::time::Duration;
 use tokio::time::{Instant, sleep_until};

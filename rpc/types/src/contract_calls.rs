@@ -8,8 +8,8 @@ use quorate_types::codec::{Bytes, List};
 use quorate_types::contracts::{
     CREATE2_FACTORY, INPUT_BYTES_MAX, LinkKind, TRANSACTION_GAS_MAX, asset_address,
 };
-use quorate_types::execution::intrinsic_gas;
 use quorate_types::receipt::Event;
+use quorate_types::rules::intrinsic_gas;
 use quorate_types::text::shown;
 use quorate_types::{
     Address, Amount, AssetId, Instruction, PublicKey, Signature, Step, Transaction, TransactionBody, Word,

@@ -11,8 +11,7 @@ use crate::node::Trust;
 use crate::state::{After, state_call};
 use quorate_types::codec::{Bytes, List};
 use quorate_types::contracts::{AssetSlot, CODE_SETTING_BYTES_MAX, INPUT_BYTES_MAX, REGISTRY};
-use quorate_types::execution::evm_account;
-use quorate_types::state::{ContractReader, StateError, StateKey, StateReader, StateValue};
+use quorate_types::state::{ContractReader, StateError, StateKey, StateReader, StateValue, evm_account};
 use quorate_types::{Address, Amount, Height, Word};
 use serde::{Deserialize, Serialize};
 

@@ -2,8 +2,8 @@
 //! the size of proofs.
 
 use crate::Outcome;
-use quorate_chain::codec::encode;
-use quorate_chain::state::tree::{Error, KeyHash, LeafSource, Pair, Prefix, Tree, ValueHash};
+use quorate_types::codec::encode;
+use quorate_types::state::tree::{Error, KeyHash, LeafSource, Pair, Prefix, Tree, ValueHash};
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 

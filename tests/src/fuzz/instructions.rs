@@ -4,13 +4,15 @@
 use super::genuine::CHAIN;
 use super::private_data;
 use super::script::Script;
+use quorate_chain::fixture::check_state;
+use quorate_chain::{execute_block, validate_block};
 use quorate_types::block::{Block, Header, transactions_root};
 use quorate_types::codec::{Bytes, List, Text};
 use quorate_types::crypto::SecretKey;
-use quorate_types::execution::fixture::check_state;
-use quorate_types::execution::{Parent, RULES_LATEST, execute_block, validate_block};
+use quorate_types::execution::Parent;
 use quorate_types::parameters::Parameters;
 use quorate_types::receipt::Event;
+use quorate_types::rules::RULES_LATEST;
 use quorate_types::state::{
     Account, AccountKey, AccountStatus, AssetRules, Organisation, Roles, RulesEntry, StateError, StateKey,
     StateReader, StateValue, asset_id,

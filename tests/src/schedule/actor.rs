@@ -7,7 +7,7 @@ use quorate_consensus::{
     CommittedTip, Config, Effect, EpochContext, Input, Now, Pending, Replica, SealedBlock, Time,
 };
 use quorate_types::crypto::SecretKey;
-use quorate_types::execution::RULES_LATEST;
+use quorate_types::rules::RULES_LATEST;
 use quorate_types::validator::fixture::consensus_key;
 use quorate_types::{BlockHash, Epoch, Height, TimestampMs, Transaction, TransactionId};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};

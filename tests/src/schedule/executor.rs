@@ -9,9 +9,9 @@ use quorate_ledger::fixture::without_threads;
 use quorate_ledger::{GenesisState, Ledger, MemoryStore, Reader};
 use quorate_types::codec::{Bytes, List};
 use quorate_types::crypto::SecretKey;
-use quorate_types::execution::RULES_LATEST;
 use quorate_types::instruction::Instruction;
 use quorate_types::parameters::Parameters;
+use quorate_types::rules::RULES_LATEST;
 use quorate_types::state::{Account, RulesEntry, StateKey, StateValue};
 use quorate_types::transaction::TransactionBody;
 use quorate_types::{

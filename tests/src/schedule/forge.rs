@@ -11,7 +11,7 @@ use quorate_consensus::{EpochContext, Message, SealedBlock, Unsigned};
 use quorate_types::block::transactions_root;
 use quorate_types::certificate::{CommitVote, PrepareVote};
 use quorate_types::codec::List;
-use quorate_types::execution::RULES_LATEST;
+use quorate_types::rules::RULES_LATEST;
 use quorate_types::validator::fixture::consensus_key;
 use quorate_types::{
     Block, BlockHash, CommitCertificate, Header, PreparedCertificate, ResultHash, TimestampMs, Transaction,

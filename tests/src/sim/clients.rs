@@ -3,9 +3,9 @@
 use super::random::Random;
 use quorate_types::codec::Bytes;
 use quorate_types::crypto::SecretKey;
-use quorate_types::execution::RULES_LATEST;
 use quorate_types::instruction::Instruction;
 use quorate_types::parameters::Parameters;
+use quorate_types::rules::RULES_LATEST;
 use quorate_types::state::{Account, RulesEntry, StateKey, StateReader, StateValue};
 use quorate_types::transaction::TransactionBody;
 use quorate_types::{

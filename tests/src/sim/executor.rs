@@ -8,7 +8,7 @@ use quorate_ledger::{CommittedBlock, ExecutedBlock, Ledger, LedgerError, Opened,
 use quorate_mempool::{Limits, Mempool};
 use quorate_types::certificate::PATH_HEADERS_MAX;
 use quorate_types::codec::List;
-use quorate_types::execution::check_form;
+use quorate_types::rules::check_form;
 use quorate_types::{
     AccountId, BlockHash, CommitCertificate, Header, Height, Nonce, ResultHash, TimestampMs, Transaction,
     TransactionId,

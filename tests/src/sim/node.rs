@@ -15,7 +15,7 @@ use quorate_consensus::message::EpochContext;
 use quorate_consensus::{CommittedTip, Config, Effect, Now, PersistId, Record, Replica, SealedBlock, Time};
 use quorate_journal::PowerLoss;
 use quorate_ledger::{GenesisState, LedgerError, Opened};
-use quorate_types::execution::RULES_LATEST;
+use quorate_types::rules::RULES_LATEST;
 use quorate_types::{Epoch, Height, ResultHash, TimestampMs, ValidatorIndex, ValidatorSet};
 
 /// Retransmission interval in the simulator, in milliseconds.

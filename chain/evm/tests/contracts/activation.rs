@@ -3,10 +3,11 @@
 
 use crate::bytecode::*;
 use crate::world::*;
+use quorate_chain::execute_block;
 use quorate_types::codec::Bytes;
 use quorate_types::contracts::*;
 use quorate_types::decision::{Decision, DecisionError};
-use quorate_types::execution::{InvalidTransaction, execute_block};
+use quorate_types::execution::InvalidTransaction;
 use quorate_types::parameters::Parameters;
 use quorate_types::receipt::ExecutionError;
 use quorate_types::state::{ContractReader, Roles, StateReader};

@@ -4,8 +4,8 @@
 use crate::puppet::*;
 use crate::token::*;
 use crate::world::*;
+use quorate_chain::{AccountChange, Effects, check_effects};
 use quorate_types::contracts::*;
-use quorate_types::execution::{AccountChange, Effects, check_effects};
 use quorate_types::parameters::Parameters;
 use quorate_types::receipt::Event;
 use quorate_types::receipt::ExecutionError::*;

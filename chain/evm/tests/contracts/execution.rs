@@ -2,9 +2,9 @@
 
 use crate::bytecode::*;
 use crate::world::*;
+use quorate_chain::*;
 use quorate_types::codec::{Bytes, List};
 use quorate_types::contracts::*;
-use quorate_types::execution::*;
 use quorate_types::receipt::ExecutionError::*;
 use quorate_types::receipt::{Event, ReceiptStatus};
 use quorate_types::state::*;

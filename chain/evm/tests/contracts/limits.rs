@@ -3,12 +3,14 @@
 
 use crate::bytecode::*;
 use crate::world::*;
+use quorate_chain::*;
 use quorate_types::codec::Bytes;
 use quorate_types::contracts::*;
 use quorate_types::execution::*;
 use quorate_types::parameters::Parameters;
 use quorate_types::receipt::Event;
 use quorate_types::receipt::ExecutionError::*;
+use quorate_types::rules::*;
 use quorate_types::state::*;
 use quorate_types::transaction::TRANSACTION_BYTES_MAX;
 use quorate_types::*;

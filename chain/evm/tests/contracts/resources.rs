@@ -2,7 +2,7 @@
 
 use crate::bytecode::*;
 use crate::world::*;
-use quorate_types::execution::{Call, ContractEngine, RunResult};
+use quorate_chain::{Call, ContractEngine, RunResult};
 use quorate_types::{Address, Word};
 
 /// A quarter of the stack that Rust gives a thread.

@@ -1,9 +1,9 @@
 //! Creates native assets that are linked to an ERC-20 address, and encodes calls of their ERC-20 code.
 
 use crate::world::*;
+use quorate_chain::{Call, ContractEngine, RunResult};
 use quorate_types::codec::{Bytes, Text};
 use quorate_types::contracts::{LinkKind, asset_address};
-use quorate_types::execution::{Call, ContractEngine, RunResult};
 use quorate_types::state::*;
 use quorate_types::*;
 

@@ -1,5 +1,7 @@
 //! A chain in memory that validates and executes blocks, and checks the state's invariants after each one.
 
+use quorate_chain::fixture::check_state;
+use quorate_chain::{Environment, execute_block_with, validate_block};
 use quorate_evm::EvmExecutor;
 use quorate_types::block::transactions_root;
 use quorate_types::codec::{Bytes, List};
@@ -7,10 +9,7 @@ use quorate_types::contracts::{ContractMode, ContractSettings, sign_ethereum_tra
 use quorate_types::crypto::SecretKey;
 use quorate_types::crypto::ecdsa::Secp256k1Key;
 use quorate_types::decision::{Approvals, Decision};
-use quorate_types::execution::fixture::check_state;
-use quorate_types::execution::{
-    BlockError, Environment, InvalidTransaction, Parent, execute_block_with, validate_block,
-};
+use quorate_types::execution::{BlockError, InvalidTransaction, Parent};
 use quorate_types::genesis::GenesisState;
 use quorate_types::parameters::Parameters;
 use quorate_types::receipt::{Event, ExecutionError, Receipt, ReceiptStatus};

@@ -253,8 +253,8 @@ impl StateReader for State {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use quorate_types::execution::system_entries;
     use quorate_types::registry::Setting;
+    use quorate_types::state::system_entries;
 
     struct Entries(Vec<(StateKey, StateValue)>);
 

@@ -1,10 +1,11 @@
 //! A small chain that validates and executes one transaction per block, and the keys of the organisations
 //! that share private data on it.
 
+use quorate_chain::{WRITTEN_PER_BYTE, excess, execute_block, validate_block};
 use quorate_types::block::transactions_root;
 use quorate_types::codec::{DecodeError, List, Text, encode};
 use quorate_types::crypto::SecretKey;
-use quorate_types::execution::{BlockError, Parent, WRITTEN_PER_BYTE, excess, execute_block, validate_block};
+use quorate_types::execution::{BlockError, Parent};
 use quorate_types::parameters::Parameters;
 use quorate_types::private::RecordEntry;
 use quorate_types::receipt::{Event, ExecutionError, ReceiptStatus};

@@ -5,12 +5,12 @@ use crate::private_rules::chain::{Chain, account, organisation, vault_key};
 use crate::private_rules::steps::{
     Put, chain_with, chain_with_collection, id_of, set_collection, set_vaults, terms,
 };
+use quorate_chain::{excess, execute_block};
 use quorate_types::codec::{List, encode};
-use quorate_types::execution::{
-    InvalidTransaction, Rules, TRANSACTION_WORK_MAX, excess, execute_block, instruction_work,
-};
+use quorate_types::execution::InvalidTransaction;
 use quorate_types::private::Terms;
 use quorate_types::receipt::ExecutionError::StateQuota;
+use quorate_types::rules::{Rules, TRANSACTION_WORK_MAX, instruction_work};
 use quorate_types::state::{Account, AccountKey, StateError, StateKey, StateReader, StateValue};
 use quorate_types::{CollectionId, Instruction, PublicKey, Step};
 

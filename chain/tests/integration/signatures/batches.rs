@@ -3,8 +3,8 @@
 
 use crate::signatures::{Case, forged, taming};
 use proptest::prelude::*;
-use quorate_chain::ChainId;
-use quorate_chain::crypto::{Domain, SecretKey, SignedMessage, signed_bytes, verify_batch, verify_zip215};
+use quorate_types::ChainId;
+use quorate_types::crypto::{Domain, SecretKey, SignedMessage, signed_bytes, verify_batch, verify_zip215};
 use std::sync::LazyLock;
 
 const CHAIN: ChainId = ChainId([1; 32]);

@@ -2,15 +2,16 @@
 //! and in a block (R6).
 
 use crate::signatures::forged::{MixedKey, small_order, zero_signature};
-use quorate_chain::block::{Block, Header, PROTOCOL_VERSION, transactions_root};
-use quorate_chain::codec::{Bytes, List, encode};
-use quorate_chain::crypto::{Domain, SecretKey, signed_bytes};
-use quorate_chain::execution::{BlockError, InvalidTransaction, Parent, validate_block};
-use quorate_chain::instruction::Instruction;
-use quorate_chain::parameters::Parameters;
-use quorate_chain::state::{Account, AccountKey, StateError, StateKey, StateReader, StateValue};
-use quorate_chain::transaction::{TransactionBody, WITNESSES_MAX, Witness};
-use quorate_chain::{
+use quorate_chain::validate_block;
+use quorate_types::block::{Block, Header, PROTOCOL_VERSION, transactions_root};
+use quorate_types::codec::{Bytes, List, encode};
+use quorate_types::crypto::{Domain, SecretKey, signed_bytes};
+use quorate_types::execution::{BlockError, InvalidTransaction, Parent};
+use quorate_types::instruction::Instruction;
+use quorate_types::parameters::Parameters;
+use quorate_types::state::{Account, AccountKey, StateError, StateKey, StateReader, StateValue};
+use quorate_types::transaction::{TransactionBody, WITNESSES_MAX, Witness};
+use quorate_types::{
     AccountId, Amount, AssetId, BlockHash, ChainId, Epoch, Height, Nonce, PublicKey, ResultHash, Signature,
     TimestampMs, Transaction, ValidatorIndex,
 };

@@ -10,8 +10,8 @@ use curve25519_dalek::constants::{ED25519_BASEPOINT_POINT, EIGHT_TORSION};
 use curve25519_dalek::edwards::{CompressedEdwardsY, EdwardsPoint};
 use curve25519_dalek::scalar::Scalar;
 use curve25519_dalek::traits::IsIdentity;
-use quorate_chain::crypto::{KeyError, check_registrable, strict, verify_batch, verify_zip215};
-use quorate_chain::{PublicKey, Signature};
+use quorate_types::crypto::{KeyError, check_registrable, strict, verify_batch, verify_zip215};
+use quorate_types::{PublicKey, Signature};
 use sha2::{Digest, Sha512};
 use std::collections::BTreeSet;
 

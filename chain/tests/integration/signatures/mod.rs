@@ -12,8 +12,8 @@ mod blocks;
 mod forged;
 mod taming;
 
-use quorate_chain::crypto::SignedMessage;
-use quorate_chain::{PublicKey, Signature};
+use quorate_types::crypto::SignedMessage;
+use quorate_types::{PublicKey, Signature};
 
 /// A test signature, and whether it is valid under ZIP-215.
 #[derive(Clone, Debug)]

@@ -2,8 +2,8 @@
 //! signature.
 
 use crate::signatures::Case;
-use quorate_chain::crypto::{KeyError, check_registrable, strict, verify_batch, verify_zip215};
-use quorate_chain::{PublicKey, Signature};
+use quorate_types::crypto::{KeyError, check_registrable, strict, verify_batch, verify_zip215};
+use quorate_types::{PublicKey, Signature};
 use serde_json::Value;
 
 /// One test vector, with the expected results from the paper's table.

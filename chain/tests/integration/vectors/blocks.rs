@@ -3,12 +3,12 @@
 use crate::vectors::receipts::receipts;
 use crate::vectors::transactions::{everything, transfer};
 use crate::vectors::{CHAIN, bytes, file};
-use quorate_chain::block::{PROTOCOL_VERSION, transactions_root};
-use quorate_chain::codec::List;
-use quorate_chain::ids::{MerkleRoot, ValidatorSetHash};
-use quorate_chain::receipt::receipts_root;
-use quorate_chain::validator::fixture::validator_set;
-use quorate_chain::{
+use quorate_types::block::{PROTOCOL_VERSION, transactions_root};
+use quorate_types::codec::List;
+use quorate_types::ids::{MerkleRoot, ValidatorSetHash};
+use quorate_types::receipt::receipts_root;
+use quorate_types::validator::fixture::validator_set;
+use quorate_types::{
     Block, BlockHash, BlockResult, Epoch, Header, Height, ResultHash, StateRoot, TimestampMs, Transaction,
     ValidatorIndex,
 };

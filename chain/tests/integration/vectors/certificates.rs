@@ -2,14 +2,14 @@
 
 use crate::vectors::blocks::{Made, chain};
 use crate::vectors::{CHAIN, OTHER_CHAIN, bytes, file, key};
-use quorate_chain::certificate::fixture::commit_certificate;
-use quorate_chain::certificate::{CommitVote, PrepareVote, ValidatorSignature};
-use quorate_chain::codec::{List, Text};
-use quorate_chain::crypto::{Domain, signed_bytes};
-use quorate_chain::instruction::fixture::change_seat;
-use quorate_chain::validator::fixture::{consensus_key, validator_set};
-use quorate_chain::validator::{Card, SeatChange, Validator};
-use quorate_chain::{
+use quorate_types::certificate::fixture::commit_certificate;
+use quorate_types::certificate::{CommitVote, PrepareVote, ValidatorSignature};
+use quorate_types::codec::{List, Text};
+use quorate_types::crypto::{Domain, signed_bytes};
+use quorate_types::instruction::fixture::change_seat;
+use quorate_types::validator::fixture::{consensus_key, validator_set};
+use quorate_types::validator::{Card, SeatChange, Validator};
+use quorate_types::{
     CertifiedHeader, ChainId, CommitCertificate, Epoch, Header, Instruction, OrganisationId,
     PreparedCertificate, ResultHash, TimestampMs, ValidatorIndex, View,
 };

@@ -1,6 +1,6 @@
 //! Checks that the table of domain tags in `docs/reference/formats.md` matches the code.
 
-use quorate_chain::crypto::Domain;
+use quorate_types::crypto::Domain;
 
 #[test]
 fn the_documents_domain_tags_are_those_of_the_code() {

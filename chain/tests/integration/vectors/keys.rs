@@ -1,8 +1,8 @@
 //! Golden vectors of domain tags, keys and signatures.
 
 use crate::vectors::{CHAIN, file, key};
-use quorate_chain::crypto::{Domain, SignedMessage, check_registrable, signed_bytes, strict, verify_zip215};
-use quorate_chain::{PublicKey, Signature};
+use quorate_types::crypto::{Domain, SignedMessage, check_registrable, signed_bytes, strict, verify_zip215};
+use quorate_types::{PublicKey, Signature};
 use serde_json::{Value, json};
 
 /// The order of the Ed25519 base point, in little-endian bytes.

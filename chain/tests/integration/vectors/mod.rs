@@ -29,9 +29,9 @@ mod stored;
 mod transactions;
 
 use borsh::BorshSerialize;
-use quorate_chain::codec::encode;
-use quorate_chain::crypto::SecretKey;
-use quorate_chain::{AccountId, ChainId};
+use quorate_types::codec::encode;
+use quorate_types::crypto::SecretKey;
+use quorate_types::{AccountId, ChainId};
 
 /// The chain id for which all vectors are signed.
 const CHAIN: ChainId = ChainId([0x51; 32]);

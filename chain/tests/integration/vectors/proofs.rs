@@ -2,12 +2,12 @@
 
 use crate::vectors::state::{entries, pairs, tree};
 use crate::vectors::{account, bytes, file};
-use quorate_chain::codec::{decode, encode};
-use quorate_chain::ids::MerkleRoot;
-use quorate_chain::merkle::{self, MerkleProof};
-use quorate_chain::state::tree::{Error, KeyHash, LeafSource, Pair, Prefix, Proof, Tree};
-use quorate_chain::state::{StateKey, value_hash};
-use quorate_chain::{AccountId, StateRoot};
+use quorate_types::codec::{decode, encode};
+use quorate_types::ids::MerkleRoot;
+use quorate_types::merkle::{self, MerkleProof};
+use quorate_types::state::tree::{Error, KeyHash, LeafSource, Pair, Prefix, Proof, Tree};
+use quorate_types::state::{StateKey, value_hash};
+use quorate_types::{AccountId, StateRoot};
 use serde_json::{Value, json};
 
 /// An in-memory store that holds the pairs of the test state.
@@ -104,7 +104,7 @@ fn list_proofs() -> Vec<Value> {
     let siblings = |change: fn(&mut Vec<MerkleRoot>)| {
         let mut siblings = good.siblings.to_vec();
         change(&mut siblings);
-        MerkleProof { siblings: quorate_chain::codec::List::new(siblings).unwrap(), ..good.clone() }
+        MerkleProof { siblings: quorate_types::codec::List::new(siblings).unwrap(), ..good.clone() }
     };
     proofs.extend([
         shown("another element", 11, 5, &good),

@@ -3,11 +3,11 @@
 use crate::vectors::every::every;
 use crate::vectors::transactions::{euro, everything, organisation, transfer};
 use crate::vectors::{account, bytes, file};
-use quorate_chain::codec::{Bytes, List, encode};
-use quorate_chain::receipt::{Event, ExecutionError, Receipt, ReceiptStatus, receipts_root};
-use quorate_chain::state::{AccountStatus, Roles};
-use quorate_chain::validator::fixture::identity_key;
-use quorate_chain::{Amount, AssetId, Digest, TransactionId};
+use quorate_types::codec::{Bytes, List, encode};
+use quorate_types::receipt::{Event, ExecutionError, Receipt, ReceiptStatus, receipts_root};
+use quorate_types::state::{AccountStatus, Roles};
+use quorate_types::validator::fixture::identity_key;
+use quorate_types::{Amount, AssetId, Digest, TransactionId};
 use serde_json::{Value, json};
 
 every! {

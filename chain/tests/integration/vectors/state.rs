@@ -3,16 +3,16 @@
 use crate::vectors::every::every;
 use crate::vectors::transactions::{euro, organisation};
 use crate::vectors::{account, bytes, file, key};
-use quorate_chain::codec::{Bytes, List, Text};
-use quorate_chain::parameters::Parameters;
-use quorate_chain::state::tree::{Pair, Tree};
-use quorate_chain::state::{
+use quorate_types::codec::{Bytes, List, Text};
+use quorate_types::parameters::Parameters;
+use quorate_types::state::tree::{Pair, Tree};
+use quorate_types::state::{
     Account, AccountKey, AccountStatus, Asset, AssetRules, DataEntry, DataHead, Document, Holding,
     HoldingNote, Organisation, Quota, Roles, RulesEntry, SeatEntry, Standing, StateKey, StateValue,
     value_hash,
 };
-use quorate_chain::validator::fixture::{consensus_key, identity_key, validator_set};
-use quorate_chain::{Amount, Digest, Epoch, Height, Nonce, StateRoot, TimestampMs};
+use quorate_types::validator::fixture::{consensus_key, identity_key, validator_set};
+use quorate_types::{Amount, Digest, Epoch, Height, Nonce, StateRoot, TimestampMs};
 use serde_json::{Value, json};
 
 every! {
@@ -121,7 +121,7 @@ fn long_key() -> Bytes<128> {
 /// inner nodes.
 pub(crate) fn entries() -> Vec<(StateKey, StateValue)> {
     let many = (0..900u64).map(|number| {
-        let id = quorate_chain::AccountId(*blake3::hash(&number.to_le_bytes()).as_bytes());
+        let id = quorate_types::AccountId(*blake3::hash(&number.to_le_bytes()).as_bytes());
         let holding = Holding { amount: Amount(number.into()), frozen: number % 7 == 0 };
         (StateKey::Balance(id, euro()), StateValue::Balance(holding))
     });

@@ -7,17 +7,18 @@
 
 use crate::vectors::transactions::organisation;
 use crate::vectors::{CHAIN, account, bytes, file, key};
-use quorate_chain::codec::{Bytes, List, Text};
-use quorate_chain::instruction::fixture::change_seat;
-use quorate_chain::ledger::journal::{Disk, MemDisk, Options};
-use quorate_chain::ledger::tools::{ArchiveWriter, ArchivedBlock};
-use quorate_chain::ledger::{CommittedBlock, GenesisState, LedgerOptions, Opened, SledStore, fixture};
-use quorate_chain::parameters::Parameters;
-use quorate_chain::state::{Account, AssetRules, Organisation, Roles, StateKey, StateValue, asset_id};
-use quorate_chain::state::{AccountStatus, Quota};
-use quorate_chain::transaction::{ChainTag, Transaction, TransactionBody};
-use quorate_chain::validator::fixture::validator_set;
-use quorate_chain::{AccountId, Amount, AssetId, Digest, Height, Instruction, Nonce, Step, TimestampMs};
+use quorate_ledger::journal::{Disk, MemDisk, Options};
+use quorate_ledger::tools::{ArchiveWriter, ArchivedBlock};
+use quorate_ledger::{CommittedBlock, GenesisState, LedgerOptions, Opened, SledStore, fixture};
+use quorate_types::codec::{Bytes, List, Text};
+use quorate_types::instruction::fixture::change_seat;
+use quorate_types::parameters::Parameters;
+use quorate_types::state::{
+    Account, AccountStatus, AssetRules, Organisation, Quota, Roles, StateKey, StateValue, asset_id,
+};
+use quorate_types::transaction::{ChainTag, Transaction, TransactionBody};
+use quorate_types::validator::fixture::validator_set;
+use quorate_types::{AccountId, Amount, AssetId, Digest, Height, Instruction, Nonce, Step, TimestampMs};
 use serde_json::{Value, json};
 use std::path::Path;
 use std::sync::Arc;

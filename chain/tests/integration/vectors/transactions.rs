@@ -2,15 +2,15 @@
 
 use crate::vectors::every::every;
 use crate::vectors::{CHAIN, OTHER_CHAIN, account, bytes, file, key};
-use quorate_chain::codec::{Bytes, List, Text, encode};
-use quorate_chain::crypto::SecretKey;
-use quorate_chain::decision::{Approval, Decision};
-use quorate_chain::parameters::Parameters;
-use quorate_chain::state::{AccountKey, AccountStatus, AssetRules, Roles, asset_id};
-use quorate_chain::transaction::{ChainTag, Transaction, TransactionBody};
-use quorate_chain::validator::fixture::{card, consensus_key, identity_key};
-use quorate_chain::validator::{Card, SeatChange};
-use quorate_chain::{
+use quorate_types::codec::{Bytes, List, Text, encode};
+use quorate_types::crypto::SecretKey;
+use quorate_types::decision::{Approval, Decision};
+use quorate_types::parameters::Parameters;
+use quorate_types::state::{AccountKey, AccountStatus, AssetRules, Roles, asset_id};
+use quorate_types::transaction::{ChainTag, Transaction, TransactionBody};
+use quorate_types::validator::fixture::{card, consensus_key, identity_key};
+use quorate_types::validator::{Card, SeatChange};
+use quorate_types::{
     Amount, AssetId, ChainId, Digest, Height, Instruction, Nonce, OrganisationId, PublicKey, Step,
     TimestampMs, ValidatorIndex,
 };
@@ -158,7 +158,7 @@ fn shown_body(body: &TransactionBody) -> Value {
 
 fn shown(name: &str, transaction: &Transaction) -> Value {
     let message = transaction.signed_bytes(CHAIN);
-    let witness = |signed: quorate_chain::crypto::SignedMessage<'_>| json!({ "key": signed.key, "signature": signed.signature });
+    let witness = |signed: quorate_types::crypto::SignedMessage<'_>| json!({ "key": signed.key, "signature": signed.signature });
     json!({
         "name": name,
         "body": shown_body(transaction.body()),

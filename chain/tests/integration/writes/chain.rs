@@ -1,14 +1,14 @@
 //! A test chain whose only account owns large data entries from genesis.
 
-use quorate_chain::codec::Bytes;
-use quorate_chain::crypto::SecretKey;
-use quorate_chain::instruction::{DATA_VALUE_BYTES_MAX, Instruction};
-use quorate_chain::ledger::GenesisState;
-use quorate_chain::parameters::Parameters;
-use quorate_chain::state::{Account, DataEntry, StateKey, StateValue};
-use quorate_chain::transaction::{Transaction, TransactionBody};
-use quorate_chain::validator::fixture::validator_set;
-use quorate_chain::{AccountId, ChainId, Height, Nonce, TimestampMs};
+use quorate_ledger::GenesisState;
+use quorate_types::codec::Bytes;
+use quorate_types::crypto::SecretKey;
+use quorate_types::instruction::{DATA_VALUE_BYTES_MAX, Instruction};
+use quorate_types::parameters::Parameters;
+use quorate_types::state::{Account, DataEntry, StateKey, StateValue};
+use quorate_types::transaction::{Transaction, TransactionBody};
+use quorate_types::validator::fixture::validator_set;
+use quorate_types::{AccountId, ChainId, Height, Nonce, TimestampMs};
 
 pub(crate) const CHAIN: ChainId = ChainId([7; 32]);
 /// The number of data entries (an account's key-value pairs) that one transaction transfers.

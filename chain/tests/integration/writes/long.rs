@@ -1,11 +1,11 @@
 //! Tests of commits whose state changes are too large for one journal record.
 
 use crate::writes::chain::{GIVEN, genesis, give_all, owner};
-use quorate_chain::ledger::fixture::{commit, next_block};
-use quorate_chain::ledger::journal::{MemDisk, Options, PowerLoss};
-use quorate_chain::ledger::tools::{Range, Stage, VerifyOptions, export, import, repair_index, stats};
-use quorate_chain::ledger::{LedgerError, LedgerOptions, MemoryStore, NativeExecutor, Opened, StateAt};
-use quorate_chain::{Height, StateRoot};
+use quorate_ledger::fixture::{commit, next_block};
+use quorate_ledger::journal::{MemDisk, Options, PowerLoss};
+use quorate_ledger::tools::{Range, Stage, VerifyOptions, export, import, repair_index, stats};
+use quorate_ledger::{LedgerError, LedgerOptions, MemoryStore, NativeExecutor, Opened, StateAt};
+use quorate_types::{Height, StateRoot};
 use std::ops::ControlFlow;
 use std::path::Path;
 use std::sync::Arc;

@@ -2,7 +2,7 @@
 //!
 //! Contracts run on the Ethereum Virtual Machine (EVM). This crate defines their settings, state entries, logs and
 //! [Ethereum transactions](EthereumTransaction), but does not link an EVM. The crate `quorate-evm` provides one
-//! through [`ContractEngine`](crate::execution::ContractEngine).
+//! through `quorate_chain::ContractEngine`.
 
 // Protocol rules C1 to C29.
 
@@ -13,7 +13,7 @@ mod events;
 mod frame_kind;
 mod rejection;
 mod settings;
-pub(crate) mod solidity;
+pub mod solidity;
 pub(crate) mod system;
 
 pub use addresses::{CREATE2_FACTORY, LinkKind, MULTICALL3, PREINSTALLED, account_address, asset_address};

@@ -3,7 +3,7 @@
 use crate::ids::Word;
 
 /// Returns the first slot of a key's value in the mapping at slot `mapping`.
-pub(crate) fn mapped(mapping: u128, key: impl Into<Word>) -> Word {
+pub fn mapped(mapping: u128, key: impl Into<Word>) -> Word {
     Word::keccak([key.into().0, Word::from(mapping).0].as_flattened())
 }
 

@@ -1,82 +1,15 @@
-//! Validation and execution of blocks.
+//! The inputs and outcomes of validating and executing a block.
 //!
-//! [`Admission`] checks whether transactions can be included in a block. `validate_block`, which needs the
-//! `random` feature, checks a whole block against the state after its parent. [`execute_block`] applies a
-//! valid block and returns the state changes and the receipts.
-//!
-//! Every transaction in a valid block uses up its nonce and its work units. If one of its instructions fails,
-//! none of them takes effect, and the receipt names the failed instruction and the reason.
-//!
-//! A *work unit* measures the cost of processing a transaction, much like gas in Ethereum, except that nobody
-//! buys it. Quotas limit the work of each block, account and organisation. [`Rules`] holds the costs of each
-//! protocol version, and [`RIGHTS`] lists the permissions.
+//! The crate `quorate-chain` does that work, and a program's own block executor uses the same types.
 
-// Protocol rule R6.
-
-mod accounts;
-mod admins;
-mod asset_changes;
-mod assets;
-mod block_gas;
-#[cfg(feature = "random")]
-mod block_validation;
-mod consent;
-mod contract_steps;
-mod controls;
-mod data;
-mod dispatch;
-mod engine;
-mod evm_accounts;
-pub mod fixture;
-mod gas;
-mod governance_proposals;
 mod invalid_transaction;
-mod links;
-mod native_calls;
-mod parameter_bounds;
-mod pending_state;
-mod permission;
-mod policy;
-mod private_steps;
-mod protocol_versions;
-mod quota;
-mod registry_calls;
-mod service_calls;
-mod slots;
-mod transaction_validation;
-mod wallets;
-mod write_accounting;
-mod write_back;
 
-pub use crate::state::code::code_entries;
-#[cfg(feature = "random")]
-pub use block_validation::{BlockError, Parent, validate_block};
-pub use contract_steps::check_effects;
-pub use engine::{AccountChange, Call, ContractEngine, Effects, Environment, Run, RunResult};
-pub use evm_accounts::{EvmAccount, evm_account};
-pub use gas::{gas_work, intrinsic_gas};
 pub use invalid_transaction::InvalidTransaction;
 pub(crate) use invalid_transaction::retry_advice;
-pub use native_calls::simulate_native_call;
-pub use parameter_bounds::{AHEAD_MS_MAX, REFILL_SECONDS_MAX, STATUS_MS_MIN, TIMEOUT_CAP_MS_MIN};
-pub use permission::{Act, RIGHTS, Right, Who};
-pub use policy::{check_policy, earliest_block_time};
-pub use protocol_versions::{Costs, RULES_LATEST, Rules, check_parameters};
-pub use quota::{TRANSACTION_WORK, TRANSACTION_WORK_MAX, WITNESS_WORK, instruction_work, work_left};
-pub use service_calls::check_operations;
-pub use transaction_validation::{Admission, check_form};
-pub use write_accounting::{EXCESS_MAX, WRITTEN_PER_BYTE, excess};
-pub use write_back::{preinstalled_entries, system_entries};
 
-use crate::block::Block;
-use crate::codec::List;
-use crate::ids::AccountId;
-use crate::parameters::Parameters;
-use crate::receipt::{ExecutionError, Receipt, ReceiptStatus};
-use crate::state::{Changes, StateError, StateReader};
-use crate::transaction::Transaction;
-use dispatch::execute_step;
-use pending_state::{Draft, Outcome, Stop};
+use crate::ids::{BlockHash, Epoch, Height, ResultHash, TimestampMs, TransactionId};
+use crate::receipt::Receipt;
+use crate::state::{Changes, StateError};
 
 /// The output of executing a block.
 #[derive(Debug)]
@@ -87,183 +20,61 @@ pub struct Executed {
     pub receipts: Vec<Receipt>,
 }
 
-/// Executes a valid block on the state after its parent. The same inputs give the same output on every
-/// machine.
-///
-/// # Errors
-/// Fails if the state cannot be read, or if this release does not support the block's protocol version. A
-/// failed transaction is not an error, and is reported in its receipt. This function has no EVM, so it also fails
-/// for a block that calls a contract, and on a chain with a service. Use `execute_block_with` for those. Steps for private data and settings need a state that
-/// implements [`StateReader::chain_id`].
-pub fn execute_block<R: StateReader>(
-    parent_state: &R,
-    parameters: &Parameters,
-    block: &Block,
-) -> Result<Executed, StateError> {
-    execute_draft(draft_of(parent_state, parameters, block)?, block)
+/// The properties of a parent block against which its child's header is validated.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Parent {
+    /// The parent's height.
+    pub height: Height,
+    /// The parent's hash.
+    pub block: BlockHash,
+    /// The parent's timestamp.
+    pub timestamp_ms: TimestampMs,
+    /// The hash of the result that this node obtained by executing the parent.
+    pub result: ResultHash,
+    /// The epoch to which the child must belong.
+    pub epoch: Epoch,
 }
 
-/// Executes a valid block as [`execute_block`] does, and runs its contract calls on `engine`.
-///
-/// # Errors
-/// Fails if the state cannot be read, if this release does not support the block's protocol version, or if the engine lacks the
-/// chain's service.
-pub fn execute_block_with<R: StateReader>(
-    engine: &dyn ContractEngine,
-    parent_state: &R,
-    parameters: &Parameters,
-    block: &Block,
-) -> Result<Executed, StateError> {
-    let mut draft = draft_of(parent_state, parameters, block)?;
-    draft.contracts.engine = Some(engine);
-    execute_draft(draft, block)
+/// The reason why a validator cannot vote for a proposed block.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum BlockError {
+    /// The named header field is inconsistent with the parent block.
+    #[error("the {0} in the block's header is inconsistent with the parent block")]
+    Header(&'static str),
+    /// The transactions do not match the count or the Merkle root in the header.
+    #[error("the block's transactions do not match its header")]
+    Transactions,
+    /// The block exceeds the named limit, which is `transactions`, `bytes` or `work`.
+    #[error("the block exceeds the chain's limit on {0} per block")]
+    TooLarge(&'static str),
+    /// A transaction is invalid at its position in the block.
+    #[error("the block contains the invalid transaction {id}: {error}")]
+    Transaction {
+        /// The id of the invalid transaction.
+        id: TransactionId,
+        /// The reason why the transaction is invalid.
+        error: InvalidTransaction,
+    },
+    /// The parent is the last block of its epoch and is not committed yet. The child must wait for that
+    /// commit.
+    // Protocol rule R45.
+    #[error("cannot validate the block yet: its parent {0} ends an epoch and must be committed first")]
+    EpochEnd(BlockHash),
+    /// The node could not read its state. The block itself may be valid.
+    #[error("{0}")]
+    State(#[from] StateError),
 }
 
-fn draft_of<'a, R: StateReader>(
-    parent_state: &'a R,
-    parameters: &'a Parameters,
-    block: &Block,
-) -> Result<Draft<'a, R>, StateError> {
-    let header = &block.header;
-    let count = block.transactions.len();
-    let rules = Rules::known(header.version)?;
-    Draft::new(parent_state, rules, parameters, header.height, header.timestamp_ms, count)
-}
-
-fn execute_draft<R: StateReader>(mut draft: Draft<'_, R>, block: &Block) -> Result<Executed, StateError> {
-    contract_steps::begin_block(&mut draft, &block.header)?;
-    let mut receipts = Vec::with_capacity(block.transactions.len());
-    for transaction in block.transactions.iter() {
-        receipts.push(execute_transaction(&mut draft, transaction)?);
+impl BlockError {
+    /// Returns whether the block is invalid. It returns `false` if the block only arrived too early or this
+    /// node could not read its state.
+    #[must_use]
+    pub const fn is_peer_fault(&self) -> bool {
+        !matches!(
+            self,
+            Self::EpochEnd(_)
+                | Self::State(_)
+                | Self::Transaction { error: InvalidTransaction::State(_), .. }
+        )
     }
-    registry_calls::end_block(&mut draft)?;
-    Ok(Executed { changes: draft.into_changes(), receipts })
 }
-
-fn execute_transaction<R: StateReader>(
-    draft: &mut Draft<'_, R>,
-    transaction: &Transaction,
-) -> Result<Receipt, StateError> {
-    let body = transaction.body();
-    if body.nonce.0 == 0 && !consent::is_implied(draft, body.account, transaction) {
-        consent::mark(draft, body.account)?;
-    }
-    if let Some(account) = draft.account_mut(body.account)? {
-        account.nonce = body.nonce.next();
-    }
-    let payer = payer(draft, transaction)?;
-    let work = draft.rules.work(transaction);
-    let work = work - gas::refundable_work(transaction);
-    draft.charge_work(payer, work)?;
-    draft.begin();
-    let status = match execute_steps(draft, transaction)? {
-        Ok(()) => ReceiptStatus::Success,
-        Err((position, error)) => {
-            draft.roll_back();
-            ReceiptStatus::Failed { instruction: u8::try_from(position).unwrap_or(u8::MAX), error }
-        }
-    };
-    let events = draft.finish();
-    let events = {
-        count_debits(draft, body.account, &events)?;
-        contract_steps::end_transaction(draft, payer, events)?
-    };
-    let events = List::new(events).map_err(|error| StateError::Store(error.0))?;
-    Ok(Receipt { transaction: transaction.id(), status, events })
-}
-
-/// Counts the transaction for each account that it debited, other than its sender (ADR 31). No storage quota
-/// is charged for the counter, because an account has at most one.
-fn count_debits<R: StateReader>(
-    draft: &mut Draft<'_, R>,
-    sender: AccountId,
-    events: &[crate::receipt::Event],
-) -> Result<(), StateError> {
-    use crate::state::{ContractReader, StateKey, StateValue};
-    if draft.rules.count_debits_by_others {
-        for account in crate::receipt::debited_by_others(sender, events) {
-            let count = draft.debits_by_others(account)?.saturating_add(1);
-            draft.put(StateKey::DebitsByOthers(account), Some(StateValue::DebitsByOthers(count)))?;
-        }
-    }
-    Ok(())
-}
-
-/// Returns the account whose quota pays for a transaction. If the protocol version has the switch
-/// `recheck_sponsor`, the sender pays instead of a sponsor (another account that agreed to pay) that has lost
-/// its authority in this block, for example by being frozen.
-fn payer<R: StateReader>(draft: &Draft<'_, R>, transaction: &Transaction) -> Result<AccountId, StateError> {
-    let body = transaction.body();
-    let Some(sponsor) = body.sponsor else { return Ok(body.account) };
-    let looks = draft.rules.recheck_sponsor && draft.authority_changed;
-    let pays = !looks || transaction_validation::may_still_act(draft, transaction, sponsor)?;
-    Ok(if pays { sponsor } else { body.account })
-}
-
-/// Checks whether an earlier transaction in the block has revoked the authority of the sender, another
-/// account that a step acts for, or the sponsor that pays for the transaction. If so, returns the position of
-/// the step that the receipt reports as failed.
-fn lost_authority<R: StateReader>(
-    draft: &Draft<'_, R>,
-    transaction: &Transaction,
-) -> Result<Option<usize>, StateError> {
-    if !draft.authority_changed {
-        return Ok(None);
-    }
-    let body = transaction.body();
-    let rules = draft.rules;
-    let sponsor = body.sponsor.filter(|_| rules.recheck_sponsor);
-    for id in [body.account].into_iter().chain(body.parties()).chain(sponsor) {
-        if !transaction_validation::may_still_act(draft, transaction, id)? {
-            let first = body.instructions.iter().position(|step| body.actor(step) == id);
-            return Ok(Some(first.filter(|_| rules.blame_unauthorised_step).unwrap_or(0)));
-        }
-    }
-    Ok(None)
-}
-
-/// Executes all steps of a transaction. The inner error is the position and the error of the first
-/// step that failed.
-fn execute_steps<R: StateReader>(
-    draft: &mut Draft<'_, R>,
-    transaction: &Transaction,
-) -> Result<Result<(), (usize, ExecutionError)>, StateError> {
-    if let Some(position) = lost_authority(draft, transaction)? {
-        return Ok(Err((position, ExecutionError::Unauthorised)));
-    }
-    let body = transaction.body();
-    for (position, step) in body.instructions.iter().enumerate() {
-        match begin_step(draft, body.actor(step), transaction)
-            .and_then(|()| execute_step(draft, body.actor(step), &step.instruction, transaction))
-        {
-            Ok(()) => {}
-            Err(Stop::Failed(error)) => return Ok(Err((position, error))),
-            Err(Stop::State(error)) => return Err(error),
-        }
-    }
-    Ok(Ok(()))
-}
-
-/// Checks that no earlier instruction of the transaction has closed or frozen the acting account. Also
-/// records that account's consent to being managed by its organisation, which it gives by acting in another
-/// account's transaction unless the chain requires explicit consent.
-fn begin_step<R: StateReader>(
-    draft: &mut Draft<'_, R>,
-    actor: AccountId,
-    transaction: &Transaction,
-) -> Outcome {
-    let rules = draft.rules;
-    if rules.recheck_actor_before_each_step
-        && draft.authority_changed
-        && !transaction_validation::is_active(draft, actor)?
-    {
-        return Err(ExecutionError::Unauthorised.into());
-    }
-    let new = rules.organisation_consent
-        && actor != transaction.body().account
-        && draft.account(actor)?.is_some_and(|found| found.nonce.0 == 0 && found.organisation.is_some());
-    if new { consent::note_first_step(draft, actor, transaction) } else { Ok(()) }
-}
-
-#[cfg(test)]
-mod tests;

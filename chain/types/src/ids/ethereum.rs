@@ -104,7 +104,7 @@ impl Address {
     }
 
     /// Returns the id of the wallet account or contract at this address. An address that is reserved for a
-    /// native account or asset belongs to that owner instead, which [`crate::execution::evm_account`] looks
+    /// native account or asset belongs to that owner instead, which [`crate::state::evm_account`] looks
     /// up.
     #[must_use]
     pub fn account(self) -> AccountId {

@@ -2,7 +2,8 @@
 
 use super::error::Error;
 use super::interface::{Operation, Service};
-use super::store::{Store, Writes};
+use super::store::Store;
+pub use super::store::Writes;
 use crate::contracts::GAS_PER_BYTE;
 use crate::ids::TimestampMs;
 use crate::state::{StateError, StateReader};
@@ -14,11 +15,11 @@ const QUERY_GAS: u64 = 1 << 21;
 
 /// The outcome of an operation or a query.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Invoked {
-    pub(crate) reply: Result<Vec<u8>, Error>,
-    pub(crate) gas_used: u64,
+pub struct Invoked {
+    pub reply: Result<Vec<u8>, Error>,
+    pub gas_used: u64,
     /// The changes to the store. There are none without a reply.
-    pub(crate) writes: Writes,
+    pub writes: Writes,
 }
 
 thread_local!(static IS_RUNNING: Cell<bool> = const { Cell::new(false) });
@@ -39,12 +40,12 @@ fn guarded<T>(method: impl FnOnce() -> T) -> Option<T> {
 }
 
 /// Runs [`Service::check`] for a mempool.
-pub(crate) fn check(service: &dyn Service, operation: &Operation<'_>) -> Result<(), &'static str> {
+pub fn check(service: &dyn Service, operation: &Operation<'_>) -> Result<(), &'static str> {
     guarded(|| service.check(operation)).unwrap_or(Err("its check panicked"))
 }
 
 /// Checks and executes an operation. The state does not change.
-pub(crate) fn execute(
+pub fn execute(
     service: &dyn Service,
     state: &dyn StateReader,
     time_ms: TimestampMs,

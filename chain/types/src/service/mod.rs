@@ -10,9 +10,10 @@ mod determinism;
 mod error;
 mod id;
 mod interface;
-pub(crate) mod invocation;
+#[doc(hidden)]
+pub mod invocation;
 mod services;
-pub(crate) mod store;
+mod store;
 
 pub use determinism::{Divergence, check_determinism};
 pub use error::Error;

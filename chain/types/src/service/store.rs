@@ -18,7 +18,7 @@ const WRITTEN_BYTE_GAS: u64 = 2 * GAS_PER_BYTE;
 
 pub(crate) type Key = Bytes<DATA_KEY_BYTES_MAX>;
 /// The new value of each key that an operation has written, or `None` for a deleted one.
-pub(crate) type Writes = BTreeMap<Key, Option<Bytes<DATA_VALUE_BYTES_MAX>>>;
+pub type Writes = BTreeMap<Key, Option<Bytes<DATA_VALUE_BYTES_MAX>>>;
 
 /// A service's transactional key-value store. A key has up to 128 bytes, and a value up to 16 KiB.
 ///

@@ -51,7 +51,7 @@ impl Roles {
     ];
 
     /// Returns whether the set contains a role that only a chain admin can grant or revoke.
-    pub(crate) const fn has_restricted(self) -> bool {
+    pub const fn has_restricted(self) -> bool {
         self.0 & Self::RESTRICTED.0 != 0
     }
 

@@ -9,12 +9,15 @@ use crate::ids::{Address, Amount, Word};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
-// The slots of the contract's variables.
-pub(crate) const CONTROLS_SLOT: u128 = 1;
-pub(crate) const CAP_SLOT: u128 = 2;
+/// The slot of the asset's office, powers and flags.
+pub const CONTROLS_SLOT: u128 = 1;
+/// The slot of the asset's supply cap.
+pub const CAP_SLOT: u128 = 2;
 const SUCCESSOR_SLOT: u128 = 3;
-pub(crate) const APPROVED_SLOT: u128 = 4;
-pub(crate) const GRANTS_SLOT: u128 = 5;
+/// The slot of the mapping of approved holders.
+pub const APPROVED_SLOT: u128 = 4;
+/// The slot of the mapping of delegated powers.
+pub const GRANTS_SLOT: u128 = 5;
 const DELEGATES_SLOT: u128 = 6;
 
 /// A power over a controlled asset.
@@ -151,7 +154,7 @@ impl Controls {
     }
 
     /// Returns the value of [`CONTROLS_SLOT`] for an asset that has just opted in.
-    pub(crate) fn initial_word(office: Address, powers: Powers, is_burnable: bool) -> Word {
+    pub fn initial_word(office: Address, powers: Powers, is_burnable: bool) -> Word {
         let mut word = Word::from(office);
         word.0[9..12].copy_from_slice(&[is_burnable.into(), 0, powers.0]);
         word
@@ -194,7 +197,7 @@ impl Controls {
 }
 
 /// Returns the value of a grant's slot with another mint limit.
-pub(crate) fn with_mint_limit(mut grant: Word, limit: u128) -> Word {
+pub fn with_mint_limit(mut grant: Word, limit: u128) -> Word {
     grant.0[16..].copy_from_slice(&limit.to_be_bytes());
     grant
 }

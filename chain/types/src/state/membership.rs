@@ -11,12 +11,12 @@ use crate::ids::{AccountId, Nonce};
 pub(crate) const EXPLICIT_CONSENT: [u8; 32] = *b"explicit_consent\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0";
 
 /// Returns the slot that marks an account which has acted without consent.
-pub(crate) fn mark_slot(account: AccountId) -> [u8; 32] {
+pub fn mark_slot(account: AccountId) -> [u8; 32] {
     account_slot(b"quorate/unconsented/1\0", account)
 }
 
 /// Returns the slot that counts the controlled assets whose office an account holds.
-pub(crate) fn offices_slot(account: AccountId) -> [u8; 32] {
+pub fn offices_slot(account: AccountId) -> [u8; 32] {
     account_slot(b"quorate/offices/1\0", account)
 }
 
@@ -30,7 +30,7 @@ fn account_slot(tag: &[u8], account: AccountId) -> [u8; 32] {
 }
 
 /// Returns the number in one of the registry's slots.
-pub(crate) fn registry_value<R: StateReader + ?Sized>(state: &R, slot: [u8; 32]) -> Result<u128, StateError> {
+pub fn registry_value<R: StateReader + ?Sized>(state: &R, slot: [u8; 32]) -> Result<u128, StateError> {
     if let Some(StateValue::Slot(value, _)) =
         state.get(&StateKey::Slot(crate::contracts::REGISTRY, crate::ids::Word(slot)))?
     {
@@ -47,12 +47,13 @@ pub fn explicit_consent<R: StateReader + ?Sized>(state: &R) -> Result<bool, Stat
     Ok(registry_value(state, EXPLICIT_CONSENT)? != 0)
 }
 
-pub(crate) fn is_marked<R: StateReader + ?Sized>(state: &R, id: AccountId) -> Result<bool, StateError> {
+/// Returns whether an account is marked as having acted without consent.
+pub fn is_marked<R: StateReader + ?Sized>(state: &R, id: AccountId) -> Result<bool, StateError> {
     Ok(registry_value(state, mark_slot(id))? != 0)
 }
 
 /// Returns whether an account holds the office of a controlled asset.
-pub(crate) fn holds_office<R: StateReader + ?Sized>(state: &R, id: AccountId) -> Result<bool, StateError> {
+pub fn holds_office<R: StateReader + ?Sized>(state: &R, id: AccountId) -> Result<bool, StateError> {
     Ok(registry_value(state, offices_slot(id))? != 0)
 }
 
@@ -69,7 +70,7 @@ pub fn has_consented<R: StateReader + ?Sized>(
 }
 
 /// Returns whether an account that has an organisation and this nonce has consented.
-pub(crate) fn member_has_consented<R: StateReader + ?Sized>(
+pub fn member_has_consented<R: StateReader + ?Sized>(
     state: &R,
     id: AccountId,
     nonce: Nonce,
@@ -94,7 +95,7 @@ pub fn is_independent<R: StateReader + ?Sized>(
 }
 
 /// Returns whether an account's organisation is frozen or closed.
-pub(crate) fn has_inactive_organisation<R: StateReader + ?Sized>(
+pub fn has_inactive_organisation<R: StateReader + ?Sized>(
     state: &R,
     account: &Account,
 ) -> Result<bool, StateError> {

@@ -10,13 +10,15 @@ mod account;
 mod asset;
 mod asset_storage;
 mod changes;
-pub(crate) mod code;
+mod code;
 mod contract_reads;
-pub(crate) mod controls;
+pub mod controls;
 mod entry;
+mod evm_accounts;
 mod holdings;
 mod holds;
-pub(crate) mod membership;
+mod installed;
+pub mod membership;
 mod private_reads;
 pub(crate) mod settings;
 pub mod tree;
@@ -27,15 +29,19 @@ pub use account::{
 };
 pub use asset::{Asset, AssetRules, Holding, asset_id};
 pub use changes::{Changes, Entry};
-pub use code::code_exceeds;
+pub use code::{code_entries, code_exceeds};
 pub use contract_reads::ContractReader;
 pub use controls::{Controls, Grant, Power, Powers};
 pub use entry::{
     ADMINS_MAX, DataEntry, DataHead, Document, HoldingNote, RulesEntry, SeatEntry, Standing, StateKey,
     StateValue, value_hash,
 };
+pub use evm_accounts::{EvmAccount, evm_account};
 pub use holdings::{BALANCES_MAX, Holdings, balances};
 pub use holds::{Hold, HoldState};
+pub use installed::{
+    contract_entries, preinstalled_entries, service_entries, system_contract_entries, system_entries,
+};
 pub use membership::{explicit_consent, has_consented, is_independent};
 pub use private_reads::PrivateReader;
 pub use settings::{block_interval_ms, code_bytes_max};

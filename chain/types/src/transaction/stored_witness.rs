@@ -1,7 +1,6 @@
 //! A transaction signature (witness) by any kind of key, as a transaction encodes it (C5).
 
-use super::Witness;
-use super::{KeyWitness, Transaction, TransactionBody};
+use super::{KeyWitness, Transaction, TransactionBody, Witness};
 use crate::codec::invalid;
 use crate::ids::{PublicKey, Signature};
 use crate::{codec::DecodeError, crypto::KeyKind};
@@ -115,7 +114,7 @@ impl Transaction {
 
     /// Returns whether an Ed25519 signature claims a public key that is the identifier of an ECDSA key or
     /// passkey, which protocol version 3 forbids (C4).
-    pub(crate) fn has_misnamed_witness(&self) -> bool {
+    pub fn has_misnamed_witness(&self) -> bool {
         let mut witnesses = self.signers().zip(self.0.parts.witnesses.iter());
         witnesses.any(|(name, witness)| witness.ed25519().is_some() && KeyKind::of(name) != KeyKind::Ed25519)
     }

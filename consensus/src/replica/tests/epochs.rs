@@ -120,7 +120,6 @@ fn r14_r45_a_record_ahead_of_the_ledger_waits_for_its_epoch() {
     assert_eq!(rig.replica.seat(), None);
     rig.certified(&last, &c(0, &last));
     rig.step(ending(&last));
-    let mut rig = rig;
     let certificate = c(0, &last);
     rig.hear(Message::NewView(new_view_of(1, None, None)));
     rig.hear(certificate_message(&certificate));

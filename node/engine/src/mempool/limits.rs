@@ -2,11 +2,13 @@
 //! measure of transactions, similar to gas.
 
 use crate::runtime::clock::now;
+use quorate_chain::{Admission, check_operations, check_policy};
 use quorate_config::MemoryBudget;
 use quorate_ledger::BlockState;
 use quorate_mempool::Limits;
 use quorate_types::contracts::ContractRejection;
-use quorate_types::execution::{Admission, InvalidTransaction, Rules, check_operations, check_policy};
+use quorate_types::execution::InvalidTransaction;
+use quorate_types::rules::Rules;
 use quorate_types::state::StateReader;
 use quorate_types::{Nonce, TimestampMs, Transaction};
 

@@ -13,9 +13,9 @@ use quorate_rpc_client::types::state::Account;
 use quorate_types::AccountId;
 use quorate_types::contracts::{ContractMode, ContractSettings};
 use quorate_types::decision::Decision;
-use quorate_types::execution::{Rules, check_parameters};
 use quorate_types::parameters::Parameters;
 use quorate_types::registry::Setting;
+use quorate_types::rules::{Rules, check_parameters};
 use quorate_types::state::{AccountStatus, Roles};
 use quorate_types::validator::SeatChange;
 

@@ -6,9 +6,9 @@ use crate::workers::Deadline;
 use quorate_ledger::Reader;
 use quorate_rpc::AccountLimit;
 use quorate_types::contracts::AssetSlot;
-use quorate_types::execution::{code_entries, evm_account};
 use quorate_types::state::{
     Account, ContractReader, Holding, Roles, StateError, StateKey, StateReader, StateValue, code_bytes_max,
+    code_entries, evm_account,
 };
 use quorate_types::{AccountId, Address, Amount, AssetId, BlockHash, Nonce, Word};
 use std::collections::{BTreeMap, BTreeSet};

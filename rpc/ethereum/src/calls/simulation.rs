@@ -9,6 +9,7 @@ use crate::error::{Error, Result};
 use crate::params::BlockId;
 use crate::submission::{check_input, check_value, insufficient_funds, not_a_deployer, wrong_chain};
 use crate::workers::Deadline;
+use quorate_chain::{Call, ContractEngine, Effects, Environment, Run, RunResult, check_effects};
 use quorate_evm::{EvmExecutor, Frame, OpcodeLog, OpcodeOptions};
 use quorate_ledger::Reader;
 use quorate_rpc_types::operations::explain_system_error;
@@ -16,12 +17,9 @@ use quorate_types::contracts::{
     AccessList, BASE_GAS, CREATE2_FACTORY, ContractMode, GAS_PER_WORK, SERVICE, TRANSACTION_GAS_MAX,
     system_abi,
 };
-use quorate_types::execution::{
-    Call, ContractEngine, Effects, Environment, Run, RunResult, check_effects, evm_account,
-};
 use quorate_types::parameters::Parameters;
 use quorate_types::receipt::ExecutionError;
-use quorate_types::state::{ContractReader, Roles};
+use quorate_types::state::{ContractReader, Roles, evm_account};
 use quorate_types::{Address, Word};
 
 /// An upper bound on the work units (the measure of cost for quotas) that an Ethereum transaction costs for

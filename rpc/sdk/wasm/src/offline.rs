@@ -11,7 +11,7 @@ use quorate_sdk::api::steps::StepInput;
 use quorate_sdk::types::codec::{List, Text, decode, encode};
 use quorate_sdk::types::contracts::account_address;
 use quorate_sdk::types::crypto::{Domain, KeyKind, signed_bytes};
-use quorate_sdk::types::execution::check_form;
+use quorate_sdk::types::rules::check_form;
 use quorate_sdk::types::state::asset_id;
 use quorate_sdk::types::transaction::KeyWitness;
 use quorate_sdk::types::{

@@ -1,5 +1,6 @@
 //! A single-threaded test node behind a real API server.
 
+use quorate_chain::Admission;
 use quorate_history::{Follower, Options};
 use quorate_ledger::fixture::{block_by, commit, next_block};
 use quorate_ledger::{GenesisState, Ledger, LedgerOptions, Reader};
@@ -8,10 +9,11 @@ use quorate_rpc::{
 };
 use quorate_types::codec::{Bytes, Text};
 use quorate_types::crypto::SecretKey;
-use quorate_types::execution::{Admission, InvalidTransaction, check_form};
+use quorate_types::execution::InvalidTransaction;
 use quorate_types::instruction::Instruction;
 use quorate_types::instruction::fixture::change_seat;
 use quorate_types::parameters::Parameters;
+use quorate_types::rules::check_form;
 use quorate_types::state::{Account, AccountStatus, StateKey, StateValue};
 use quorate_types::transaction::TransactionBody;
 use quorate_types::validator::fixture::{card, validator_set};
@@ -262,15 +264,13 @@ impl Node {
             Worker { ledger: opened.ledger, committed, conduct: Arc::clone(&conduct), seen: Vec::new() };
         past(&mut worker);
         std::thread::spawn(move || worker.run(submissions));
-        let stop = Some(stop);
-        let server = Some(server);
         Self {
             address,
             reader: opened.reader,
             status,
             conduct,
-            stop,
-            server,
+            stop: Some(stop),
+            server: Some(server),
             runtime,
             index,
             _folder: folder,

@@ -4,8 +4,8 @@ use super::read::{After, state_call};
 use crate::address::visible;
 use crate::call::is_false;
 use quorate_types::codec::Text;
-use quorate_types::execution::work_left;
 use quorate_types::instruction::SYMBOL_BYTES_MAX;
+use quorate_types::rules::work_left;
 use quorate_types::state::{
     AccountKey, AccountStatus, AssetRules, Holdings, Roles, StateError, StateKey, StateReader, StateValue,
     balances,

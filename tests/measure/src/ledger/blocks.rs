@@ -4,13 +4,13 @@ use super::meter::{MarkedDisk, Marks, Moment, Span, timed};
 use super::setup::{CHAIN, Traffic, genesis, id};
 use super::table::{Budget, Table};
 use super::{Options, proofs};
-use quorate_chain::certificate::fixture::commit_certificate;
-use quorate_chain::codec::List;
-use quorate_chain::execution::execute_block;
-use quorate_chain::ledger::fixture::{commit_vote, next_block};
-use quorate_chain::ledger::{GenesisState, Ledger, LedgerOptions, Opened, SledStore};
-use quorate_chain::receipt::receipts_root;
-use quorate_chain::{Block, Transaction};
+use quorate_chain::execute_block;
+use quorate_ledger::fixture::{commit_vote, next_block};
+use quorate_ledger::{GenesisState, Ledger, LedgerOptions, Opened, SledStore};
+use quorate_types::certificate::fixture::commit_certificate;
+use quorate_types::codec::List;
+use quorate_types::receipt::receipts_root;
+use quorate_types::{Block, Transaction};
 use std::path::Path;
 use std::sync::Arc;
 
@@ -115,7 +115,7 @@ fn show(table: &mut Table, stages: &[Stages], stores: &[Span], transfers: usize)
 /// Commits a block without measuring it.
 fn commit_next(ledger: &mut Ledger, transactions: Vec<Transaction>) {
     let block = next_block(ledger, transactions);
-    quorate_chain::ledger::fixture::commit(ledger, &block, &[0, 1, 2]).unwrap();
+    quorate_ledger::fixture::commit(ledger, &block, &[0, 1, 2]).unwrap();
     write_behind(ledger);
 }
 

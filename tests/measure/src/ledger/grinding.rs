@@ -5,8 +5,8 @@
 use super::meter::{Span, timed};
 use super::table::{Budget, Table, median};
 use super::{Options, WARM_UP};
-use quorate_chain::codec::encode;
-use quorate_chain::state::tree::{Error, KeyHash, LeafSource, Pair, Prefix, Tree, ValueHash};
+use quorate_types::codec::encode;
+use quorate_types::state::tree::{Error, KeyHash, LeafSource, Pair, Prefix, Tree, ValueHash};
 use std::collections::BTreeMap;
 
 pub(crate) const ROWS: [&str; 7] = [

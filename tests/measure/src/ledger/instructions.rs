@@ -6,19 +6,19 @@ use super::meter::timed;
 use super::setup::{CHAIN, id, unsigned_steps};
 use super::table::{Budget, Table};
 use super::{Options, table::median};
-use quorate_chain::codec::{Bytes, List, Text};
-use quorate_chain::crypto::SecretKey;
-use quorate_chain::execution::{RULES_LATEST, Rules};
-use quorate_chain::instruction::Instruction;
-use quorate_chain::ledger::fixture::{commit, next_block};
-use quorate_chain::ledger::{GenesisState, Ledger, LedgerOptions};
-use quorate_chain::parameters::Parameters;
-use quorate_chain::state::{
+use quorate_ledger::fixture::{commit, next_block};
+use quorate_ledger::{GenesisState, Ledger, LedgerOptions};
+use quorate_types::codec::{Bytes, List, Text};
+use quorate_types::crypto::SecretKey;
+use quorate_types::instruction::Instruction;
+use quorate_types::parameters::Parameters;
+use quorate_types::rules::{RULES_LATEST, Rules};
+use quorate_types::state::{
     Account, AccountKey, AccountStatus, AssetRules, DataHead, Roles, RulesEntry, StateKey, StateValue,
     asset_id,
 };
-use quorate_chain::validator::fixture::validator_set;
-use quorate_chain::{AccountId, Amount, AssetId, Digest, Height, PublicKey, TimestampMs};
+use quorate_types::validator::fixture::validator_set;
+use quorate_types::{AccountId, Amount, AssetId, Digest, Height, PublicKey, TimestampMs};
 use std::collections::BTreeMap;
 
 pub(crate) const ROWS: [&str; 1] = ["instruction"];

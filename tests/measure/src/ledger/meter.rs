@@ -1,6 +1,6 @@
 //! Clocks for the benchmarks, and a disk that records when it is synced.
 
-use quorate_chain::ledger::journal::{Disk, DiskFile, DiskLock, FsDisk};
+use quorate_ledger::journal::{Disk, DiskFile, DiskLock, FsDisk};
 use rustix::time::{ClockId, clock_gettime};
 use std::io;
 use std::path::Path;

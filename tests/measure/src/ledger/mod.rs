@@ -31,7 +31,7 @@ mod soak;
 mod table;
 mod transactions;
 
-use quorate_chain::ledger::{IndexLevel, LedgerOptions};
+use quorate_ledger::{IndexLevel, LedgerOptions};
 use std::path::PathBuf;
 use table::Table;
 

@@ -4,9 +4,9 @@ use super::Options;
 use super::meter::timed;
 use super::setup::{Numbers, id};
 use super::table::{Budget, Table};
-use quorate_chain::codec::encode;
-use quorate_chain::ledger::Reader;
-use quorate_chain::state::{StateKey, value_hash};
+use quorate_ledger::Reader;
+use quorate_types::codec::encode;
+use quorate_types::state::{StateKey, value_hash};
 
 pub(crate) const ROWS: [&str; 4] = ["proof", "proof, slowest", "proof, mean size", "proof, largest"];
 

@@ -1,14 +1,14 @@
 //! Builds the chain that the benchmarks measure: accounts with balances, and transfers between them.
 
-use quorate_chain::codec::{Bytes, List, encode};
-use quorate_chain::crypto::SecretKey;
-use quorate_chain::instruction::Instruction;
-use quorate_chain::ledger::GenesisState;
-use quorate_chain::parameters::Parameters;
-use quorate_chain::state::{Account, StateKey, StateValue};
-use quorate_chain::transaction::{TransactionBody, Witness};
-use quorate_chain::validator::fixture::validator_set;
-use quorate_chain::{AccountId, Amount, AssetId, ChainId, Nonce, Signature, TimestampMs, Transaction};
+use quorate_ledger::GenesisState;
+use quorate_types::codec::{Bytes, List, encode};
+use quorate_types::crypto::SecretKey;
+use quorate_types::instruction::Instruction;
+use quorate_types::parameters::Parameters;
+use quorate_types::state::{Account, StateKey, StateValue};
+use quorate_types::transaction::{TransactionBody, Witness};
+use quorate_types::validator::fixture::validator_set;
+use quorate_types::{AccountId, Amount, AssetId, ChainId, Nonce, Signature, TimestampMs, Transaction};
 use std::collections::BTreeMap;
 
 pub(crate) const CHAIN: ChainId = ChainId([7; 32]);

@@ -4,7 +4,7 @@
 use super::Options;
 use super::setup::{Traffic, genesis, id};
 use super::table::median;
-use quorate_chain::ledger::fixture::{commit, next_block};
+use quorate_ledger::fixture::{commit, next_block};
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 use std::time::Instant;

@@ -4,8 +4,8 @@ use super::meter::timed;
 use super::setup::{CHAIN, signed};
 use super::table::{Budget, Table};
 use super::{Options, WARM_UP};
-use quorate_chain::Transaction;
-use quorate_chain::crypto::{SignedMessage, verify_batch};
+use quorate_types::Transaction;
+use quorate_types::crypto::{SignedMessage, verify_batch};
 
 pub(crate) const ROWS: [&str; 3] =
     ["decode and hash", "signatures, a block at once", "signatures, 256 at once"];

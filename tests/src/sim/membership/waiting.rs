@@ -2,9 +2,9 @@
 //! the chain's admission check accepts it.
 
 use crate::sim::clients::CHAIN;
+use quorate_chain::{Admission, earliest_block_time};
 use quorate_consensus::SealedBlock;
 use quorate_ledger::Ledger;
-use quorate_types::execution::{Admission, earliest_block_time};
 use quorate_types::{BlockHash, TimestampMs, Transaction, TransactionId};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};

@@ -4,7 +4,7 @@ use super::organisations::*;
 use super::prelude::*;
 use crate::activation::upgrade;
 use crate::bytecode::{SETTER, set};
-use quorate_types::execution::evm_account;
+use quorate_types::state::evm_account;
 
 const CONTROLLED_CODE: &[u8] = include_bytes!("../../../../types/src/contracts/controlled_token.bin");
 const ESCROW_CODE: &[u8] = include_bytes!("../../../../types/src/contracts/escrow.bin");

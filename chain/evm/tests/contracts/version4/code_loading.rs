@@ -3,7 +3,7 @@
 use super::limit_settings::LIMIT;
 use super::prelude::*;
 use crate::bytecode::*;
-use quorate_types::execution::code_entries;
+use quorate_types::state::code_entries;
 
 /// The instructions that load code, each with the number of its operands.
 const LOADS: [(u8, usize); 6] =
@@ -105,7 +105,7 @@ fn a_callee_that_exhausts_the_allowance_only_raises_its_callers_costs() {
     let exhaust = exhausting(&mut world);
     let callee = world.deploy(&[exhaust, vec![PUSH0, PUSH0, REVERT]].concat());
     let bond = world.issue_controlled("BOND", ALL_RULES, 0);
-    let hash = execution::evm_account(&world, bond.address).unwrap().code_hash.unwrap();
+    let hash = state::evm_account(&world, bond.address).unwrap().code_hash.unwrap();
     let bytes = world.code(hash).unwrap().len();
     assert_eq!(surcharge(&mut world, &[&call(CALL, callee, 0), &call(CALL, bond.address, 0)]), bytes);
 }

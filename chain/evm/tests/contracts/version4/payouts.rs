@@ -2,7 +2,7 @@
 
 use super::prelude::*;
 use crate::bytecode::*;
-use quorate_types::execution::{Call, ContractEngine, RunResult};
+use quorate_chain::{Call, ContractEngine, RunResult};
 
 #[test]
 fn controls_delay_a_payment_but_the_payers_account_does_not() {

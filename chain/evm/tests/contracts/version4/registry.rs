@@ -2,10 +2,11 @@
 
 use super::organisations::*;
 use super::prelude::*;
+use quorate_chain::{Call, ContractEngine, RunResult};
 use quorate_types::codec::List;
-use quorate_types::execution::{Call, ContractEngine, RunResult, intrinsic_gas};
 use quorate_types::receipt::ExecutionError;
 use quorate_types::registry::{RegistryCall, Setting};
+use quorate_types::rules::intrinsic_gas;
 use std::collections::BTreeSet;
 
 /// Returns calls of every function with their input.

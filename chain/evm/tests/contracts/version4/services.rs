@@ -1,14 +1,14 @@
 //! Tests of a chain's replicated service (S1 to S7).
 
 use super::prelude::*;
+use quorate_chain::{Call, ContractEngine, RunResult, check_operations};
 use quorate_evm::{register_services, registered_services};
 use quorate_ledger::{BlockExecutor, NativeExecutor, ParentState};
 use quorate_types::codec::Bytes;
-use quorate_types::execution::{
-    BlockError, Call, ContractEngine, InvalidTransaction, Rules, RunResult, check_operations,
-};
+use quorate_types::execution::{BlockError, InvalidTransaction};
 use quorate_types::receipt::Receipt;
 use quorate_types::registry::{RegistryCall, Setting};
+use quorate_types::rules::Rules;
 use quorate_types::service::{self, Error, Operation, Service, ServiceId, Services, Store};
 use quorate_types::validator::fixture::identity_key;
 use std::sync::Once;

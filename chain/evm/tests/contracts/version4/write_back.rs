@@ -2,7 +2,7 @@
 
 use super::prelude::*;
 use crate::puppet::{Action, puppet};
-use quorate_types::execution::{AccountChange, Effects, check_effects};
+use quorate_chain::{AccountChange, Effects, check_effects};
 use quorate_types::receipt::ExecutionError;
 
 /// Returns whether the ledger accepts forged values of an asset's slots, which must not depend on their order.

@@ -7,11 +7,13 @@ use super::block_space::is_limited_by_gas;
 use super::{MempoolService, next_nonce};
 use crate::messages::{BatchParent, BatchRequest};
 use crate::telemetry::transaction_trace;
+use quorate_chain::{Admission, check_policy, earliest_block_time};
 use quorate_consensus::Input;
 use quorate_ledger::BlockState;
 use quorate_types::block::transactions_root;
 use quorate_types::codec::List;
-use quorate_types::execution::{Admission, BlockError, check_form, check_policy, earliest_block_time};
+use quorate_types::execution::BlockError;
+use quorate_types::rules::check_form;
 use quorate_types::transaction::TRANSACTION_BYTES_MAX;
 use quorate_types::{Block, Header, TimestampMs, Transaction};
 

@@ -3,12 +3,14 @@
 //! A contract call takes the work and the gas of its gas limit, however little it uses. Two transactions can therefore fill a
 //! block, and the checks for a censoring or slow primary (R38, R60) must not mistake such a block for an empty one.
 
+use quorate_chain::EXCESS_MAX;
 use quorate_ledger::BlockState;
 use quorate_mempool::Claim;
 use quorate_types::Transaction;
 use quorate_types::contracts::{BLOCK_GAS_MAX, GAS_PER_BYTE};
-use quorate_types::execution::{EXCESS_MAX, InvalidTransaction, Rules, gas_work};
+use quorate_types::execution::InvalidTransaction;
 use quorate_types::parameters::Parameters;
+use quorate_types::rules::{Rules, gas_work};
 use quorate_types::state::{Roles, StateReader, is_independent};
 
 /// The sum of gas limits at which an honest primary may end a block, because the calls could write [`EXCESS_MAX`] bytes.

@@ -10,8 +10,8 @@ use crate::messages::Probe;
 use crate::network::link_limits::SMALL_BLOCK_BYTES;
 use crate::network::transaction_broadcast::is_common;
 use crate::network::wire_format::BATCH_BYTES_MAX;
+use quorate_chain::Admission;
 use quorate_mempool::Chance;
-use quorate_types::execution::Admission;
 use quorate_types::{AccountId, Block, Nonce, TimestampMs, TransactionId};
 use std::time::{Duration, Instant};
 

@@ -5,7 +5,8 @@ use super::{CheckedProposal, MempoolService, quota_time};
 use crate::mempool::limits::{check_contents, check_for_mempool, with_true_retry_time};
 use crate::messages::MempoolQuery;
 use quorate_rpc::{AccountQueue, MempoolContent};
-use quorate_types::execution::{InvalidTransaction, check_form};
+use quorate_types::execution::InvalidTransaction;
+use quorate_types::rules::check_form;
 use quorate_types::{AccountId, Nonce, Rejection, Transaction};
 
 /// A pending transaction that must wait longer than this many milliseconds for its sender's usage quota to

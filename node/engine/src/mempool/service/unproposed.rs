@@ -56,7 +56,7 @@ mod tests {
     use super::*;
     use crate::test_support::{ethereum, transactions};
     use quorate_types::Transaction;
-    use quorate_types::execution::Rules;
+    use quorate_types::rules::Rules;
 
     fn space(transaction: &Transaction, count: usize) -> BlockSpace {
         BlockSpace::of(Rules::known(3).unwrap(), std::iter::repeat_n(transaction, count))

@@ -30,10 +30,10 @@
 //! Each node keeps its own bucket from the blocks that it commits. By the time that a transaction is due at a backup,
 //! the primary has had enough allowance for it for at least a second.
 
+use quorate_chain::{EXCESS_MAX, WRITTEN_PER_BYTE, excess};
 use quorate_mempool::Chance;
 use quorate_rpc_client::types::service::reply;
 use quorate_types::contracts::{BASE_GAS, GAS_PER_BYTE, TRANSACTION_GAS_MAX};
-use quorate_types::execution::{EXCESS_MAX, WRITTEN_PER_BYTE, excess};
 use quorate_types::receipt::{Event, Receipt};
 use quorate_types::state::StateReader;
 use quorate_types::{AccountId, Block, Height, Transaction, TransactionId};

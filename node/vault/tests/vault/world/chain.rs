@@ -1,9 +1,9 @@
 //! A chain in memory that executes real transactions with the real rules, and keeps the state of every height.
 
 use super::{ORGANISATIONS, account, organisation};
+use quorate_chain::execute_block;
 use quorate_types::block::transactions_root;
 use quorate_types::codec::{List, Text};
-use quorate_types::execution::execute_block;
 use quorate_types::parameters::Parameters;
 use quorate_types::receipt::{ExecutionError, ReceiptStatus};
 use quorate_types::state::{Account, Organisation, Roles, StateError, StateKey, StateReader, StateValue};

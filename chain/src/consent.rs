@@ -1,0 +1,64 @@
+//! Records an account's consent to its organisation, or that it has acted without consent (V7).
+
+use super::pending_state::{Draft, Outcome};
+use quorate_types::ids::AccountId;
+use quorate_types::state::membership::{has_consented, is_marked, mark_slot};
+use quorate_types::state::{Standing, StateError, StateReader};
+use quorate_types::transaction::Transaction;
+
+/// Records whether an account has agreed to being managed by its organisation, and removes its mark.
+pub(super) fn set_agreed<R: StateReader>(draft: &mut Draft<'_, R>, id: AccountId, agreed: bool) -> Outcome {
+    let standing = draft.standing(id)?;
+    if standing.agreed != agreed {
+        draft.put_standing(id, Standing { agreed, ..standing })?;
+    }
+    Ok(draft.put_registry_value(mark_slot(id), 0)?)
+}
+
+/// Marks an account that is about to act, unless it has consented. Its nonce would otherwise count as consent.
+pub(super) fn mark<R: StateReader>(draft: &mut Draft<'_, R>, id: AccountId) -> Result<(), StateError> {
+    match draft.account_entry(id)? {
+        Some(account) if account.organisation.is_some() && !has_consented(draft, id, &account)? => {
+            draft.put_registry_value(mark_slot(id), 1)
+        }
+        _ => Ok(()),
+    }
+}
+
+/// Returns whether an account that has sent no transaction consents by acting in this one. Asking to move is never consent,
+/// because the account could otherwise not leave a stranger's organisation.
+pub(super) fn is_implied<R: StateReader>(
+    draft: &Draft<'_, R>,
+    id: AccountId,
+    transaction: &Transaction,
+) -> bool {
+    if draft.rules.system_contracts {
+        return !draft.explicit_consent && !moves(transaction, id);
+    }
+    true
+}
+
+/// Returns whether a transaction calls the registry to move an account (V9).
+fn moves(transaction: &Transaction, id: AccountId) -> bool {
+    use super::engine::call_of;
+    use quorate_types::contracts::{REGISTRY, account_address};
+    use quorate_types::registry::RegistryCall;
+    let steps = transaction.body().instructions.iter();
+    steps
+        .filter_map(|step| call_of(account_address(id), &step.instruction))
+        .filter(|call| call.to == Some(REGISTRY))
+        .any(|call| matches!(RegistryCall::decode(call.input), Some(RegistryCall::Move(moved, _)) if moved == id))
+}
+
+/// Records that an account which has sent no transaction acts in another account's.
+pub(super) fn note_first_step<R: StateReader>(
+    draft: &mut Draft<'_, R>,
+    id: AccountId,
+    transaction: &Transaction,
+) -> Outcome {
+    if is_implied(draft, id, transaction) && !is_marked(draft, id)? {
+        set_agreed(draft, id, true)
+    } else {
+        Ok(mark(draft, id)?)
+    }
+}

@@ -1,0 +1,218 @@
+//! Executes the instructions for accounts' key-value data entries, and for recording (anchoring) document
+//! hashes.
+
+use super::pending_state::{Draft, Outcome, ensure};
+use super::permission::{Act, Case, Who, acting, living, permitted, standing_for};
+use super::wallets::is_system;
+use quorate_types::codec::Bytes;
+use quorate_types::ids::{AccountId, Digest};
+use quorate_types::instruction::{DATA_KEY_BYTES_MAX, DATA_VALUE_BYTES_MAX, METADATA_BYTES_MAX};
+use quorate_types::receipt::{Event, ExecutionError};
+use quorate_types::state::{AccountStatus, DataEntry, DataHead, Document, StateKey, StateReader, StateValue};
+
+type Key = Bytes<DATA_KEY_BYTES_MAX>;
+type Value = Bytes<DATA_VALUE_BYTES_MAX>;
+
+/// Maximum size in bytes of a data value that is stored together with its metadata. From protocol
+/// version 2, longer values get a separate entry. Shorter ones stay readable for releases that know
+/// only version 1.
+pub(super) const TOGETHER_BYTES_MAX: usize = 1_024;
+
+/// A data entry as it is stored under its key: either complete, or without its separately stored value.
+enum Found {
+    Whole(DataEntry),
+    Head(DataHead),
+}
+
+impl Found {
+    fn owner(&self) -> AccountId {
+        match self {
+            Self::Whole(entry) => entry.owner,
+            Self::Head(head) => head.owner,
+        }
+    }
+
+    fn payer(&self) -> AccountId {
+        match self {
+            Self::Whole(entry) => entry.payer,
+            Self::Head(head) => head.payer,
+        }
+    }
+}
+
+fn entry<R: StateReader>(draft: &Draft<'_, R>, namespace: AccountId, key: &Key) -> Outcome<Option<Found>> {
+    match draft.get(&StateKey::Data(namespace, key.clone()))? {
+        Some(StateValue::Data(entry)) => Ok(Some(Found::Whole(entry))),
+        Some(StateValue::DataHead(head)) => Ok(Some(Found::Head(head))),
+        _ => Ok(None),
+    }
+}
+
+/// Fails unless the actor may perform this operation on a data entry with the given owner.
+fn may<R: StateReader>(
+    draft: &Draft<'_, R>,
+    act: Act,
+    actor: AccountId,
+    namespace: AccountId,
+    owner: AccountId,
+) -> Outcome {
+    // Only the service changes its entries (S4).
+    ensure(!is_system(draft.rules, namespace), ExecutionError::NotDataOwner)?;
+    if actor == owner {
+        return Ok(());
+    }
+    let reclaimable = draft.rules.reclaim_data_of_closed_accounts;
+    let closed = match draft.account_entry(owner)? {
+        Some(account) if reclaimable && account.status == AccountStatus::Closed => account,
+        _ => return Err(ExecutionError::NotDataOwner.into()),
+    };
+    let actor_entry = acting(draft, actor)?;
+    let case = Case {
+        actor: &actor_entry,
+        itself: false,
+        account: &closed,
+        standing: standing_for(draft, act, owner, &closed)?,
+    };
+    let is = |who| match who {
+        Who::NamespaceOfClosed => actor == namespace,
+        Who::AdminOfClosed => case.is(Who::OrganisationAdmin) || case.is(Who::ChainAdmin),
+        _ => false,
+    };
+    ensure(permitted(act, is), ExecutionError::NotDataOwner)
+}
+
+pub(super) fn put<R: StateReader>(
+    draft: &mut Draft<'_, R>,
+    actor: AccountId,
+    namespace: AccountId,
+    key: &Key,
+    value: &Value,
+) -> Outcome {
+    let before = entry(draft, namespace, key)?;
+    may(draft, Act::PutData, actor, namespace, before.as_ref().map_or(namespace, Found::owner))?;
+    let entry = DataEntry { owner: actor, payer: actor, value: value.clone(), height: draft.height };
+    store(draft, namespace, key, before, Some(entry))?;
+    draft.emit(Event::DataPut { namespace, key: key.clone() });
+    Ok(())
+}
+
+/// Stores the writes of an operation, at the expense of its caller's storage quota. Deletions come first, so that their refunds
+/// count (S4).
+pub(super) fn put_for_service<R: StateReader>(
+    draft: &mut Draft<'_, R>,
+    payer: AccountId,
+    writes: quorate_types::service::invocation::Writes,
+) -> Outcome {
+    let owner = quorate_types::contracts::SERVICE.account();
+    let (deletions, values): (Vec<_>, Vec<_>) = writes.into_iter().partition(|(_, value)| value.is_none());
+    for (key, value) in deletions.into_iter().chain(values) {
+        let before = entry(draft, owner, &key)?;
+        if before.is_some() || value.is_some() {
+            let entry = value.map(|value| DataEntry { owner, payer, value, height: draft.height });
+            store(draft, owner, &key, before, entry)?;
+        }
+    }
+    Ok(())
+}
+
+/// Replaces or deletes a data entry. The new entry's payer is charged, and the old entry's payer is refunded.
+fn store<R: StateReader>(
+    draft: &mut Draft<'_, R>,
+    namespace: AccountId,
+    key: &Key,
+    before: Option<Found>,
+    entry: Option<DataEntry>,
+) -> Outcome {
+    let place = StateKey::Data(namespace, key.clone());
+    let apart = StateKey::DataValue(namespace, key.clone());
+    let paid = before.as_ref().map(Found::payer);
+    let payer = entry.as_ref().map(|entry| entry.payer).or(paid).unwrap_or(namespace);
+    let mut value = None;
+    let was_apart = matches!(before, Some(Found::Head(_)));
+    let entry = entry.map(|entry| {
+        if !draft.rules.store_long_values_separately || entry.value.len() <= TOGETHER_BYTES_MAX {
+            return StateValue::Data(entry);
+        }
+        let DataEntry { owner, payer, value: bytes, height } = entry;
+        let digest = Digest(*blake3::hash(&bytes).as_bytes());
+        let length = bytes.len() as u32;
+        value = Some(StateValue::DataValue(bytes));
+        StateValue::DataHead(DataHead { owner, payer, height, digest, length })
+    });
+    draft.put_paid(place, entry, payer, paid)?;
+    if was_apart || value.is_some() {
+        draft.put_paid(apart, value, payer, paid.filter(|_| was_apart))?;
+    }
+    Ok(())
+}
+
+pub(super) fn delete<R: StateReader>(
+    draft: &mut Draft<'_, R>,
+    actor: AccountId,
+    namespace: AccountId,
+    key: &Key,
+) -> Outcome {
+    let found = entry(draft, namespace, key)?.ok_or(ExecutionError::UnknownData)?;
+    may(draft, Act::DeleteData, actor, namespace, found.owner())?;
+    store(draft, namespace, key, Some(found), None)?;
+    draft.emit(Event::DataDeleted { namespace, key: key.clone() });
+    Ok(())
+}
+
+pub(super) fn transfer<R: StateReader>(
+    draft: &mut Draft<'_, R>,
+    actor: AccountId,
+    namespace: AccountId,
+    key: &Key,
+    to: AccountId,
+) -> Outcome {
+    let found = entry(draft, namespace, key)?.ok_or(ExecutionError::UnknownData)?;
+    may(draft, Act::TransferData, actor, namespace, found.owner())?;
+    living(draft, to)?;
+    // The payer stays the same until the new owner writes the entry, so that nobody can fill
+    // another account's quota.
+    let place = StateKey::Data(namespace, key.clone());
+    match found {
+        Found::Head(head) => draft.put(place, Some(StateValue::DataHead(DataHead { owner: to, ..head })))?,
+        Found::Whole(entry) => {
+            let entry = DataEntry { owner: to, ..entry };
+            if draft.rules.store_long_values_separately && entry.value.len() > TOGETHER_BYTES_MAX {
+                // Version 1 wrote this entry. Storing its value separately makes later transfers cheaper.
+                store(draft, namespace, key, Some(Found::Whole(entry.clone())), Some(entry))?;
+            } else {
+                draft.put(place, Some(StateValue::Data(entry)))?;
+            }
+        }
+    }
+    draft.emit(Event::DataTransferred { namespace, key: key.clone(), from: actor, to });
+    Ok(())
+}
+
+pub(super) fn anchor<R: StateReader>(
+    draft: &mut Draft<'_, R>,
+    actor: AccountId,
+    digest: Digest,
+    size: u64,
+    metadata: &Bytes<METADATA_BYTES_MAX>,
+) -> Outcome {
+    let place = StateKey::Document(actor, digest);
+    ensure(draft.get(&place)?.is_none(), ExecutionError::DocumentExists)?;
+    let document =
+        Document { size, metadata: metadata.clone(), height: draft.height, timestamp_ms: draft.timestamp_ms };
+    draft.put_paid(place, Some(StateValue::Document(document)), actor, None)?;
+    draft.emit(Event::DocumentAnchored { account: actor, digest });
+    Ok(())
+}
+
+pub(super) fn require<R: StateReader>(
+    draft: &Draft<'_, R>,
+    namespace: AccountId,
+    key: &Key,
+    digest: Option<Digest>,
+) -> Outcome {
+    let found = entry(draft, namespace, key)?.map(|found| match found {
+        Found::Whole(entry) => Digest(*blake3::hash(&entry.value).as_bytes()),
+        Found::Head(head) => head.digest,
+    });
+    ensure(found == digest, ExecutionError::ConditionData)
+}

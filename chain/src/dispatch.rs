@@ -1,0 +1,107 @@
+//! Dispatches each kind of instruction to the function that executes it.
+
+use super::pending_state::{Draft, Outcome, ensure};
+use super::{accounts, assets, contract_steps, data, governance_proposals, links, private_steps};
+use quorate_types::ids::AccountId;
+use quorate_types::instruction::Instruction;
+use quorate_types::receipt::{Event, ExecutionError};
+use quorate_types::state::{StateKey, StateReader, StateValue};
+use quorate_types::transaction::Transaction;
+use quorate_types::validator::SeatChange;
+
+/// Executes one instruction for the account `actor`.
+#[allow(clippy::too_many_lines, reason = "one short arm for each instruction")]
+pub(super) fn execute_step<R: StateReader>(
+    draft: &mut Draft<'_, R>,
+    actor: AccountId,
+    instruction: &Instruction,
+    transaction: &Transaction,
+) -> Outcome {
+    match instruction {
+        Instruction::RegisterOrganisation { organisation, name } => {
+            accounts::register_organisation(draft, actor, *organisation, name)
+        }
+        Instruction::SetOrganisationStatus { organisation, status } => {
+            accounts::set_organisation_status(draft, actor, *organisation, *status)
+        }
+        Instruction::RegisterAccount { account, organisation, roles } => {
+            let is_signed = transaction.signers().any(|key| key.0 == account.0);
+            accounts::register(draft, actor, *account, *organisation, *roles, is_signed)
+        }
+        Instruction::SetAccountKeys { account, keys, threshold } => {
+            accounts::set_keys(draft, actor, *account, keys, *threshold)
+        }
+        Instruction::SetAccountRoles { account, roles } => {
+            accounts::set_roles(draft, actor, *account, *roles)
+        }
+        Instruction::SetAccountStatus { account, status } => {
+            accounts::set_status(draft, actor, *account, *status)
+        }
+        Instruction::SetAccountOrganisation { account, organisation } => {
+            accounts::set_organisation(draft, actor, *account, *organisation, transaction)
+        }
+        Instruction::Transfer { to, asset, amount, memo: _ } => {
+            assets::transfer(draft, actor, *to, *asset, *amount)
+        }
+        Instruction::CreateAsset { symbol, decimals, rules, supply_max, supply } => {
+            let asset = quorate_types::state::Asset {
+                issuer: Some(actor),
+                symbol: symbol.clone(),
+                decimals: *decimals,
+                rules: *rules,
+                supply_max: *supply_max,
+                supply: *supply,
+            };
+            assets::create(draft, actor, asset)
+        }
+        Instruction::Mint { asset, to, amount } => assets::mint(draft, actor, *asset, *to, *amount),
+        Instruction::Burn { asset, amount } => assets::burn(draft, actor, *asset, *amount),
+        Instruction::FreezeHolder { asset, holder, frozen } => {
+            assets::freeze_holder(draft, actor, *asset, *holder, *frozen)
+        }
+        Instruction::PutData { namespace, key, value } => data::put(draft, actor, *namespace, key, value),
+        Instruction::DeleteData { namespace, key } => data::delete(draft, actor, *namespace, key),
+        Instruction::TransferData { namespace, key, to } => {
+            data::transfer(draft, actor, *namespace, key, *to)
+        }
+        Instruction::AnchorDocument { digest, size, metadata } => {
+            data::anchor(draft, actor, *digest, *size, metadata)
+        }
+        Instruction::RequireBalance { account, asset, at_least } => {
+            assets::require_balance(draft, *account, *asset, *at_least)
+        }
+        Instruction::RequireData { namespace, key, digest } => data::require(draft, *namespace, key, *digest),
+        Instruction::RequireHeightBelow { height } => {
+            ensure(draft.height < *height, ExecutionError::ConditionHeight)
+        }
+        // Block validation has already verified the approvals of governance proposals.
+        Instruction::SetParameters { parameters, rules, approvals: _ } => {
+            draft.put(StateKey::Parameters, Some(StateValue::Parameters((**parameters).clone())))?;
+            draft.put_rules(*rules)?;
+            draft.emit(Event::ParametersSet { rules: *rules });
+            Ok(())
+        }
+        Instruction::NameAdmin { account, approvals: _ } => accounts::name_admin(draft, actor, *account),
+        Instruction::ChangeSeat { leaves, card, approvals: _, presence: _ } => {
+            governance_proposals::change_seat(draft, SeatChange { leaves: *leaves, card: card.as_deref() })
+        }
+        Instruction::RequireTimeBefore { time_ms } => {
+            ensure(draft.timestamp_ms < *time_ms, ExecutionError::ConditionTime)
+        }
+        Instruction::RequireTimeFrom { time_ms } => {
+            ensure(draft.timestamp_ms >= *time_ms, ExecutionError::ConditionTime)
+        }
+        Instruction::SetContracts { settings, approvals: _ } => {
+            contract_steps::set_contracts(draft, *settings)
+        }
+        Instruction::LinkAddress { kind, id } => links::link(draft, actor, *kind, *id),
+        Instruction::Ethereum { .. } | Instruction::CallContract { .. } => {
+            contract_steps::run(draft, actor, instruction, transaction)
+        }
+        Instruction::RequirePrivate { .. }
+        | Instruction::SetVaults { .. }
+        | Instruction::SetCollection { .. }
+        | Instruction::PutPrivate { .. }
+        | Instruction::ErasePrivate { .. } => private_steps::execute(draft, actor, instruction),
+    }
+}

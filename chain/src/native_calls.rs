@@ -1,0 +1,49 @@
+//! Runs a call of the registry or the service outside a block. Both are native code, which the EVM cannot reach.
+
+use super::engine::{Call, ContractEngine, Environment, Run};
+use super::pending_state::Draft;
+use super::{registry_calls, service_calls};
+use quorate_types::contracts::{REGISTRY, SERVICE};
+use quorate_types::ids::{ChainId, Height, TimestampMs};
+use quorate_types::rules::Rules;
+use quorate_types::state::{ContractReader, StateError, StateKey, StateReader, StateValue};
+
+/// A state of any type, in the sized form that a [`Draft`] needs.
+struct AnyState<'a>(&'a dyn StateReader);
+
+impl StateReader for AnyState<'_> {
+    fn chain_id(&self) -> Option<ChainId> {
+        self.0.chain_id()
+    }
+
+    fn get(&self, key: &StateKey) -> Result<Option<StateValue>, StateError> {
+        self.0.get(key)
+    }
+}
+
+/// Returns the outcome that a call of the registry or the service would have as the only step of a transaction, as `eth_call`
+/// needs it. Returns `None` if the call is one for the EVM. The state does not change.
+///
+/// # Errors
+/// Fails if the state cannot be read, or if the engine lacks the chain's service.
+#[doc(hidden)]
+pub fn simulate_native_call(
+    engine: &dyn ContractEngine,
+    state: &dyn StateReader,
+    environment: &Environment,
+    call: &Call<'_>,
+) -> Result<Option<Run>, StateError> {
+    if !matches!(call.to, Some(REGISTRY | SERVICE)) || !Rules::after(state)?.system_contracts {
+        return Ok(None);
+    }
+    let parameters = state.parameters()?;
+    let time = TimestampMs(environment.timestamp.saturating_add(1).saturating_mul(1_000));
+    let parent = AnyState(state);
+    let mut draft = Draft::new(&parent, Rules::after(state)?, &parameters, Height::ZERO, time, 1)?;
+    let actor = state.address_owner(call.sender)?.unwrap_or_else(|| call.sender.account());
+    if call.to == Some(REGISTRY) {
+        return registry_calls::run(&mut draft, actor, call, &[actor]).map(Some);
+    }
+    draft.contracts.service = engine.services().of_chain(state)?;
+    service_calls::run(&mut draft, actor, call, None).map(Some)
+}

@@ -1,0 +1,166 @@
+//! Applies the changes of a successful EVM transaction to the ledger (C13, C21, C22, C23).
+//!
+//! The result does not depend on the order of the changes. Only the calling account's storage quota or a
+//! fault of the EVM can fail this stage, so a callee cannot fail its caller here.
+
+use super::asset_changes::{self, HoldingChange, sum};
+use super::assets::put_holding;
+use super::engine::AccountChange;
+use super::pending_state::{Draft, Outcome, entry_bytes};
+use super::slots::write_slot;
+use quorate_types::contracts::{AssetSlot, BalanceChange, CODE_BYTES_MAX};
+use quorate_types::ids::{AccountId, Amount, AssetId, Nonce};
+use quorate_types::receipt::ExecutionError;
+use quorate_types::rules::Limits;
+use quorate_types::state::{
+    Account, EvmAccount, Holding, Roles, StateError, StateKey, StateReader, StateValue, code_bytes_max,
+    contract_entries, evm_account, service_entries, system_contract_entries,
+};
+
+/// Writes an EVM transaction's changes to the ledger's state, and returns the balances that changed in
+/// ascending order of account and asset.
+pub(super) fn write_back<R: StateReader>(
+    draft: &mut Draft<'_, R>,
+    actor: AccountId,
+    changes: &[AccountChange],
+) -> Outcome<Vec<BalanceChange>> {
+    let accounts = changes.iter().map(|change| evm_account(draft, change.address));
+    let accounts = accounts.collect::<Result<Vec<_>, _>>()?;
+    burn_lost_value(draft, changes, &accounts)?;
+    let mut balances = Vec::new();
+    let mut holdings = Vec::new();
+    let mut new_bytes = 0;
+    for (change, before) in changes.iter().zip(&accounts) {
+        let is_asset = change.address.is_asset();
+        if is_asset {
+            holdings.extend(asset_changes::apply(draft, change)?);
+        } else {
+            let Some(owner) = before.owner.filter(|_| !before.rejects_value()) else { continue };
+            if change.balance != before.balance {
+                balances.push(BalanceChange {
+                    account: owner,
+                    asset: AssetId::NATIVE,
+                    before: before.balance,
+                    after: change.balance,
+                });
+            }
+            new_bytes += write_account(draft, owner, change, before)?;
+        }
+        for (slot, value) in
+            change.slots.iter().filter(|(slot, _)| !is_asset || AssetSlot::of(*slot).is_none())
+        {
+            new_bytes += write_slot(draft, actor, StateKey::Slot(change.address, *slot), *value)?;
+        }
+    }
+    // Only a balance that rises or is frozen can need a new entry, so this order makes the refunds before the charges.
+    holdings.sort_unstable_by_key(|HoldingChange { balance, frozen }| {
+        (balance.after > balance.before, *frozen, balance.account, balance.asset)
+    });
+    for change in &holdings {
+        write_holding(draft, actor, change)?;
+    }
+    if new_bytes > 0 {
+        draft.charge_state(actor, 0, new_bytes)?;
+    }
+    balances.extend(holdings.iter().map(|holding| holding.balance));
+    balances.sort_unstable_by_key(|change| (change.account, change.asset));
+    Ok(balances)
+}
+
+/// Writes the balance of an asset, and gives its holder an account if it has none.
+fn write_holding<R: StateReader>(
+    draft: &mut Draft<'_, R>,
+    actor: AccountId,
+    &HoldingChange { balance: change, frozen }: &HoldingChange,
+) -> Outcome {
+    if draft.account(change.account)?.is_none() {
+        let account = StateValue::Account(new_account(draft));
+        draft.put_paid(StateKey::Account(change.account), Some(account), actor, None)?;
+    }
+    put_holding(draft, actor, change.account, change.asset, Holding { amount: change.after, frozen })
+}
+
+/// Returns the new account to create when an EVM transaction changes an address that has none.
+fn new_account<R: StateReader>(draft: &Draft<'_, R>) -> Account {
+    Account {
+        quota: Limits::of_account(draft.parameters).empty(draft.timestamp_ms),
+        ..Account::new(None, if draft.parameters.open { Roles::MEMBER } else { Roles::NONE })
+    }
+}
+
+/// Lowers the native asset's supply by the value that an EVM transaction destroyed or sent to an address that
+/// cannot hold it.
+fn burn_lost_value<R: StateReader>(
+    draft: &mut Draft<'_, R>,
+    changes: &[AccountChange],
+    accounts: &[EvmAccount],
+) -> Outcome {
+    let kept = changes.iter().zip(accounts).filter(|(_, account)| !account.rejects_value());
+    let kept = sum(kept.map(|(change, _)| change.balance))?;
+    let before = sum(accounts.iter().map(|account| account.balance))?;
+    if sum(changes.iter().map(|change| change.balance))? > before {
+        return Err(ExecutionError::EngineFault.into());
+    }
+    if kept < before
+        && let Some(mut native) = draft.asset(AssetId::NATIVE)?
+    {
+        native.supply =
+            Amount(native.supply.0.checked_sub(before - kept).ok_or(ExecutionError::EngineFault)?);
+        draft.put_asset(AssetId::NATIVE, native)?;
+    }
+    Ok(())
+}
+
+/// Writes an account and its new code. Returns the size of the new entries, in bytes.
+fn write_account<R: StateReader>(
+    draft: &mut Draft<'_, R>,
+    owner: AccountId,
+    change: &AccountChange,
+    before: &EvmAccount,
+) -> Outcome<u64> {
+    let is_contract = before.code_hash.is_some() || change.code.is_some();
+    if change.balance == before.balance && (!is_contract || change.nonce == before.nonce) {
+        return Ok(0);
+    }
+    let existing = draft.account(owner)?.cloned();
+    let is_new = existing.is_none();
+    let mut account = existing.unwrap_or_else(|| new_account(draft));
+    let mut new_bytes = 0;
+    if let Some((hash, code)) = &change.code {
+        if code.len() > CODE_BYTES_MAX && code.len() > code_bytes_max(&*draft)? {
+            return Err(ExecutionError::EngineFault.into());
+        }
+        draft.authority_changed |= !is_new && account.roles != Roles::NONE;
+        account =
+            Account { holdings: account.holdings, quota: account.quota, ..Account::new(None, Roles::NONE) };
+        for (key, value) in contract_entries(change.address, *hash, code) {
+            if draft.get(&key)?.is_none() {
+                new_bytes += entry_bytes(&key, &value);
+                draft.put(key, Some(value))?;
+            }
+        }
+    }
+    account.balance = change.balance;
+    if is_contract {
+        account.nonce = Nonce(change.nonce);
+    }
+    let key = StateKey::Account(owner);
+    let value = StateValue::Account(account);
+    if is_new {
+        new_bytes += entry_bytes(&key, &value);
+    }
+    draft.put(key, Some(value))?;
+    Ok(new_bytes)
+}
+
+/// Installs the registry and the escrow, and stores the code of controlled assets (V5).
+pub(super) fn install_system_contracts<R: StateReader>(draft: &mut Draft<'_, R>) -> Result<(), StateError> {
+    let entries = system_contract_entries(|id| draft.account_entry(id))?;
+    entries.into_iter().try_for_each(|(key, value)| draft.put(key, Some(value)))
+}
+
+/// Takes over the service's address, so that a contract's call of it fails (S1).
+pub(super) fn install_service<R: StateReader>(draft: &mut Draft<'_, R>) -> Result<(), StateError> {
+    let entries = service_entries(|id| draft.account_entry(id))?;
+    entries.into_iter().try_for_each(|(key, value)| draft.put(key, Some(value)))
+}
