@@ -7,7 +7,17 @@ use std::path::Path;
 use std::process::Command;
 
 /// The directories that contain the program's crates, relative to this one.
-const SOURCE_ROOTS: [&str; 6] = ["../chain", "../consensus", "../genesis", "../node", "../p2p", "../rpc"];
+const SOURCE_ROOTS: [&str; 9] = [
+    "../chain",
+    "../consensus",
+    "../genesis",
+    "../node",
+    "../node/apps",
+    "../node/commands",
+    "../p2p",
+    "../rpc",
+    "../rpc/sdk",
+];
 
 /// Makes Cargo run this script again when the sources of a crate in `directory` or below it change.
 fn watch_sources(directory: &Path) {

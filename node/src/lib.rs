@@ -1,13 +1,15 @@
-//! The command line of the `quorate` program. It parses the arguments, calls a library and prints the result.
+//! The `quorate` program, which parses the command line and passes it to a command.
 //!
-//! `cli/` has one file or directory per command. The libraries are the crates beside `src/`: `procedures/` does the work of
-//! most commands, and `engine/` is the node itself.
+//! The commands are in `node/commands`. Those in `client` need only a node's API, and those in `operator` set up, run and repair
+//! a node. `help` adds the groups and examples to `--help`, and writes the man pages and shell completions.
 
-mod cli;
-mod error;
+mod command_line;
+mod help;
+#[cfg(test)]
+mod tests;
 mod version;
 
-pub use cli::run;
+pub use command_line::run;
 /// The memory allocator of the `quorate` program. Make it the `#[global_allocator]` of a program with a service too, because the
 /// node's speed and its memory budget rely on it.
 pub use mimalloc::MiMalloc as Allocator;

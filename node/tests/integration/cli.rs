@@ -384,3 +384,27 @@ fn the_embedding_example_commits_its_transfer() {
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     assert!(text.starts_with("block 1 has the hash ") && text.ends_with(": Success\n"), "{text}");
 }
+
+#[test]
+fn a_backup_of_a_new_ledger_is_restored_once() {
+    let directory = tempfile::tempdir().unwrap();
+    let [home, copy, backup] = ["home", "copy", "backup"].map(|name| directory.path().join(name));
+    let card = home.join("card.json");
+    let document = home.join("genesis.json");
+    member(&home, "bank");
+    let merged = quorate(&["genesis", "merge", text(&card), "--out", text(&document)]);
+    assert!(String::from_utf8(merged.stderr).unwrap().starts_with("warning: no account is an admin"));
+    let checked = json(&["genesis", "check", text(&document), text(&card), "--json"]);
+    assert_eq!(checked["validators"][0]["name"], "bank");
+
+    // Opening the ledger creates it.
+    let state = quorate_genesis::Genesis::load(&document).unwrap().load_state(&document).unwrap();
+    drop(quorate_ledger::LedgerOptions::default().open(&home.join("data"), &state).unwrap());
+    done(&["backup", "create", "--home", text(&home), "--to", text(&backup)]);
+    std::fs::create_dir(&copy).unwrap();
+    std::fs::copy(&document, copy.join("genesis.json")).unwrap();
+    let restore = ["backup", "restore", "--from", text(&backup), "--home", text(&copy), "--json"];
+    assert_eq!(json(&restore)["height"], 0);
+    assert!(refused(&restore).contains("already contains a ledger"));
+    assert_eq!(json(&["ledger", "verify", "--execute", "--home", text(&copy), "--json"])["damage_count"], 0);
+}

@@ -1,0 +1,49 @@
+//! Looks up the references of payments. The chain tells `inv-1` from `INV-1`, but people mean the same payment.
+
+use crate::error::Error;
+use crate::sdk::run;
+use crate::session::Session;
+use quorate_rpc_client::types::idempotency::IdempotencyKey;
+use quorate_rpc_client::types::similar_payments;
+use quorate_rpc_client::types::similar_payments::Spelling;
+use quorate_sdk::requests::{Payment, ReferenceState};
+use quorate_types::AccountId;
+
+/// Returns the state of each payment's reference.
+pub(crate) fn reference_states(
+    session: &Session,
+    payer: AccountId,
+    payments: &[Payment],
+) -> Result<Vec<ReferenceState>, Error> {
+    let states = run(session.sdk()?.reference_states(payer, payments));
+    match states {
+        // Every proof needs a block. A node that falsely claims to have none hides no more than with the proof of an old block.
+        Err(Error::Sdk(error)) if error.is_before_first_block() => {
+            Ok(vec![ReferenceState::Unused; payments.len()])
+        }
+        states => states,
+    }
+}
+
+/// Returns the references that `payer` has used only in another letter case or Unicode form.
+pub(crate) fn used_spellings<'a>(
+    session: &Session,
+    payer: AccountId,
+    references: impl IntoIterator<Item = &'a IdempotencyKey>,
+) -> Result<Vec<Spelling>, Error> {
+    run(session.sdk()?.used_spellings(payer, &Vec::from_iter(references.into_iter().cloned())))
+}
+
+/// Fails if `payer` has used one of the references in another spelling.
+pub(crate) fn check_spellings<'a>(
+    session: &Session,
+    payer: AccountId,
+    references: impl IntoIterator<Item = &'a IdempotencyKey>,
+) -> Result<(), Error> {
+    run(session.sdk()?.check_spellings(payer, &Vec::from_iter(references.into_iter().cloned())))
+}
+
+/// Returns the text that all spellings of a reference share.
+pub(crate) fn folded(reference: &IdempotencyKey) -> String {
+    similar_payments::folded(reference.as_str())
+}

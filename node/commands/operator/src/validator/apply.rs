@@ -1,0 +1,62 @@
+//! `quorate validator apply`.
+
+use super::collected::CollectedApprovals;
+use super::posted::pending_by_id;
+use super::submission::how_to_submit;
+use crate::error::Error;
+use clap::Args;
+use quorate_client_commands::{NodeAddress, Terminal, UnlockArgs, send_alone};
+use quorate_governance::ChainState;
+use quorate_platform::output::{Output, table};
+use quorate_types::Instruction;
+use std::path::PathBuf;
+
+#[derive(Debug, Args)]
+pub struct ApplyArgs {
+    /// The members' approval files (*.yes), all for the same proposal.
+    #[arg(required_unless_present = "proposal", value_name = "FILE")]
+    approvals: Vec<PathBuf>,
+    /// Take the approvals of the pending proposal with this id from the chain's board.
+    #[arg(long, value_name = "ID")]
+    proposal: Option<String>,
+    /// The key file of any account, which submits the proposal and whose quota pays for it. Without it, the
+    /// approvals are only displayed.
+    #[arg(long, value_name = "FILE")]
+    key: Option<PathBuf>,
+    /// Submit the proposal although this validator is outdated or not connected. An outdated validator stops until it is
+    /// upgraded, so the others must form a quorum. Repeat the option for several validators.
+    #[arg(long, value_name = "NAME", requires = "key")]
+    without: Vec<String>,
+    #[command(flatten)]
+    node: NodeAddress,
+}
+
+pub(super) fn apply(args: &ApplyArgs, output: Output) -> Result<(), Error> {
+    let session = args.node.checked_session()?.reporting(Terminal::new(output));
+    let chain = ChainState::ask(&session.node)?;
+    let decided = match &args.proposal {
+        Some(id) => CollectedApprovals::posted(&chain, pending_by_id(&session, id)?, &args.approvals)?,
+        None => CollectedApprovals::read(&chain, &args.approvals)?,
+    };
+    let mut shown = table(&decided.rows(&chain)?);
+    let next = match (decided.complete(), &args.key) {
+        (Err(_), _) if let Some(why) = decided.why_obsolete(&chain)? => {
+            shown = table(&chain.changes(&decided.instruction)?);
+            why
+        }
+        (Err(missing), _) => missing.to_string(),
+        // Validator set changes have their own commands, which check that the next set can commit.
+        (Ok(instruction), Some(key)) if !matches!(instruction, Instruction::ChangeSeat { .. }) => {
+            output.progress(&shown);
+            decided.check_releases(&chain, &args.without)?;
+            return Ok(send_alone(&session, &UnlockArgs::default().open(key)?, &instruction, output)?);
+        }
+        (Ok(instruction), _) => how_to_submit(&chain, &instruction, !args.approvals.is_empty())?,
+    };
+    // Without a key, the command only displays the approvals.
+    if args.key.is_none() {
+        return Ok(output.answer(&format!("{shown}\n{next}\n"), &decided.json())?);
+    }
+    output.answer(&shown, &decided.json())?;
+    Err(Error::Usage(next))
+}

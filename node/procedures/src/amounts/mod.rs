@@ -1,9 +1,0 @@
-//! Looks up the symbols and decimals of assets, and reads and formats amounts such as `5.25 EUR` with them.
-
-mod asset_argument;
-mod lookup;
-mod reading;
-
-pub use asset_argument::AssetArg;
-pub use lookup::Units;
-pub use quorate_rpc_client::types::amount::{Unit, WrittenAmount};
