@@ -10,6 +10,9 @@ use quorate_types::ValidatorSet;
 use quorate_types::text::shown;
 use serde_json::json;
 
+const CATCHING_UP: &str = "this node is still catching up, so its checkpoint may be out of date. Get the \
+                           checkpoint from another node";
+
 /// Formats rows as aligned columns.
 fn columns<const N: usize>(lines: &[[String; N]]) -> String {
     let width = |column: usize| lines.iter().map(|line| line[column].chars().count()).max().unwrap_or(0);
@@ -95,12 +98,7 @@ pub(super) fn run(node: &NodeAddress, output: Output) -> Result<(), Error> {
         rows.insert(2, ("max window", bound));
     }
     if chain.status.catching_up {
-        rows.push((
-            "warning",
-            "this node is still catching up, so its checkpoint may be out of date. Get the checkpoint from \
-             another node"
-                .to_owned(),
-        ));
+        rows.push(("warning", CATCHING_UP.to_owned()));
     }
     let json = json!({
         "epoch": chain.pin.epoch, "trust": chain.pin, "quorum": size.q(), "faulty": size.f(), "window_ms": window_ms,
@@ -108,14 +106,5 @@ pub(super) fn run(node: &NodeAddress, output: Output) -> Result<(), Error> {
     });
     let recovery_text = recovery.as_ref().map(recoveries).unwrap_or_default();
     let next = next_step(&chain.set, &reachability);
-    Ok(output.answer(
-        &format!(
-            "{}
-{recovery_text}{}
-{next}",
-            columns(&lines),
-            table(&rows)
-        ),
-        &json,
-    )?)
+    Ok(output.answer(&format!("{}\n{recovery_text}{}\n{next}", columns(&lines), table(&rows)), &json)?)
 }
