@@ -5,18 +5,17 @@
 //! | --- | --- |
 //! | `GET /v1/dump_consensus_state` | Returns the complete state of the consensus core as text |
 //! | `GET /v1/peers` | Lists the peers, each with its last status message |
-//! | `POST /v1/log` | Sets the log filter to the request body, such as `info,quorate=debug` |
+//! | `POST /v1/log` | ValidatorSets the log filter to the request body, such as `info,quorate=debug` |
 
-use crate::audit::Event;
 use crate::errors::ApiError;
 use crate::handlers::Api;
-use crate::live_tokens::Grant;
-use crate::permission::Scope;
 use crate::view::Question;
 use axum::extract::State;
 use axum::http::Uri;
 use axum::routing::{get, post};
 use axum::{Extension, Json, Router};
+use quorate_access::audit::Event;
+use quorate_access::{Grant, Scope};
 use quorate_rpc_types::node::NetInfoView;
 
 pub(crate) fn routes() -> Router<Api> {
@@ -56,7 +55,7 @@ async fn log(
     grant.allowed.check(Scope::Submit)?;
     let event = Event::new("admin_log_filter").by(&grant.actor()).with("filter", &filter);
     api.monitor.record(event).await.map_err(|_| ApiError::Internal)?;
-    let said = format!("the log filter is now {filter}\n");
+    let confirmation = format!("the log filter is now {filter}\n");
     let changed = api.ask(|answer| Question::Log { filter, answer }).await?;
-    changed.map(|()| said).map_err(ApiError::BadParameters)
+    changed.map(|()| confirmation).map_err(ApiError::BadParameters)
 }

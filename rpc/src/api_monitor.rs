@@ -2,7 +2,6 @@
 //!
 //! Every label is a constant of the program or a route's pattern, so clients cannot add time series.
 
-use crate::audit::{Actor, AuditError, AuditLog, Event};
 use crate::errors::ErrorKind;
 use prometheus_client::encoding::text::encode_registry;
 use prometheus_client::metrics::counter::Counter;
@@ -10,6 +9,7 @@ use prometheus_client::metrics::family::Family;
 use prometheus_client::metrics::gauge::{ConstGauge, Gauge};
 use prometheus_client::metrics::histogram::Histogram;
 use prometheus_client::registry::Registry;
+use quorate_access::audit::{Actor, AuditError, AuditLog, Event};
 use std::borrow::Cow;
 use std::net::IpAddr;
 use std::sync::{Arc, OnceLock};
@@ -296,8 +296,10 @@ mod tests {
     #[tokio::test]
     async fn refusals_name_the_client_in_the_audit_log() {
         let directory = tempfile::tempdir().unwrap();
-        let audit =
-            AuditLog::new(directory.path().to_owned(), crate::audit::Space::KeepAll { reserve_bytes: 0 });
+        let audit = AuditLog::new(
+            directory.path().to_owned(),
+            quorate_access::audit::Space::KeepAll { reserve_bytes: 0 },
+        );
         let thread = audit.start().unwrap();
         let (monitor, port) = attached(audit);
         port.refused(Credential::Token, "expired", Some("old"), "10.0.0.7".parse().ok());

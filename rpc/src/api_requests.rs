@@ -2,13 +2,13 @@
 //! itself, so this layer counts a JSON-RPC request only if it is rejected as a whole.
 
 use crate::api_monitor::{Label, OTHER, PortMonitor, UNKNOWN};
-use crate::audit::Actor;
 use crate::errors::ErrorKind;
 use crate::route_table::Calls;
 use axum::extract::{MatchedPath, Request, State};
 use axum::http::{Method, StatusCode, header};
 use axum::middleware::Next;
 use axum::response::Response;
+use quorate_access::audit::Actor;
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 use std::time::Instant;

@@ -1,18 +1,20 @@
 //! Finds the caller of a request: by an API token, by a JWT of single sign-on, or by the explorer's session cookie.
 
 use crate::api_monitor::{Credential, PortMonitor};
-use crate::audit::Actor;
-use crate::client_certificate::ClientCertificate;
-use crate::config::{Closure, ServerConfig};
 use crate::errors::ApiError;
+use crate::explorer_pages::ExplorerPages;
 use crate::forwarding::is_forwarded;
-use crate::live_tokens::{Grant, LiveTokens, TokenRefusal};
-use crate::rights::Rights;
-use crate::sso::{Identity, Sso};
-use crate::tokens;
+use crate::login_routes::Login;
 use axum::http::header::AUTHORIZATION;
 use axum::http::request::Parts;
+use quorate_access::audit::Actor;
+use quorate_access::sso::{Identity, Sso};
+use quorate_access::{
+    ClientCertificate, Grant, LiveTokens, Lockout, Rights, ServerConfig, TokenRefusal, bearer_jwt,
+    is_password,
+};
 use std::net::IpAddr;
+use std::sync::Arc;
 use std::time::SystemTime;
 
 /// The reason for rejecting a proxy's request on a port that is open only because it is on loopback.
@@ -38,8 +40,10 @@ pub(crate) struct Authenticator {
     pub(crate) port: Port,
     pub(crate) tokens: LiveTokens,
     /// Single sign-on, if it is configured. The port then serves no anonymous client.
-    pub(crate) sso: Option<Sso>,
-    closure: Option<Closure>,
+    sso: Option<Sso>,
+    /// The explorer's login, if browsers can log in on this port.
+    pub(crate) login: Option<Login>,
+    lockout: Option<Lockout>,
     /// Whether a forwarded request needs a token even if others do not.
     distrusts_proxies: bool,
     monitor: PortMonitor,
@@ -52,20 +56,22 @@ impl Authenticator {
             port,
             tokens,
             sso: config.sso.clone(),
-            closure: config.closure.clone(),
+            login: None,
+            lockout: config.lockout.clone(),
             distrusts_proxies,
             monitor,
         }
     }
 
-    /// Returns single sign-on if browsers can log in on this port.
-    pub(crate) fn login(&self) -> Option<&Sso> {
-        self.sso.as_ref().filter(|_| self.port == Port::Native)
+    /// Lets browsers log in to these pages, if single sign-on is configured for the explorer.
+    pub(crate) fn offer_login(&mut self, pages: Arc<dyn ExplorerPages>) {
+        let sso = self.sso.clone().filter(Sso::has_explorer_login);
+        self.login = sso.map(|sso| Login { sso, pages, monitor: self.monitor.clone() });
     }
 
     /// Returns whether a path belongs to the login pages, which need no credential.
     pub(crate) fn is_public(&self, path: &str) -> bool {
-        self.login().is_some_and(|sso| sso.is_public(path))
+        self.login.as_ref().is_some_and(|login| login.is_public(path))
     }
 
     /// Returns the caller's identity and permissions, and reports a refused credential. It adds the extensions that the
@@ -75,23 +81,22 @@ impl Authenticator {
         request: &mut Parts,
         address: Option<IpAddr>,
     ) -> Result<Grant, ApiError> {
-        if let Some(Closure::ToAll(reason)) = &self.closure {
+        if let Some(Lockout::All(reason)) = &self.lockout {
             return Err(ApiError::unauthenticated(reason));
         }
-        if let Some(sso) = self.login() {
-            request.extensions.insert(sso.clone());
-            request.extensions.insert(self.monitor.clone());
+        if let Some(login) = &self.login {
+            request.extensions.insert(login.clone());
             if let Some(address) = address {
                 request.extensions.insert(address);
             }
         }
         let header = self.authorization(request);
         let is_closed = self.sso.is_some()
-            || self.closure.is_some()
+            || self.lockout.is_some()
             || (self.distrusts_proxies && is_forwarded(&request.headers));
-        let grant = match self.tokens.grant(header.as_deref(), is_closed, SystemTime::now()) {
+        let grant = match Grant::from_token(&self.tokens, header.as_deref(), is_closed, SystemTime::now()) {
             Ok(grant) => grant,
-            Err(refusal) => match (self.sso.as_ref(), header.as_deref().and_then(tokens::jwt)) {
+            Err(refusal) => match (self.sso.as_ref(), header.as_deref().and_then(bearer_jwt)) {
                 (Some(sso), Some(jwt)) => self.by_jwt(sso, &jwt, address).await?,
                 _ => self.by_browser(request, &refusal).ok_or_else(|| self.refuse(&refusal, address))?,
             },
@@ -122,14 +127,14 @@ impl Authenticator {
 
     /// Returns the grant of a browser that has a session cookie, or that is on its way to log in.
     fn by_browser(&self, request: &mut Parts, refusal: &TokenRefusal) -> Option<Grant> {
-        let sso = self.login()?;
+        let login = self.login.as_ref()?;
         if *refusal == TokenRefusal::Missing
-            && let Some(identity) = sso.session(&request.method, &request.headers)
+            && let Some(identity) = login.sso.session(&request.method, &request.headers)
         {
             request.extensions.insert(identity.clone());
-            return Some(self.logged_in(sso, identity).personal());
+            return Some(self.logged_in(&login.sso, identity).personal());
         }
-        sso.is_public(request.uri.path()).then(|| Grant::nothing(&self.tokens))
+        login.is_public(request.uri.path()).then(|| Grant::nothing(&self.tokens))
     }
 
     fn logged_in(&self, sso: &Sso, identity: Identity) -> Grant {
@@ -152,10 +157,10 @@ impl Authenticator {
             TokenRefusal::Expired(name) => (Credential::Token, "expired", Some(name.as_str())),
         };
         self.monitor.refused(credential, reason, name, address);
-        let cause = match &self.closure {
+        let cause = match &self.lockout {
             // A token that was added since the start has removed any other cause.
-            _ if self.tokens.are_wanted() => self.tokens.suspension(),
-            Some(closure) => Some(closure.reason()),
+            _ if self.tokens.are_required() => self.tokens.suspension(),
+            Some(lockout) => Some(lockout.reason()),
             None => self.sso.is_none().then_some(FORWARDED),
         };
         cause.map_or(ApiError::Unauthenticated, |cause| ApiError::unauthenticated(&cause))
@@ -165,7 +170,7 @@ impl Authenticator {
 /// Removes the rights to private data from a password or a cookie, because a browser sends those by itself.
 fn with_private_rules(mut grant: Grant, header: Option<&str>) -> Grant {
     grant.private.has_token = header.is_some();
-    if header.is_none_or(tokens::is_password) {
+    if header.is_none_or(is_password) {
         grant.private.access = None;
     }
     grant

@@ -39,12 +39,12 @@ pub(crate) fn incomplete() -> ApiError {
 pub(crate) struct LargeBodies {
     total_bytes: usize,
     address_bytes: usize,
-    used: Mutex<Used>,
+    used: Mutex<BytesInUse>,
 }
 
 /// The bytes that requests hold, in total and by the client's address. An address that holds none has no entry.
 #[derive(Debug, Default)]
-struct Used {
+struct BytesInUse {
     total: usize,
     by_address: HashMap<Option<IpAddr>, usize>,
 }
@@ -63,7 +63,7 @@ impl LargeBodies {
         Self { total_bytes, address_bytes, used: Mutex::default() }
     }
 
-    fn used(&self) -> MutexGuard<'_, Used> {
+    fn used(&self) -> MutexGuard<'_, BytesInUse> {
         self.used.lock().unwrap_or_else(PoisonError::into_inner)
     }
 

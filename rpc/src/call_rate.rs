@@ -21,7 +21,7 @@ const DELAYED_MS_MAX: u32 = 60_000;
 /// The time whose calls a client may make at once.
 const BURST: Duration = Duration::from_secs(1);
 /// How often addresses without recent calls are removed.
-const FORGET_EVERY: Duration = Duration::from_secs(10);
+const EVICT_EVERY: Duration = Duration::from_secs(10);
 
 /// The rate limit for calls, which all connections from one address share.
 #[derive(Debug)]
@@ -36,7 +36,7 @@ pub(crate) struct CallRate {
 #[derive(Debug)]
 struct Clients {
     allowances: HashMap<IpAddr, Arc<Allowance>>,
-    forget_at: Instant,
+    evict_at: Instant,
 }
 
 #[derive(Debug)]
@@ -50,7 +50,7 @@ struct Allowance {
 
 impl CallRate {
     pub(crate) fn new(per_second: NonZeroU32, delayed_calls: Arc<AtomicU64>) -> Self {
-        let clients = Clients { allowances: HashMap::new(), forget_at: Instant::now() + FORGET_EVERY };
+        let clients = Clients { allowances: HashMap::new(), evict_at: Instant::now() + EVICT_EVERY };
         Self {
             interval: Duration::from_secs(1) / per_second.get(),
             clients: Mutex::new(clients),
@@ -94,8 +94,8 @@ impl CallRate {
     fn allowance(&self, client: IpAddr) -> Arc<Allowance> {
         let mut clients = self.clients.lock().unwrap_or_else(PoisonError::into_inner);
         let now = Instant::now();
-        if now >= clients.forget_at {
-            clients.forget_at = now + FORGET_EVERY;
+        if now >= clients.evict_at {
+            clients.evict_at = now + EVICT_EVERY;
             clients.allowances.retain(|_, allowance| {
                 // An allowance to which only the map refers has no caller that waits.
                 Arc::get_mut(allowance).is_none_or(|idle| *idle.full_at.get_mut() > now)

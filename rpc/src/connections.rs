@@ -9,9 +9,10 @@
 use crate::api_monitor::OpenConnection;
 use crate::errors::ApiError;
 use axum::body::Bytes;
+use quorate_access::client_network;
 use quorate_types::rejection::Rejection;
 use std::collections::BTreeMap;
-use std::net::{IpAddr, Ipv6Addr};
+use std::net::IpAddr;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
 use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore};
@@ -114,21 +115,11 @@ impl Connections {
         let end = Arc::new(Notify::new());
         let number = table.next;
         table.next += 1;
-        let address = network(address);
+        let address = client_network(address);
         let entry = Entry { address, requests: 0, idle: now, bytes: 0, reading: now, end: Arc::clone(&end) };
         table.connections.insert(number, entry);
         let all = Arc::clone(self);
         Some(Arc::new(Connection { number, address, all, end, counted: OnceLock::new(), _place: place }))
-    }
-}
-
-/// Returns the address that per-client limits apply to. For IPv6 this is the /64 network, because one
-/// customer controls all of its addresses.
-pub(crate) const fn network(address: IpAddr) -> IpAddr {
-    // A listener on `[::]` reports IPv4 clients as `::ffff:a.b.c.d`, which would all fall into one network.
-    match address.to_canonical() {
-        IpAddr::V4(address) => IpAddr::V4(address),
-        IpAddr::V6(address) => IpAddr::V6(Ipv6Addr::from_bits(address.to_bits() >> 64 << 64)),
     }
 }
 
@@ -160,17 +151,17 @@ impl Connection {
     }
 
     /// Counts a request as in progress on this connection until the returned guard is dropped.
-    pub(crate) fn ask(self: &Arc<Self>) -> Asking {
+    pub(crate) fn begin_request(self: &Arc<Self>) -> ActiveRequest {
         self.change(|entry| entry.requests += 1);
-        Asking(Arc::clone(self))
+        ActiveRequest(Arc::clone(self))
     }
 
     /// Reserves `bytes` of the response memory budget until the returned guard is dropped.
     ///
     /// # Errors
     /// Returns [`Rejection::Busy`] if the budget is exhausted.
-    pub(crate) fn hold(self: &Arc<Self>, bytes: usize) -> Result<Held, ApiError> {
-        let mut held = Held { connection: Arc::clone(self), bytes: 0 };
+    pub(crate) fn hold(self: &Arc<Self>, bytes: usize) -> Result<ResponseReservation, ApiError> {
+        let mut held = ResponseReservation { connection: Arc::clone(self), bytes: 0 };
         held.grow(bytes)?;
         Ok(held)
     }
@@ -184,9 +175,9 @@ impl Drop for Connection {
 
 /// A guard that marks a request as in progress, so that its connection does not count as idle.
 #[derive(Debug)]
-pub(crate) struct Asking(Arc<Connection>);
+pub(crate) struct ActiveRequest(Arc<Connection>);
 
-impl Drop for Asking {
+impl Drop for ActiveRequest {
     fn drop(&mut self) {
         self.0.change(|entry| {
             entry.requests -= 1;
@@ -197,12 +188,12 @@ impl Drop for Asking {
 
 /// A reservation in the response memory budget, which is held until the response has been sent.
 #[derive(Debug)]
-pub(crate) struct Held {
+pub(crate) struct ResponseReservation {
     connection: Arc<Connection>,
     bytes: usize,
 }
 
-impl Held {
+impl ResponseReservation {
     /// Enlarges the reservation by `bytes`.
     ///
     /// # Errors
@@ -241,7 +232,7 @@ impl Held {
     }
 }
 
-impl Drop for Held {
+impl Drop for ResponseReservation {
     fn drop(&mut self) {
         let mut table = self.connection.all.table();
         table.bytes -= self.bytes;
@@ -253,7 +244,7 @@ impl Drop for Held {
 
 struct Answer {
     answer: Bytes,
-    _held: Held,
+    _held: ResponseReservation,
 }
 
 impl AsRef<[u8]> for Answer {
@@ -285,7 +276,7 @@ mod tests {
 
     #[test]
     fn ipv4_clients_of_a_dual_stack_listener_are_told_apart() {
-        assert_eq!(network("::ffff:10.0.0.7".parse().unwrap()), address(7));
+        assert_eq!(client_network("::ffff:10.0.0.7".parse().unwrap()), address(7));
     }
 
     #[tokio::test]
@@ -300,7 +291,7 @@ mod tests {
             assert!(!is_ended(connection).await, "it has just come");
         }
         there.iter().zip([9, 5, 7, 8]).for_each(|(one, s)| later(one, Duration::from_secs(s)));
-        let asking = there[3].ask();
+        let asking = there[3].begin_request();
         all.table().make_room(Instant::now());
         let mut ended = Vec::new();
         for connection in &there {

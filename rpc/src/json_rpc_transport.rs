@@ -2,13 +2,10 @@
 
 use crate::body::{is_json, read_error};
 use crate::call_rate::CallRate;
-use crate::config::ServerConfig;
-use crate::connections::{Connection, Held};
+use crate::connections::{Connection, ResponseReservation};
 use crate::errors::ApiError;
 use crate::handlers::Api;
-use crate::live_tokens::Grant;
 use crate::openapi::Documents;
-use crate::permission::{Allowed, Scope};
 use crate::route_table::{Calls, Params};
 use crate::service::{JsonRpcService, ServiceResult};
 use crate::time_limit::TimeLimit;
@@ -20,6 +17,7 @@ use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use futures::future::join_all;
 use jsonrpsee_types::ErrorObjectOwned;
+use quorate_access::{Allowed, Grant, Scope, ServerConfig};
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Deserializer};
 use serde_json::json;
@@ -273,19 +271,18 @@ impl JsonRpc {
         allowed: Allowed,
         connection: &Arc<Connection>,
         mut answered: BTreeMap<usize, Option<Reply>>,
-    ) -> Result<Option<(String, Held)>, ApiError> {
+    ) -> Result<Option<(String, ResponseReservation)>, ApiError> {
         let mut answers = String::new();
         let mut held = connection.hold(0)?;
         let calls = self.calls(text)?;
         let mut index = 0;
         while index < calls.len() {
-            let together = &calls[index..index + self.pipelined(&calls[index..])];
-            let replies = match (answered.remove(&index), together) {
+            let group = &calls[index..index + self.pipelined(&calls[index..])];
+            let replies = match (answered.remove(&index), group) {
                 (Some(reply), _) => vec![reply],
                 (None, [call]) => vec![self.one(call.get(), allowed, connection.address).await],
                 (None, _) => {
-                    join_all(together.iter().map(|call| self.one(call.get(), allowed, connection.address)))
-                        .await
+                    join_all(group.iter().map(|call| self.one(call.get(), allowed, connection.address))).await
                 }
             };
             index += replies.len();

@@ -1,17 +1,18 @@
 //! Accepts HTTP connections within their limits, with or without TLS, and shuts down gracefully.
 
-use crate::api_monitor::PortMonitor;
-use crate::client_certificate::{self, ClientCertificate};
-use crate::config::ServerConfig;
+use crate::api_monitor::{Credential, PortMonitor};
 use crate::connections::{Connection, Connections};
 use crate::middleware::Client;
-use crate::tls::{self, CurrentTls, Tls, TlsError};
 use axum::Router;
 use futures::future::OptionFuture;
 use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
 use hyper_util::server::conn::auto::Builder;
 use hyper_util::server::graceful::{GracefulShutdown, Watcher};
 use hyper_util::service::TowerToHyperService;
+use quorate_access::audit::Event;
+use quorate_access::{
+    ALPN_HTTP2, ClientCertificate, CurrentTls, ServerConfig, Tls, TlsError, TlsPoll, handshake_refusal,
+};
 use quorate_system::listener::listen;
 use std::future::pending;
 use std::io;
@@ -23,6 +24,7 @@ use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::time::timeout;
 use tokio_io_timeout::TimeoutStream;
+use tokio_rustls::TlsAcceptor;
 use tower_http::add_extension::AddExtension;
 
 /// Pause after a failed accept, for instance when the process has no file descriptors left.
@@ -113,9 +115,15 @@ impl Listener {
     pub async fn run(self, shutdown: impl Future<Output = ()>) {
         let connections = Connections::new(self.config.connections_max, self.config.response_bytes_max);
         let graceful = GracefulShutdown::new();
+        let report = |poll: TlsPoll| {
+            if poll.has_reloaded {
+                self.monitor.note(Event::new("tls_reloaded"));
+            }
+            self.monitor.set_tls_stale(poll.is_stale);
+        };
         let reload = async {
             match &self.tls {
-                Some(tls) => tls.follow_files(&self.monitor).await,
+                Some(tls) => tls.follow_files(report).await,
                 None => pending().await,
             }
         };
@@ -187,11 +195,15 @@ impl Listener {
 /// Answers the requests of one TLS connection for as long as its client certificate, if it has one, is valid.
 async fn serve_tls(accepted: Accepted, tls: CurrentTls, monitor: PortMonitor) {
     let Accepted { stream, client, routes, head_timeout, watcher } = accepted;
-    let mut stream = match timeout(TLS_TIMEOUT, tls.acceptor().accept(stream)).await {
+    let address = client.ip();
+    let acceptor = TlsAcceptor::from(tls.handshake_config());
+    let mut stream = match timeout(TLS_TIMEOUT, acceptor.accept(stream)).await {
         Ok(Ok(stream)) => stream,
         Ok(Err(error)) => {
             tracing::debug!(%error, "the TLS handshake with an API client failed");
-            client_certificate::report_handshake(&error, client.ip(), &monitor);
+            if let Some(reason) = handshake_refusal(&error) {
+                monitor.refused(Credential::Certificate, reason, None, Some(address));
+            }
             return;
         }
         Err(_) => {
@@ -199,12 +211,16 @@ async fn serve_tls(accepted: Accepted, tls: CurrentTls, monitor: PortMonitor) {
             return;
         }
     };
-    let http2 = stream.get_ref().1.alpn_protocol() == Some(tls::HTTP2);
+    let http2 = stream.get_ref().1.alpn_protocol() == Some(ALPN_HTTP2);
     // Pings start only after the client's preface, for which HTTP/2 has no time-out.
     let silence = http2.then_some(head_timeout.max(2 * PING_EVERY));
     stream.get_mut().0.as_mut().set_read_timeout_pinned(silence);
     let chain = stream.get_ref().1.peer_certificates();
-    let certificate = chain.and_then(|chain| ClientCertificate::watch(chain, tls, client.ip(), monitor));
+    let report = move |reason: &'static str, name: &str| {
+        tracing::info!(%address, reason, "closed an API connection whose client certificate is no longer valid");
+        monitor.refused(Credential::Certificate, reason, Some(name), Some(address));
+    };
+    let certificate = chain.and_then(|chain| ClientCertificate::watch(chain, tls, report));
     let refused = OptionFuture::from(certificate.as_ref().map(|certificate| certificate.refused.clone()));
     tokio::select! {
         // The certificate comes first, because the handshake of a resumed session does not verify it.

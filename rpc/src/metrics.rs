@@ -1,7 +1,7 @@
 //! Serves the node's metrics at `GET /metrics`, in the OpenMetrics text format.
 
 use crate::diagnosis::Diagnosis;
-use crate::handlers::recent_activity::Signers;
+use crate::handlers::recent_activity::BlockSigners;
 use crate::handlers::{Api, now};
 use crate::view::{NodeStatus, NodeView};
 use axum::Router;
@@ -26,11 +26,11 @@ pub(crate) fn routes() -> Router<Api> {
 }
 
 async fn metrics(State(api): State<Api>) -> Response {
-    let (node, tip) = api.view.seated();
+    let (node, tip) = api.view.status_with_tip();
     let mut text = Text::default();
     of_build(&mut text, &api.view);
     of_node(&mut text, &node, &tip);
-    of_bases(&mut text, &api.sync());
+    of_snapshots(&mut text, &api.sync());
     of_journal(&mut text, &api.view.reader.journal_size());
     of_validators(&mut text, &node, &tip, &api.recent.blocks(tip.epoch, SIGNED_MAX));
     let diagnosis = api.diagnosis();
@@ -108,7 +108,7 @@ fn of_build(text: &mut Text, view: &NodeView) {
 
 fn of_node(text: &mut Text, node: &NodeStatus, tip: &Tip) {
     let stalled_ms = node.stalled_since.map_or(0, |since| now().0.saturating_sub(since.0));
-    let present = node.validators.iter().filter(|heard| heard.present).count() as u64;
+    let present = node.validators.iter().filter(|presence| presence.present).count() as u64;
     text.gauge("height", "Height of the node's latest committed block.", tip.height.0);
     text.gauge(
         "highest_height",
@@ -163,7 +163,7 @@ fn of_journal(text: &mut Text, size: &journal::Size) {
     text.gauge("journal_uncompressed_bytes", help, size.uncompressed_bytes);
 }
 
-fn of_bases(text: &mut Text, sync: &SyncView) {
+fn of_snapshots(text: &mut Text, sync: &SyncView) {
     let (good, damaged): (Vec<_>, Vec<_>) = sync.bases.iter().partition(|base| !base.damaged);
     text.gauge("first_block", "Height of the oldest stored block.", sync.first_block.0);
     text.gauge(
@@ -195,9 +195,9 @@ fn of_bases(text: &mut Text, sync: &SyncView) {
     );
 }
 
-fn of_validators(text: &mut Text, node: &NodeStatus, tip: &Tip, blocks: &[Signers]) {
+fn of_validators(text: &mut Text, node: &NodeStatus, tip: &Tip, blocks: &[BlockSigners]) {
     text.of_each("validator_present", "1 if the validator is reachable and votes.", tip, |index| {
-        node.validators.get(usize::from(index.0)).map(|heard| u8::from(heard.present))
+        node.validators.get(usize::from(index.0)).map(|presence| u8::from(presence.present))
     });
     let help = "Number of the epoch's last 100 commit certificates that the validator has signed.";
     text.of_each("validator_signed_blocks", help, tip, |index| {
@@ -206,7 +206,7 @@ fn of_validators(text: &mut Text, node: &NodeStatus, tip: &Tip, blocks: &[Signer
     let help = "Offset of the validator's clock from this node's, positive if the validator is ahead.";
     text.of_each("validator_clock_ahead_seconds", help, tip, |index| {
         let peer = node.peers.iter().find(|peer| peer.validator == Some(index))?;
-        peer.said.as_ref().map(|said| said.clock_ahead_ms as f64 / 1_000.0)
+        peer.said.as_ref().map(|status| status.clock_ahead_ms as f64 / 1_000.0)
     });
 }
 

@@ -4,22 +4,20 @@
 use crate::api_monitor::PortMonitor;
 use crate::authentication::{Authenticator, Port};
 use crate::body::{BodyShare, LargeBodies};
-use crate::config::ServerConfig;
-use crate::connections::{Connection, Held, network};
+use crate::connections::{Connection, ResponseReservation};
 use crate::errors::ApiError;
 use crate::forwarding::{has_tls_before_proxy, is_confidential};
-use crate::live_tokens::{Grant, LiveTokens};
-use crate::permission::Scope;
 use crate::private_requests::{self, EXCESS_BYTES_MAX, PRIVATE_BODY_BYTES_MAX, WRITE_TIME};
+use crate::restricted_response::restrict;
 use crate::time_limit::TimeLimit;
-use crate::tokens;
-use crate::{json_rpc_transport, probes};
+use crate::{json_rpc_transport, login_routes, probes};
 use axum::body::{Body, HttpBody, to_bytes};
 use axum::extract::{DefaultBodyLimit, Request, State};
 use axum::http::{HeaderMap, HeaderName, HeaderValue, Uri, Version, header, request};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 use governor::{DefaultKeyedRateLimiter, Quota, RateLimiter};
+use quorate_access::{Grant, LiveTokens, Scope, ServerConfig, client_network, is_password};
 use quorate_types::rejection::Rejection;
 use std::any::Any;
 use std::net::{IpAddr, SocketAddr};
@@ -49,12 +47,12 @@ const SMALL_BODY_BYTES: usize = 8 * 1024;
 /// The access checks and limits that the middleware applies to requests.
 #[derive(Debug)]
 pub(crate) struct Guard {
-    places: Semaphore,
+    request_permits: Semaphore,
     body_bytes_max: usize,
     /// The memory for ordinary request bodies, if it is limited.
     bodies: Option<LargeBodies>,
     timeout: Duration,
-    names: Names,
+    names: AllowedHosts,
     pub(crate) authenticator: Authenticator,
     pub(crate) monitor: PortMonitor,
     rate: Option<DefaultKeyedRateLimiter<IpAddr>>,
@@ -64,14 +62,14 @@ pub(crate) struct Guard {
 
 /// The accepted host names of the server, and the origins of the web pages that may use it.
 #[derive(Clone, Debug)]
-struct Names {
+struct AllowedHosts {
     hosts: Arc<[String]>,
     origins: Arc<[String]>,
     /// Whether browser extensions are accepted, as wallets need. No web page can send their origins.
     allows_extensions: bool,
 }
 
-impl Names {
+impl AllowedHosts {
     /// Checks a `Host` header to prevent DNS rebinding. IP addresses and localhost are always accepted. Any
     /// other name must be configured, with or without its port.
     fn has_host(&self, host: &str) -> bool {
@@ -121,11 +119,11 @@ impl Guard {
         // One address may use half of the memory for bodies, and the largest body always fits into that half.
         let half = config.body_memory_bytes.map(|bytes| (bytes / 2).max(config.body_bytes_max));
         Self {
-            places: Semaphore::new(config.requests_max),
+            request_permits: Semaphore::new(config.requests_max),
             body_bytes_max: config.body_bytes_max,
             bodies: half.map(|half| LargeBodies::new(half.saturating_mul(2), half)),
             timeout: config.request_timeout,
-            names: Names {
+            names: AllowedHosts {
                 hosts: config.hosts.clone().into(),
                 origins: config.origins.clone().into(),
                 allows_extensions: port == Port::Service,
@@ -143,7 +141,7 @@ impl Guard {
     }
 
     /// Removes addresses without recent requests from the rate limiter.
-    pub(crate) fn forget_quiet(&self) {
+    pub(crate) fn evict_idle_addresses(&self) {
         if let Some(rate) = &self.rate {
             rate.retain_recent();
         }
@@ -200,7 +198,7 @@ impl Guard {
             request.body().size_hint().upper().is_some_and(|bytes| bytes <= SMALL_BODY_BYTES as u64);
         let Some(bodies) = self.bodies.as_ref().filter(|_| !is_small) else { return Ok(None) };
         let body = std::mem::take(request.body_mut());
-        let address = request.extensions().get().map(|Client(client)| network(client.ip()));
+        let address = request.extensions().get().map(|Client(client)| client_network(client.ip()));
         let (body, memory) = bodies.read(address, body, SMALL_BODY_BYTES, self.body_bytes_max).await?;
         *request.body_mut() = body;
         Ok(Some(memory))
@@ -218,16 +216,16 @@ impl Guard {
             )));
         }
         if let Some(name) = host.filter(|host| !self.names.has_host(host)) {
-            return Err(ApiError::HostRefused(shown(without_port(name))));
+            return Err(ApiError::HostRefused(shortened(without_port(name))));
         }
         if let Some(origin) = headers.get(header::ORIGIN) {
             let origin = origin.to_str().unwrap_or_default();
             if !self.names.has_origin(origin, host) {
-                return Err(ApiError::OriginRefused(shown(origin)));
+                return Err(ApiError::OriginRefused(shortened(origin)));
             }
         }
         if let (Some(rate), Some(address)) = (&self.rate, address)
-            && rate.check_key(&network(address)).is_err()
+            && rate.check_key(&client_network(address)).is_err()
         {
             return Err(ApiError::RateLimited);
         }
@@ -247,10 +245,10 @@ impl Guard {
         let grant = grant?;
         // Browsers attach Basic credentials automatically, whichever page causes the request.
         if let Some(origin) = text(headers, header::ORIGIN)
-            && text(headers, header::AUTHORIZATION).is_some_and(tokens::is_password)
+            && text(headers, header::AUTHORIZATION).is_some_and(is_password)
             && host(headers, &request.uri).is_none_or(|host| !origin.ends_with(&format!("://{host}")))
         {
-            return Err(ApiError::OriginRefused(shown(origin)));
+            return Err(ApiError::OriginRefused(shortened(origin)));
         }
         Ok(grant)
     }
@@ -261,7 +259,7 @@ impl Guard {
             return Err(ApiError::Forbidden);
         }
         if path.starts_with("/explorer") && !self.authenticator.is_public(path) {
-            return grant.allowed.check_narrowed(Scope::Read);
+            grant.allowed.check_narrowed(Scope::Read)?;
         }
         Ok(())
     }
@@ -287,13 +285,15 @@ impl Guard {
 
     /// Returns the response that sends a browser without a valid credential to the login page, if there is one.
     fn login_redirect(&self, request: &request::Parts, error: &ApiError) -> Option<Response> {
-        let sso = self.authenticator.login().filter(|_| *error == ApiError::Unauthenticated)?;
-        sso.login_redirect(&request.method, &request.uri, &request.headers)
+        if self.authenticator.login.is_none() || *error != ApiError::Unauthenticated {
+            return None;
+        }
+        login_routes::without_session(request)
     }
 }
 
 /// Shortens a header's value for an error message.
-fn shown(text: &str) -> String {
+fn shortened(text: &str) -> String {
     text.chars().take(128).collect()
 }
 
@@ -310,7 +310,7 @@ pub(crate) fn cors(guard: &Guard) -> CorsLayer {
         .expose_headers([header::ETAG, header::RETRY_AFTER, header::WWW_AUTHENTICATE])
 }
 
-pub(crate) async fn pass(State(guard): State<Arc<Guard>>, request: Request, next: Next) -> Response {
+pub(crate) async fn check_request(State(guard): State<Arc<Guard>>, request: Request, next: Next) -> Response {
     // An orchestrator kills a node that fails its probes, so they bypass all limits.
     if probes::is_probe(request.uri().path(), guard.is_service()) {
         return next.run(request).await;
@@ -345,9 +345,9 @@ async fn serve(guard: &Guard, grant: Grant, mut request: Request, next: Next) ->
     guard.authorise(request.uri().path(), &grant)?;
     request.extensions_mut().insert(grant.allowed);
     request.extensions_mut().insert(grant.clone());
-    let _place = guard.places.try_acquire().map_err(|_| Rejection::Busy)?;
+    let _permit = guard.request_permits.try_acquire().map_err(|_| Rejection::Busy)?;
     let connection = request.extensions().get::<Arc<Connection>>().cloned();
-    let _asking = connection.as_ref().map(Connection::ask);
+    let _active = connection.as_ref().map(Connection::begin_request);
     // Unless a handler sets another policy, a response must be revalidated before reuse.
     let caching = "no-cache";
     let caching = if private_requests::may_return_contents(&grant.private, request.uri().path()) {
@@ -355,7 +355,7 @@ async fn serve(guard: &Guard, grant: Grant, mut request: Request, next: Next) ->
     } else {
         caching
     };
-    let mut answer = grant.restrict(guard.run(request, next).await?);
+    let mut answer = restrict(grant, guard.run(request, next).await?);
     answer.headers_mut().entry(header::CACHE_CONTROL).or_insert(HeaderValue::from_static(caching));
     match connection {
         Some(connection) => hold(answer, &connection).await,
@@ -369,7 +369,7 @@ async fn hold(mut answer: Response, connection: &Arc<Connection>) -> Result<Resp
     let length = answer.body().size_hint().exact().and_then(|length| usize::try_from(length).ok());
     let Some(length) = length.filter(|length| *length > UNCOUNTED_BYTES_MAX) else { return Ok(answer) };
     // A batch has already reserved its memory while its response grew.
-    let held = answer.extensions_mut().remove::<Arc<Held>>().and_then(Arc::into_inner);
+    let held = answer.extensions_mut().remove::<Arc<ResponseReservation>>().and_then(Arc::into_inner);
     let held = held.map_or_else(|| connection.hold(length), Ok)?;
     let (head, body) = answer.into_parts();
     let body = to_bytes(body, length).await.map_err(|_| ApiError::Internal)?;
@@ -392,7 +392,7 @@ mod tests {
 
     #[test]
     fn addresses_and_known_names_are_served_and_no_others() {
-        let names = Names {
+        let names = AllowedHosts {
             hosts: Arc::new(["node.bank.example".to_owned()]),
             origins: Arc::new(["https://wallet.example".to_owned()]),
             allows_extensions: false,
@@ -420,7 +420,10 @@ mod tests {
         {
             assert!(!names.has_origin(bad, host), "{bad}");
         }
-        assert_eq!(network("2001:db8::1".parse().unwrap()), network("2001:db8::2".parse().unwrap()));
+        assert_eq!(
+            client_network("2001:db8::1".parse().unwrap()),
+            client_network("2001:db8::2".parse().unwrap())
+        );
     }
 
     #[test]

@@ -2,9 +2,9 @@
 //! REST.
 
 use crate::errors::ErrorKind;
-use crate::permission::Scope;
-use crate::route_table::{Calls, Entry};
+use crate::route_table::{CallEntry, Calls};
 use crate::schemas::{for_generators, named_schemas, reference, simplify, type_name};
+use quorate_access::Scope;
 use serde_json::value::{RawValue, to_raw_value};
 use serde_json::{Map, Value, json};
 use std::fmt::Write;
@@ -79,7 +79,7 @@ fn other_schemas() -> Value {
 }
 
 fn open_rpc(calls: &Calls, version: &str) -> Value {
-    let method = |entry: &Entry| {
+    let method = |entry: &CallEntry| {
         let param = |(name, schema): (&String, &Value)| json!({ "name": name, "required": entry.is_required(name), "schema": schema });
         json!({
             "name": entry.method,
@@ -107,7 +107,7 @@ fn responses(content: &Value) -> Value {
 }
 
 /// Describes a call. The schema of a request body is added to `schemas`.
-fn operation(entry: &Entry, schemas: &mut Map<String, Value>) -> Value {
+fn operation(entry: &CallEntry, schemas: &mut Map<String, Value>) -> Value {
     let in_path = |name: &str| entry.path.contains(&format!("{{{name}}}"));
     let answer =
         if entry.method == "genesis" { reference("GenesisDocument") } else { json!(entry.schemas.answer) };
@@ -160,7 +160,7 @@ fn operation(entry: &Entry, schemas: &mut Map<String, Value>) -> Value {
 
 /// Describes the routes that are not in the table of calls, which are those with binary bodies and the event
 /// stream.
-fn by_hand(paths: &mut Map<String, Value>) {
+fn add_other_routes(paths: &mut Map<String, Value>) {
     let query = |name: &str, required: bool, schema: Value, what: &str| json!({ "name": name, "in": "query", "required": required, "schema": schema, "description": what });
     let bytes = json!({ "application/octet-stream": { "schema": { "type": "string", "format": "binary" } } });
     let height = json!({ "type": "integer", "format": "int64", "minimum": 1 });
@@ -246,7 +246,7 @@ fn open_api(calls: &Calls, version: &str) -> Value {
         let path = paths.entry(format!("/v1{}", entry.path)).or_insert_with(|| json!({}));
         path[if entry.posted { "post" } else { "get" }] = operation(entry, &mut schemas);
     }
-    by_hand(&mut paths);
+    add_other_routes(&mut paths);
     statement_downloads(&mut paths);
     schemas.extend(other_schemas().as_object().cloned().unwrap_or_default());
     let schemas = for_generators(schemas);

@@ -1,6 +1,6 @@
 //! The larger body and the longer time that a request gets if its token may write private records.
 
-use crate::private_access::{PrivateGrant, PrivateRight};
+use quorate_access::{PrivateGrant, PrivateRight};
 use quorate_rpc_types::Call;
 use quorate_rpc_types::private::{PrivateImport, PrivatePut};
 use quorate_types::private::CONTENTS_BYTES_MAX;

@@ -6,11 +6,9 @@ use crate::connections::Connection;
 use crate::errors::ApiError;
 use crate::events;
 use crate::handlers::Api;
-use crate::live_tokens::Grant;
 use crate::narrow::rules::OTHERS;
 use crate::openapi::Documents;
-use crate::permission::{Allowed, Scope};
-use crate::route_table::{Calls, Entry, Lasting, Params};
+use crate::route_table::{Cacheability, CallEntry, Calls, Params};
 use axum::body::Bytes;
 use axum::extract::rejection::{BytesRejection, QueryRejection, RawPathParamsRejection};
 use axum::extract::{Query, RawPathParams, RawQuery, State};
@@ -18,6 +16,7 @@ use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
 use axum::{Extension, Json, Router};
+use quorate_access::{Allowed, Grant, Scope};
 use quorate_rpc_types::schemas::SCHEMAS;
 use quorate_types::Height;
 use serde::Deserialize;
@@ -40,7 +39,8 @@ const NAMED_BY_KEY: &str = "/{key}";
 
 pub(crate) fn routes(calls: &Calls, documents: Arc<Documents>, body_bytes_max: usize) -> Router<Api> {
     let open_api = async move |Extension(allowed): Extension<Allowed>| {
-        allowed.check_narrowed(Scope::Read).map(|()| json(documents.open_api.get().to_owned()))
+        allowed.check_narrowed(Scope::Read)?;
+        Ok::<_, ApiError>(json(documents.open_api.get().to_owned()))
     };
     let submit_many = move |api: State<Api>, grant, body| submit_many(api, grant, body, body_bytes_max);
     let mut routes = Router::new()
@@ -58,8 +58,8 @@ pub(crate) fn routes(calls: &Calls, documents: Arc<Documents>, body_bytes_max: u
                                  query,
                                  headers,
                                  body| {
-            let asked = Asked { path, query, headers, body, body_bytes_max };
-            answer(api.granted(&grant).for_client(connection.address), &called, grant.allowed, asked).await
+            let request = RestRequest { path, query, headers, body, body_bytes_max };
+            answer(api.granted(&grant).for_client(connection.address), &called, grant.allowed, request).await
         };
         // A key may be empty.
         if let Some(unnamed) = entry.path.strip_suffix(NAMED_BY_KEY) {
@@ -71,7 +71,7 @@ pub(crate) fn routes(calls: &Calls, documents: Arc<Documents>, body_bytes_max: u
 }
 
 /// The parts of a REST request from which a call's parameters are parsed.
-struct Asked {
+struct RestRequest {
     path: Result<RawPathParams, RawPathParamsRejection>,
     query: RawQuery,
     headers: HeaderMap,
@@ -79,10 +79,15 @@ struct Asked {
     body_bytes_max: usize,
 }
 
-async fn answer(api: Api, entry: &Entry, allowed: Allowed, asked: Asked) -> Result<Response, ApiError> {
+async fn answer(
+    api: Api,
+    entry: &CallEntry,
+    allowed: Allowed,
+    request: RestRequest,
+) -> Result<Response, ApiError> {
     entry.authorise(&api, allowed)?;
-    let known = asked.headers.get(header::IF_NONE_MATCH).cloned();
-    let query = asked.query.0.as_deref().unwrap_or("");
+    let known = request.headers.get(header::IF_NONE_MATCH).cloned();
+    let query = request.query.0.as_deref().unwrap_or("");
     let (answer, keep) = if entry.posted {
         if !query.is_empty() {
             return Err(ApiError::BadParameters(
@@ -90,28 +95,30 @@ async fn answer(api: Api, entry: &Entry, allowed: Allowed, asked: Asked) -> Resu
                     .to_owned(),
             ));
         }
-        let body = asked.body.map_err(|rejection| read_error(&rejection, asked.body_bytes_max))?;
-        (entry.run(api, posted(entry, &asked.headers, &body)?).await?, None)
+        let body = request.body.map_err(|rejection| read_error(&rejection, request.body_bytes_max))?;
+        (entry.run(api, posted(entry, &request.headers, &body)?).await?, None)
     } else {
-        let path = path(asked.path)?;
+        let path = path(request.path)?;
         let of_path = path.iter().map(|(name, value)| (name.to_owned(), value.to_owned()));
         let is_unnamed = entry.path.ends_with(NAMED_BY_KEY) && !path.iter().any(|(name, _)| name == "key");
         let of_path = of_path.chain(is_unnamed.then(|| ("key".to_owned(), String::new())));
         let named = named(entry, of_path, query)?;
-        let keep = match entry.lasting {
-            Lasting::Never => None,
+        let keep = match entry.cacheability {
+            Cacheability::Never => None,
             // Unlike a transaction id, an Ethereum hash can recur on another chain at the same URL.
-            Lasting::Always if path.iter().any(|(name, id)| name == "id" && id.starts_with("0x")) => {
+            Cacheability::Always if path.iter().any(|(name, id)| name == "id" && id.starts_with("0x")) => {
                 Some(ASK)
             }
-            Lasting::Always if api.private => Some(KEEP_PRIVATE),
-            Lasting::Always => Some(KEEP),
-            Lasting::OnChain => (named.get("height").is_none_or(|height| height != "latest")).then_some(ASK),
+            Cacheability::Always if api.private => Some(KEEP_PRIVATE),
+            Cacheability::Always => Some(KEEP),
+            Cacheability::OnChain => {
+                (named.get("height").is_none_or(|height| height != "latest")).then_some(ASK)
+            }
         };
         (entry.run(api, Params::Named(named)).await?, keep)
     };
     Ok(match keep {
-        Some(keep) => lasting(&answer, keep, known.as_ref()),
+        Some(keep) => cacheable_response(&answer, keep, known.as_ref()),
         None => json(answer.get().to_owned()),
     })
 }
@@ -123,7 +130,7 @@ fn path(path: Result<RawPathParams, RawPathParamsRejection>) -> Result<RawPathPa
 
 /// Extracts the parameters of a POST request. The body is either JSON, or the raw bytes of the call's first
 /// parameter.
-fn posted<'a>(entry: &Entry, headers: &HeaderMap, body: &'a Bytes) -> Result<Params<'a>, ApiError> {
+fn posted<'a>(entry: &CallEntry, headers: &HeaderMap, body: &'a Bytes) -> Result<Params<'a>, ApiError> {
     if is_json(headers) {
         let text = std::str::from_utf8(body).map_err(|_| ApiError::Parse)?;
         serde_json::from_str::<&RawValue>(text).map_err(|_| ApiError::Parse)?;
@@ -135,7 +142,7 @@ fn posted<'a>(entry: &Entry, headers: &HeaderMap, body: &'a Bytes) -> Result<Par
 
 /// Collects the parameters in the URL path and query string, converted to the types in the call's schema.
 pub(crate) fn named(
-    entry: &Entry,
+    entry: &CallEntry,
     of_path: impl Iterator<Item = (String, String)>,
     query: &str,
 ) -> Result<Map<String, Value>, ApiError> {
@@ -178,7 +185,7 @@ fn json(text: String) -> Response {
 
 /// Builds a cacheable response with an `ETag`. It is 304 Not Modified if `known`, the request's
 /// `If-None-Match`, matches.
-fn lasting(answer: &RawValue, keep: HeaderValue, known: Option<&HeaderValue>) -> Response {
+fn cacheable_response(answer: &RawValue, keep: HeaderValue, known: Option<&HeaderValue>) -> Response {
     let tag = format!("\"{}\"", blake3::hash(answer.get().as_bytes()).to_hex().split_at(32).0);
     let is_known = known.and_then(|known| known.to_str().ok()).is_some_and(|known| {
         known.split(',').any(|one| one.trim().trim_start_matches("W/") == tag || one.trim() == "*")

@@ -8,9 +8,9 @@ use crate::narrow::Narrow::{Closed, InHandler, Own, Public, Sender};
 use crate::narrow::rules::{CODE, PRIVATE};
 use crate::narrow::rules::{OPERATIONS, OTHERS};
 use crate::narrow::{Narrow, rules};
-use crate::permission::{Allowed, Scope};
 use crate::private_params;
 use crate::typed_handler::{Handler, handler, run_within_limit};
+use quorate_access::{Allowed, Scope};
 use quorate_rpc_types::Call;
 use quorate_rpc_types::account_names::AccountName;
 use quorate_rpc_types::block::{Block, BlockByHash, BlockResults, Commit, HeaderAt, Light, SentTx, Tx};
@@ -68,7 +68,7 @@ pub(crate) enum Params<'a> {
 
 /// Whether a call's response is immutable, which decides how HTTP clients may cache it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Lasting {
+pub(crate) enum Cacheability {
     /// The response can change at any time.
     Never,
     /// The response never changes on this chain, because it concerns a fixed height or the genesis.
@@ -78,19 +78,21 @@ pub(crate) enum Lasting {
 }
 
 /// One API call, with its method name, REST path, permission, schemas and handler.
-pub(crate) struct Entry {
-    pub(crate) method: &'static str,
+pub struct CallEntry {
+    /// The JSON-RPC method.
+    pub method: &'static str,
     /// The REST path under `/v1`, with parameters in braces.
-    pub(crate) path: &'static str,
+    pub path: &'static str,
     /// Whether the REST route is a POST with the parameters in a JSON body.
-    pub(crate) posted: bool,
+    pub posted: bool,
     pub(crate) scope: Scope,
-    pub(crate) lasting: Lasting,
-    pub(crate) schemas: &'static CallSchemas,
+    pub(crate) cacheability: Cacheability,
+    /// The JSON Schemas of the parameters and the result.
+    pub schemas: &'static CallSchemas,
     handler: Handler,
 }
 
-impl Entry {
+impl CallEntry {
     /// Parses the parameters, runs the call, and returns its JSON response.
     pub(crate) async fn run(&self, api: Api, params: Params<'_>) -> Result<Box<RawValue>, ApiError> {
         let text = match params {
@@ -114,25 +116,29 @@ impl Entry {
     pub(crate) fn authorise(&self, api: &Api, allowed: Allowed) -> Result<(), ApiError> {
         self.handler.closed.map_or(Ok(()), |reason| api.refuse_narrow(reason))?;
         if self.scope == Scope::Private {
-            return api.private_grant.authenticated().map(drop);
+            api.private_grant.authenticated()?;
+            return Ok(());
         }
         api.authorise(allowed, self.scope)
     }
 
-    /// The parameters in their order, with their schemas.
-    pub(crate) fn parameters(&self) -> impl Iterator<Item = (&String, &Value)> {
+    /// Returns the parameters in their order, with their schemas.
+    pub fn parameters(&self) -> impl Iterator<Item = (&String, &Value)> {
         self.schemas.params.get("properties").and_then(Value::as_object).into_iter().flatten()
     }
 
-    pub(crate) fn is_required(&self, name: &str) -> bool {
+    /// Returns whether a call must give the parameter with this name.
+    #[must_use]
+    pub fn is_required(&self, name: &str) -> bool {
         let required = self.schemas.params.get("required").and_then(Value::as_array);
         required.is_some_and(|required| required.iter().any(|one| one == name))
     }
 }
 
 /// The table of all API calls, by method name.
-pub(crate) struct Calls {
-    pub(crate) entries: BTreeMap<&'static str, Arc<Entry>>,
+pub struct Calls {
+    /// The calls in the order of their names.
+    pub entries: BTreeMap<&'static str, Arc<CallEntry>>,
 }
 
 impl std::fmt::Debug for Calls {
@@ -152,18 +158,28 @@ impl Calls {
         calls
     }
 
+    /// Runs a call that reads public data, within the account limit of `api`. The parameters and the result are JSON.
+    ///
+    /// # Errors
+    /// Fails if no such call has the name `method`, or if the call fails.
+    pub async fn run_read(&self, api: Api, method: &str, params: &str) -> Result<Box<RawValue>, ApiError> {
+        let entry = self.entries.get(method).filter(|entry| entry.scope == Scope::Read);
+        let entry = entry.ok_or_else(|| ApiError::UnknownMethod(format!("method {method:?}")))?;
+        entry.run(api, Params::Text(params)).await
+    }
+
     /// Registers a call as a JSON-RPC method and as `GET /v1{path}`.
     fn read<C, Fut>(
         &mut self,
         path: &'static str,
-        lasting: Lasting,
+        cacheability: Cacheability,
         narrow: Narrow<C>,
         call: fn(Api, C) -> Fut,
     ) where
         C: Call<Answer: Send> + Send + 'static,
         Fut: Future<Output = Result<C::Answer, ApiError>> + Send + 'static,
     {
-        self.add(path, false, Scope::Read, lasting, handler(narrow, call));
+        self.add(path, false, Scope::Read, cacheability, handler(narrow, call));
     }
 
     /// Registers a call as a JSON-RPC method and as `POST /v1{path}`.
@@ -172,25 +188,34 @@ impl Calls {
         C: Call<Answer: Send> + Send + 'static,
         Fut: Future<Output = Result<C::Answer, ApiError>> + Send + 'static,
     {
-        self.add(path, true, scope, Lasting::Never, handler(narrow, call));
+        self.add(path, true, scope, Cacheability::Never, handler(narrow, call));
     }
 
-    fn add(&mut self, path: &'static str, posted: bool, scope: Scope, lasting: Lasting, handler: Handler) {
+    fn add(
+        &mut self,
+        path: &'static str,
+        posted: bool,
+        scope: Scope,
+        cacheability: Cacheability,
+        handler: Handler,
+    ) {
         let method = handler.method;
         let Some(schemas) = SCHEMAS.calls.get(method) else {
             unreachable!(
                 "{method} has no schema. Add it to rpc/types/bin/schemas.rs, and run rpc/sdk/build.sh"
             )
         };
-        self.entries
-            .insert(method, Arc::new(Entry { method, path, posted, scope, lasting, schemas, handler }));
+        self.entries.insert(
+            method,
+            Arc::new(CallEntry { method, path, posted, scope, cacheability, schemas, handler }),
+        );
     }
 }
 
 #[rustfmt::skip]
 impl Calls {
     fn add_reads(&mut self) {
-        use Lasting::{Always, Never, OnChain};
+        use Cacheability::{Always, Never, OnChain};
         self.read("/health", Never, Closed(OPERATIONS), |api, _: HealthOf| async move { Ok(api.health()) });
         self.read("/status", Never, Public, |api, _: StatusOf| async move { Ok(api.status()) });
         self.read("/net_info", Never, Closed(OPERATIONS), |api, _: NetInfo| async move { Ok(api.net_info()) });
@@ -206,11 +231,11 @@ impl Calls {
         self.read("/contracts/{address}/code", Never, Closed(CODE), |api, call: FullContractCode| api.state(call));
         self.read("/vaults/{organisation}", Never, Closed(PRIVATE), |api, call: VaultsOf| api.state(call));
         self.read("/collections/{collection}", Never, Closed(PRIVATE), |api, call: CollectionOf| api.state(call));
-        self.read("/collections/{collection}/records", Never, Closed(PRIVATE), |api, call: CollectionRecords| api.much_state(call));
+        self.read("/collections/{collection}/records", Never, Closed(PRIVATE), |api, call: CollectionRecords| api.large_state(call));
         self.read("/collections/{collection}/records/{commitment}", Never, Closed(PRIVATE), |api, call: CollectionRecord| api.state(call));
         self.read("/registry_settings", Never, Public, |api, call: RegistrySettings| api.state(call));
         self.read("/accounts/{address}/membership", Never, Own(|call: &Membership| call.address), |api, call: Membership| api.state(call));
-        self.read("/accounts/{address}/holds", Never, Own(|call: &HoldsOf| call.address), |api, call: HoldsOf| api.much_state(call));
+        self.read("/accounts/{address}/holds", Never, Own(|call: &HoldsOf| call.address), |api, call: HoldsOf| api.large_state(call));
         self.read("/assets/{id}/controls", Never, Closed(OTHERS), |api, call: AssetControls| api.state(call));
         self.read("/holds/{id}", Never, rules::hold(), |api, call: HoldOf| api.state(call));
         self.read("/services", Never, Closed(CODE), |api, _: AvailableServices| async move { Ok(api.available_services()) });
@@ -222,7 +247,7 @@ impl Calls {
         self.read("/assets/{id}", Never, Public, |api, call: Asset| api.state(call));
         self.read("/organisations/{id}", Never, Public, |api, call: Organisation| api.state(call));
         self.read("/data/{namespace}/{key}", Never, Own(|call: &Data| call.namespace), |api, call: Data| api.state(call));
-        self.read("/folders/{folder}", Never, Closed(OTHERS), |api, call: FileAt| api.much_state(call));
+        self.read("/folders/{folder}", Never, Closed(OTHERS), |api, call: FileAt| api.large_state(call));
         self.read("/documents/{account}/{digest}", Never, Own(|call: &Document| call.account), |api, call: Document| api.state(call));
         self.read("/state/{key}", Never, rules::state_entry(), |api, call: QueryState| api.state(call));
         self.read("/blocks/{height}", OnChain, Closed(OTHERS), |api, call: Block| api.block(call));
@@ -246,7 +271,7 @@ impl Calls {
     }
 
     fn add_index_queries(&mut self) {
-        use Lasting::Never;
+        use Cacheability::Never;
         self.read("/lists/blocks", Never, Closed(OTHERS), |api, call: ListBlocks| api.list(|api| api.searched_or_scanned(move |query| query.list_blocks(&call))));
         self.read("/lists/transactions", Never, InHandler, |api, call: ListTransactions| api.list(|api| api.list_transactions(call)));
         self.read("/block_at", Never, Public, |api, call: BlockAt| api.searched_or_scanned(move |query| query.block_at(&call)));
@@ -267,7 +292,7 @@ impl Calls {
         self.post("/attest", Scope::Read, Closed(OPERATIONS), |api, call: Attest| api.attest(call));
         self.post("/attest/settled", Scope::Read, Closed(OPERATIONS), |api, call: AttestSettled| api.attest_settled(call));
         self.post("/data", Scope::Read, Own(|call: &DataMany| call.namespace), |api, call: DataMany| api.data_many(call));
-        self.post("/contract_storage", Scope::Read, Closed(CODE), |api, call: ContractStorage| api.much_state(call));
+        self.post("/contract_storage", Scope::Read, Closed(CODE), |api, call: ContractStorage| api.large_state(call));
         self.post("/contract_read", Scope::Read, Closed(CODE), |api, call: ContractRead| api.contract_read(call));
         self.post("/service_query", Scope::Read, Closed(CODE), |api, call: ServiceQuery| api.service_query(call));
         self.post("/payments/similar", Scope::Read, Sender(|call: &SimilarPayments| call.address), |api, call: SimilarPayments| api.similar_payments(call));

@@ -11,7 +11,10 @@ use quorate_rpc_types::{At, RpcError, SavedProof};
 use serde_json::{Value, json};
 
 /// Runs the call `method` with the parameters in the URL query string `query`, and collects the proof of its answer.
-pub(crate) async fn build(
+///
+/// # Errors
+/// Fails if the method or its parameters are invalid, or if the node cannot prove the answer.
+pub async fn build_saved_proof(
     api: &Api,
     calls: &Calls,
     method: &str,
@@ -44,6 +47,6 @@ pub(crate) async fn build(
 
 /// Returns the error as the answer to save if it carries a proof of absence.
 fn refusal(error: ApiError) -> Result<RpcError, ApiError> {
-    let said = serde_json::from_value::<RpcError>(json!(error.object()));
-    said.ok().filter(|said| said.proof().is_some()).ok_or(error)
+    let response = serde_json::from_value::<RpcError>(json!(error.object()));
+    response.ok().filter(|response| response.proof().is_some()).ok_or(error)
 }

@@ -3,26 +3,25 @@
 use crate::api_monitor::ApiMonitor;
 use crate::api_requests;
 use crate::authentication::Port;
-use crate::config::ServerConfig;
 use crate::errors::ApiError;
+use crate::explorer_pages::ExplorerPages;
 use crate::handlers::Api;
 use crate::handlers::recent_activity;
 use crate::json_rpc_transport::{JsonRpc, Methods};
 use crate::listener::{Listener, ServeError};
-use crate::live_tokens::LiveTokens;
 use crate::middleware::{self, Guard};
 use crate::openapi::Documents;
 use crate::route_table::Calls;
 use crate::service::JsonRpcService;
 use crate::sources::Sources;
-use crate::sso;
 use crate::view::NodeView;
-use crate::websocket::{self, Door};
-use crate::{admin_server, explorer_backend, json_rpc_transport, metrics, probes, rest_transport};
+use crate::websocket::{self, WebSocketEndpoint};
+use crate::{admin_server, json_rpc_transport, login_routes, metrics, probes, rest_transport};
 use axum::Router;
 use axum::http::Uri;
 use axum::response::Redirect;
 use axum::routing::get;
+use quorate_access::{LiveTokens, ServerConfig};
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
@@ -30,7 +29,7 @@ use tokio::sync::watch;
 use tower_http::catch_panic::CatchPanicLayer;
 
 /// How often the rate limiter removes addresses without recent requests.
-const FORGET_EVERY: Duration = Duration::from_secs(60);
+const EVICT_EVERY: Duration = Duration::from_secs(60);
 
 /// An API server that is bound to its address. It serves no requests until [`Server::run`] is called.
 #[derive(Debug)]
@@ -45,7 +44,7 @@ pub struct Server {
 /// The set of routes that a server offers.
 #[derive(Debug)]
 enum Kind {
-    Clients,
+    Clients(Arc<dyn ExplorerPages>),
     Operator,
     Probes,
     Service(Arc<dyn JsonRpcService>, LiveTokens),
@@ -54,7 +53,7 @@ enum Kind {
 impl Kind {
     fn name(&self) -> &'static str {
         match self {
-            Self::Clients => "rpc",
+            Self::Clients(_) => "rpc",
             Self::Operator => "admin",
             Self::Probes => "probe",
             Self::Service(service, _) => service.namespace(),
@@ -67,8 +66,13 @@ impl Server {
     ///
     /// # Errors
     /// Fails if the address cannot be bound, or if the genesis document or the TLS files are invalid.
-    pub async fn bind(config: ServerConfig, view: NodeView, sources: Sources) -> Result<Self, ServeError> {
-        Self::start(config, view, Kind::Clients, sources).await
+    pub async fn bind(
+        config: ServerConfig,
+        view: NodeView,
+        sources: Sources,
+        explorer: Arc<dyn ExplorerPages>,
+    ) -> Result<Self, ServeError> {
+        Self::start(config, view, Kind::Clients(explorer), sources).await
     }
 
     /// Binds the admin API, which is for the operator and not for clients.
@@ -111,24 +115,26 @@ impl Server {
         let (port, tokens) = match &kind {
             Kind::Service(_, tokens) => (Port::Service, tokens.clone()),
             Kind::Operator => (Port::Admin, LiveTokens::new(config.tokens.clone())),
-            Kind::Clients | Kind::Probes => (Port::Native, LiveTokens::new(config.tokens.clone())),
+            Kind::Clients(_) | Kind::Probes => (Port::Native, LiveTokens::new(config.tokens.clone())),
         };
         let api = Api::new(&config, view, sources, stops)?;
-        let guard = Arc::new(Guard::new(&config, port, tokens, api.monitor.clone()));
+        let mut guard = Guard::new(&config, port, tokens, api.monitor.clone());
         let name = kind.name();
         let routes = match kind {
-            Kind::Clients => {
+            Kind::Clients(explorer) => {
                 tokio::spawn(recent_activity::follow(api.clone()));
-                routes(&config, &api)?
+                guard.authenticator.offer_login(Arc::clone(&explorer));
+                routes(&config, &api, &*explorer)?
             }
             Kind::Operator => admin_server::routes(),
             Kind::Probes => probes::routes(),
             Kind::Service(service, _) => service_routes(&config, &api, service),
         };
+        let guard = Arc::new(guard);
         let router = routes
             .method_not_allowed_fallback(|| async { ApiError::MethodNotAllowed })
             .with_state(api)
-            .layer(axum::middleware::from_fn_with_state(Arc::clone(&guard), middleware::pass))
+            .layer(axum::middleware::from_fn_with_state(Arc::clone(&guard), middleware::check_request))
             .layer(middleware::cors(&guard))
             .layer(CatchPanicLayer::custom(middleware::panicked))
             .layer(axum::middleware::from_fn_with_state(guard.monitor.clone(), api_requests::observe));
@@ -163,10 +169,10 @@ impl Server {
     /// Serves requests until `shutdown` completes, and then waits up to `stop_timeout` for those in progress.
     pub async fn run(self, shutdown: impl Future<Output = ()>) {
         let forget = async {
-            let mut every = tokio::time::interval(FORGET_EVERY);
+            let mut every = tokio::time::interval(EVICT_EVERY);
             loop {
                 every.tick().await;
-                self.guard.forget_quiet();
+                self.guard.evict_idle_addresses();
             }
         };
         let stop = async {
@@ -180,20 +186,23 @@ impl Server {
     }
 }
 
-fn routes(config: &ServerConfig, api: &Api) -> Result<Router<Api>, serde_json::Error> {
+fn routes(
+    config: &ServerConfig,
+    api: &Api,
+    explorer: &dyn ExplorerPages,
+) -> Result<Router<Api>, serde_json::Error> {
     let calls = Arc::new(Calls::new());
     let documents = Arc::new(Documents::new(&calls, api.view.version)?);
     let json_rpc = JsonRpc::new(config, api.clone(), Arc::clone(&calls), Arc::clone(&documents));
     let root = get(|| async { Redirect::to("/explorer") })
         .merge(axum::routing::post(json_rpc_transport::handle).with_state(json_rpc.clone()));
-    let explorer = explorer_backend::routes(config, api, &calls, api.sources.before.clone());
     Ok(Router::new()
         .route("/", root)
-        .route("/websocket", get(websocket::upgrade).with_state(Door::new(config, json_rpc)))
+        .route("/websocket", get(websocket::upgrade).with_state(WebSocketEndpoint::new(config, json_rpc)))
         .nest("/v1", rest_transport::routes(&calls, documents, config.body_bytes_max))
         .route("/explorer/", get(|| async { Redirect::to("/explorer") }))
-        .nest("/explorer", explorer.layer(axum::middleware::from_fn(sso::show_visitor)))
-        .merge(sso::routes())
+        .nest("/explorer", explorer.routes(api.clone(), calls, config))
+        .merge(login_routes::routes())
         .merge(metrics::routes())
         .merge(probes::routes())
         // The SDKs recognise a wrong URL by the words "API path".
@@ -204,6 +213,6 @@ fn routes(config: &ServerConfig, api: &Api) -> Result<Router<Api>, serde_json::E
 fn service_routes(config: &ServerConfig, api: &Api, service: Arc<dyn JsonRpcService>) -> Router<Api> {
     let json_rpc = JsonRpc::with_methods(config, api.clone(), Methods::Service(service));
     let http = axum::routing::post(json_rpc_transport::handle).with_state(json_rpc.clone());
-    let both = http.merge(get(websocket::upgrade).with_state(Door::new(config, json_rpc)));
+    let both = http.merge(get(websocket::upgrade).with_state(WebSocketEndpoint::new(config, json_rpc)));
     probes::service_routes().route("/", both.clone()).route("/{*token}", both)
 }

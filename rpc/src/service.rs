@@ -1,10 +1,10 @@
 //! The interface for another set of JSON-RPC methods on a port of its own, such as Ethereum's.
 
 use crate::errors::ApiError;
-use crate::rights::AccountLimit;
 use futures::future::BoxFuture;
 use futures::stream::BoxStream;
 use jsonrpsee_types::ErrorObjectOwned;
+use quorate_access::AccountLimit;
 use serde_json::value::RawValue;
 use std::fmt::Debug;
 use std::net::IpAddr;

@@ -2,19 +2,15 @@
 
 use crate::diagnosis::Diagnosis;
 use crate::mempool_access::MempoolAccess;
-use crate::previous_chain::Before;
 use crate::trace_source::TraceSource;
 use crate::vault_access::VaultAccess;
 use crate::view::Recoveries;
 use quorate_history::History;
-use std::sync::Arc;
 use tokio::sync::watch;
 
 /// The optional parts of a node from which the public API reads.
 #[derive(Debug, Default)]
 pub struct Sources {
-    /// The chain that this one replaced in a disaster recovery, for the explorer.
-    pub before: Option<Arc<Before>>,
     /// The validators' reports on their proactive recoveries (scheduled clean restarts).
     pub recoveries: Option<watch::Receiver<Recoveries>>,
     /// The node's diagnosis of validator and configuration faults, for health reports and metrics.

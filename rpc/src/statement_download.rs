@@ -4,8 +4,6 @@
 
 use crate::errors::ApiError;
 use crate::handlers::Api;
-use crate::live_tokens::Grant;
-use crate::permission::Scope;
 use axum::body::Body;
 use axum::extract::rejection::{PathRejection, QueryRejection};
 use axum::extract::{Path, Query, State};
@@ -14,6 +12,7 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use axum::{Extension, Router};
 use futures::stream::{self, StreamExt};
+use quorate_access::{Grant, Scope};
 use quorate_rpc_types::Time;
 use quorate_rpc_types::statement::{Csv, STATEMENT_PAGE_MAX, Statement, StatementAnswer, StatementOf};
 use quorate_types::rejection::Rejection;

@@ -1,9 +1,9 @@
 //! A real ledger behind an [`Api`], without sockets, for unit tests. It works with Tokio's paused clock.
 
-use crate::config::ServerConfig;
 use crate::handlers::Api;
 use crate::sources::Sources;
 use crate::view::{MoreMetrics, NodeStatus, NodeView};
+use quorate_access::ServerConfig;
 use quorate_ledger::fixture::{commit, next_block};
 use quorate_ledger::journal::Options;
 use quorate_ledger::{GenesisState, Ledger, LedgerOptions, Upkeep, UpkeepOptions};

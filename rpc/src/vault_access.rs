@@ -2,8 +2,8 @@
 //! crate does not link the vault's network.
 
 use crate::errors::ApiError;
-use crate::private_access::Collections;
 use futures::future::BoxFuture;
+use quorate_access::Collections;
 use quorate_rpc_types::private::{
     CollectionStatus, PrivateErase, PrivateEraseView, PrivateExport, PrivateExportView, PrivateGet,
     PrivateImport, PrivateImportView, PrivateList, PrivateListView, PrivatePut, PrivatePutView,

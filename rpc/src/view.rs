@@ -45,7 +45,8 @@ pub struct NodeView {
 impl NodeView {
     /// Returns the node's status, and the tip with the validator set of the status's epoch. The ledger enters
     /// an epoch before the consensus core does, so its own set may not match the indices in the status.
-    pub(crate) fn seated(&self) -> (NodeStatus, Arc<Tip>) {
+    #[must_use]
+    pub fn status_with_tip(&self) -> (NodeStatus, Arc<Tip>) {
         let node = self.status.borrow().clone();
         let mut tip = self.reader.tip();
         if node.epoch != tip.epoch
@@ -63,7 +64,7 @@ impl NodeView {
         let is_whole =
             self.reader.failure().is_none() && self.reader.journal_damage().set_aside_up_to.is_none();
         let node = self.status.borrow();
-        let present = node.validators.iter().filter(|heard| heard.present).count();
+        let present = node.validators.iter().filter(|presence| presence.present).count();
         present >= quorum && !node.catching_up && node.halted.is_none() && is_whole
     }
 }

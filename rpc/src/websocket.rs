@@ -8,20 +8,18 @@
 
 mod service_subscriptions;
 
-use crate::config::ServerConfig;
-use crate::connections::{Connection, Held};
+use crate::connections::{Connection, ResponseReservation};
 use crate::errors::ApiError;
 use crate::events::Follower;
 use crate::handlers::stopped;
 use crate::json_rpc_transport::{JsonRpc, Methods, Reply, Request, is_batch, refuse, subscription_method};
-use crate::live_tokens::Grant;
-use crate::permission::{Allowed, Scope};
 use crate::route_table::bad_parameters;
 use axum::Extension;
 use axum::extract::State;
 use axum::extract::ws::rejection::WebSocketUpgradeRejection;
 use axum::extract::ws::{CloseFrame, Message, Utf8Bytes, WebSocket, WebSocketUpgrade, close_code};
 use axum::response::Response;
+use quorate_access::{Allowed, Grant, Scope, ServerConfig};
 use quorate_rpc_types::search::Cursor;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
@@ -60,37 +58,37 @@ struct Unsubscribe {
 
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Nothing {}
+struct NoParameters {}
 
 /// The JSON-RPC dispatcher and the limits that every WebSocket connection starts with.
 #[derive(Clone, Debug)]
-pub(crate) struct Door {
+pub(crate) struct WebSocketEndpoint {
     pub(crate) json_rpc: JsonRpc,
     /// The time limit for a client to read a message, which is also the ping interval. A client that is
     /// silent for three intervals is disconnected.
-    pub(crate) slow: Duration,
+    pub(crate) write_timeout: Duration,
     pub(crate) message_bytes_max: usize,
 }
 
-impl Door {
+impl WebSocketEndpoint {
     pub(crate) const fn new(config: &ServerConfig, json_rpc: JsonRpc) -> Self {
-        Self { json_rpc, slow: config.write_timeout, message_bytes_max: config.body_bytes_max }
+        Self { json_rpc, write_timeout: config.write_timeout, message_bytes_max: config.body_bytes_max }
     }
 }
 
 /// Upgrades `GET /websocket` to a WebSocket connection.
 pub(crate) async fn upgrade(
-    State(mut door): State<Door>,
+    State(mut endpoint): State<WebSocketEndpoint>,
     Extension(grant): Extension<Grant>,
     Extension(connection): Extension<Arc<Connection>>,
     upgrade: Result<WebSocketUpgrade, WebSocketUpgradeRejection>,
 ) -> Response {
-    door.json_rpc.api = door.json_rpc.api.granted(&grant);
+    endpoint.json_rpc.api = endpoint.json_rpc.api.granted(&grant);
     match upgrade {
         Ok(upgrade) => upgrade
-            .max_message_size(door.message_bytes_max)
-            .max_frame_size(door.message_bytes_max)
-            .on_upgrade(move |socket| Session::new(door, grant.allowed, connection).run(socket, grant)),
+            .max_message_size(endpoint.message_bytes_max)
+            .max_frame_size(endpoint.message_bytes_max)
+            .on_upgrade(move |socket| Session::new(endpoint, grant.allowed, connection).run(socket, grant)),
         Err(error) => refuse(&ApiError::BadParameters(format!(
             "this is not a WebSocket handshake: {}. Connect with a WebSocket client, or send JSON-RPC \
              requests to this port with POST",
@@ -101,7 +99,7 @@ pub(crate) async fn upgrade(
 
 /// The state of one WebSocket connection.
 struct Session {
-    door: Door,
+    endpoint: WebSocketEndpoint,
     allowed: Allowed,
     /// The connection's slot, through which unsent messages count towards the memory budget.
     connection: Arc<Connection>,
@@ -118,12 +116,12 @@ struct Session {
 }
 
 /// A queued message with its reservation in the response memory budget.
-type Outgoing = (String, Option<Held>);
+type Outgoing = (String, Option<ResponseReservation>);
 
 /// The signal that starts a subscription after the response with its id has been queued.
-type Begin = oneshot::Sender<()>;
+type StartSignal = oneshot::Sender<()>;
 
-fn begin_all(begin: Vec<Begin>) {
+fn start_subscriptions(begin: Vec<StartSignal>) {
     for begin in begin {
         // The subscription may have been cancelled in the meantime.
         let _ = begin.send(());
@@ -136,11 +134,11 @@ fn is_too_long(error: &axum::Error) -> bool {
 }
 
 impl Session {
-    fn new(door: Door, allowed: Allowed, connection: Arc<Connection>) -> Self {
+    fn new(endpoint: WebSocketEndpoint, allowed: Allowed, connection: Arc<Connection>) -> Self {
         let (outgoing, queue) = mpsc::channel(OUTGOING_MAX);
         let tasks = JoinSet::new();
         Self {
-            door,
+            endpoint,
             allowed,
             connection,
             delayed: JoinSet::new(),
@@ -155,10 +153,13 @@ impl Session {
 
     async fn run(mut self, mut socket: WebSocket, grant: Grant) {
         let mut withdrawn = std::pin::pin!(grant.withdrawn());
-        let mut stopping = self.door.json_rpc.api.stopping.clone();
-        let mut heard = Instant::now();
+        let mut stopping = self.endpoint.json_rpc.api.stopping.clone();
+        let mut last_received = Instant::now();
         // A plain interval would ping at once, which is pointless for a client that has just connected.
-        let mut ping = tokio::time::interval_at(heard + self.door.slow, self.door.slow);
+        let mut ping = tokio::time::interval_at(
+            last_received + self.endpoint.write_timeout,
+            self.endpoint.write_timeout,
+        );
         let reason = loop {
             let busy = !self.delayed.is_empty() || self.tasks.len() >= CALLS_MAX + self.subscriptions.len();
             tokio::select! {
@@ -175,7 +176,7 @@ impl Session {
                 }
                 Some(_) = self.tasks.join_next() => {}
                 Some(Ok(text)) = self.delayed.join_next() => {
-                    heard = Instant::now();
+                    last_received = Instant::now();
                     if let Some(reply) = self.take(text.as_str())
                         && let Err(reason) = self.send(&mut socket, Message::Text(reply.into())).await
                     {
@@ -187,7 +188,7 @@ impl Session {
                     Some(Ok(Message::Binary(_))) => {
                         break (close_code::UNSUPPORTED, "binary messages are not supported. Send JSON-RPC as text");
                     }
-                    Some(Ok(Message::Ping(_) | Message::Pong(_))) => heard = Instant::now(),
+                    Some(Ok(Message::Ping(_) | Message::Pong(_))) => last_received = Instant::now(),
                     // Reading again sends the reply to the close frame.
                     Some(Ok(Message::Close(_))) => {
                         let closed = async { while socket.recv().await.is_some_and(|message| message.is_ok()) {} };
@@ -199,7 +200,7 @@ impl Session {
                     Some(Err(_)) | None => return,
                 },
                 _ = ping.tick() => {
-                    if self.delayed.is_empty() && heard.elapsed() > 3 * self.door.slow {
+                    if self.delayed.is_empty() && last_received.elapsed() > 3 * self.endpoint.write_timeout {
                         break (close_code::AGAIN, "the client did not respond to pings. Reconnect and \
                             subscribe from your last cursor");
                     }
@@ -220,7 +221,7 @@ impl Session {
     }
 
     async fn send(&self, socket: &mut WebSocket, message: Message) -> Result<(), (u16, &'static str)> {
-        match timeout(self.door.slow, socket.send(message)).await {
+        match timeout(self.endpoint.write_timeout, socket.send(message)).await {
             Ok(Ok(())) => Ok(()),
             Ok(Err(_)) => Err((close_code::ERROR, "sending to the client failed")),
             Err(_) => Err((
@@ -232,7 +233,7 @@ impl Session {
 
     /// Holds back an incoming request or batch until the rate limit allows its calls.
     fn delay(&mut self, text: Utf8Bytes) {
-        let json_rpc = self.door.json_rpc.clone();
+        let json_rpc = self.endpoint.json_rpc.clone();
         let client = self.connection.address;
         self.delayed.spawn(async move {
             if let Some(rate) = &json_rpc.rate {
@@ -248,11 +249,11 @@ impl Session {
         let mut begin = Vec::new();
         if let Some(reply) = self.subscription(text, &mut begin) {
             // The response is sent at once, so the notifications come after it.
-            begin_all(begin);
+            start_subscriptions(begin);
             return reply.map(|reply| reply.json);
         }
         let answered = self.subscriptions_of(text, &mut begin);
-        let json_rpc = self.door.json_rpc.clone();
+        let json_rpc = self.endpoint.json_rpc.clone();
         let allowed = self.allowed;
         let outgoing = self.outgoing.clone();
         let text = text.to_owned();
@@ -273,23 +274,27 @@ impl Session {
             if let Some(answer) = answer {
                 let _ = outgoing.send(answer).await;
             }
-            begin_all(begin);
+            start_subscriptions(begin);
         });
         None
     }
 
     /// Executes the subscription requests in a batch, and returns their responses by position in the batch.
-    fn subscriptions_of(&mut self, text: &str, begin: &mut Vec<Begin>) -> BTreeMap<usize, Option<Reply>> {
-        let json_rpc = self.door.json_rpc.clone();
+    fn subscriptions_of(
+        &mut self,
+        text: &str,
+        begin: &mut Vec<StartSignal>,
+    ) -> BTreeMap<usize, Option<Reply>> {
+        let json_rpc = self.endpoint.json_rpc.clone();
         let calls = if is_batch(text) { json_rpc.calls(text).unwrap_or_default() } else { Vec::new() };
         let calls = calls.into_iter().enumerate();
         calls.filter_map(|(index, call)| Some((index, self.subscription(call.get(), begin)?))).collect()
     }
 
     /// Executes a request that starts or ends subscriptions. Returns `None` for any other request.
-    fn subscription(&mut self, text: &str, begin: &mut Vec<Begin>) -> Option<Option<Reply>> {
+    fn subscription(&mut self, text: &str, begin: &mut Vec<StartSignal>) -> Option<Option<Reply>> {
         let request = Request::read(text)?;
-        if let Methods::Service(service) = &self.door.json_rpc.methods {
+        if let Methods::Service(service) = &self.endpoint.json_rpc.methods {
             return self.service_subscription(Arc::clone(service).as_ref(), &request, begin);
         }
         let method = subscription_method(&request.method)?;
@@ -307,14 +312,14 @@ impl Session {
                 task.abort();
                 Ok(json!({ "ended": 1 }))
             }),
-            _ => parse(params).map(|Nothing {}| {
+            _ => parse(params).map(|NoParameters {}| {
                 let ended = std::mem::take(&mut self.subscriptions);
                 ended.values().for_each(AbortHandle::abort);
                 json!({ "ended": ended.len() })
             }),
         };
         let done = done.and_then(|answer| to_raw_value(&answer).map_err(|_| ApiError::Internal));
-        self.door.json_rpc.record(
+        self.endpoint.json_rpc.record(
             Some(method),
             started,
             done.as_ref().err().map(|error| error.kind().code()),
@@ -322,13 +327,17 @@ impl Session {
         Some(request.reply(done))
     }
 
-    fn subscribe(&mut self, params: &str, begin: &mut Vec<Begin>) -> Result<serde_json::Value, ApiError> {
-        self.door.json_rpc.api.authorise(self.allowed, Scope::Read)?;
+    fn subscribe(
+        &mut self,
+        params: &str,
+        begin: &mut Vec<StartSignal>,
+    ) -> Result<serde_json::Value, ApiError> {
+        self.endpoint.json_rpc.api.authorise(self.allowed, Scope::Read)?;
         let Subscribe { query, since } = parse(params)?;
         if self.subscriptions.len() >= SUBSCRIPTIONS_PER_CONNECTION_MAX {
             return Err(ApiError::TooManySubscriptions(SUBSCRIPTIONS_PER_CONNECTION_MAX));
         }
-        let follower = Follower::new(self.door.json_rpc.api.clone(), query.parse()?, since)?;
+        let follower = Follower::new(self.endpoint.json_rpc.api.clone(), query.parse()?, since)?;
         let number = self.next;
         let since = follower.cursor();
         self.next += 1;
@@ -341,7 +350,7 @@ impl Session {
         });
         self.subscriptions.insert(number, task);
         begin.push(answered);
-        let height = self.door.json_rpc.api.height();
+        let height = self.endpoint.json_rpc.api.height();
         let mut answer = json!({ "subscription": number, "since": since });
         if since.height > height {
             answer["beyond_tip"] = json!(height);
@@ -391,9 +400,12 @@ mod tests {
         let mut chain = TestChain::new();
         let calls = Arc::new(Calls::new());
         let documents = Arc::new(Documents::new(&calls, "0.0.0").unwrap());
-        let door = Door::new(&chain.config, JsonRpc::new(&chain.config, chain.api.clone(), calls, documents));
+        let endpoint = WebSocketEndpoint::new(
+            &chain.config,
+            JsonRpc::new(&chain.config, chain.api.clone(), calls, documents),
+        );
         let connection = Connections::new(1, 0).enter([127, 0, 0, 1].into()).await.unwrap();
-        let mut session = Session::new(door, Allowed { read: true, ..Allowed::default() }, connection);
+        let mut session = Session::new(endpoint, Allowed { read: true, ..Allowed::default() }, connection);
         let reply = session.take(r#"{"jsonrpc":"2.0","id":1,"method":"subscribe","params":{}}"#).unwrap();
         assert!(reply.contains("\"subscription\":1"), "{reply}");
 

@@ -2,10 +2,9 @@
 
 use crate::error::ConfigError;
 use crate::requirement::Requirement;
+use quorate_access::{Collections, Rights, Tokens};
 use quorate_input::FileKind;
-use quorate_platform::ErrorContext;
-use quorate_platform::files;
-use quorate_rpc::{Collections, Rights, Tokens};
+use quorate_platform::{ErrorContext, files};
 use serde::{Deserialize, Serialize};
 use std::fs::{File, OpenOptions};
 use std::io::Write;
@@ -212,7 +211,7 @@ pub(crate) fn admin(home: &Path) -> Result<String, ConfigError> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use quorate_rpc::Token;
+    use quorate_access::Token;
     use std::os::unix::fs::PermissionsExt;
 
     #[test]
@@ -222,7 +221,7 @@ mod tests {
         Requirement::Tokens.record(&home.path().join("data")).unwrap();
         let mut rights = Rights::new(false, false);
         rights.private =
-            Some(quorate_rpc::PrivateAccess::new(Collections::All, [quorate_rpc::PrivateRight::Read]));
+            Some(quorate_access::PrivateAccess::new(Collections::All, [quorate_access::PrivateRight::Read]));
         add(home.path(), "private", rights).unwrap();
         assert!(!is_open(home.path()).unwrap());
     }
@@ -268,7 +267,7 @@ mod tests {
         let add = |count: usize| {
             let ids = (0..count).map(|id| format!("{id:064}").parse().unwrap()).collect();
             let access =
-                quorate_rpc::PrivateAccess::new(Collections::Only(ids), quorate_rpc::PrivateRight::ALL);
+                quorate_access::PrivateAccess::new(Collections::Only(ids), quorate_access::PrivateRight::ALL);
             add(home.path(), &count.to_string(), Rights { private: Some(access), ..Rights::default() })
         };
         assert!(add(TOKEN_COLLECTIONS_MAX).is_ok() && add(TOKEN_COLLECTIONS_MAX + 1).is_err());
@@ -280,7 +279,7 @@ mod tests {
         let mut narrow = Rights::new(true, true);
         let mut expiring = Rights::new(true, true);
         let mut metrics = Rights::default();
-        narrow.limit = Some(quorate_rpc::AccountLimit::Organisation(organisation));
+        narrow.limit = Some(quorate_access::AccountLimit::Organisation(organisation));
         expiring.expires = Some(SystemTime::UNIX_EPOCH + YEAR_10000 - Duration::from_secs(1));
         metrics.metrics = true;
         for rights in [narrow, expiring, metrics] {

@@ -3,7 +3,7 @@
 use crate::config_file::ConfigFile;
 use crate::error::ConfigError;
 use crate::retention::DISK_RESERVE_BYTES;
-use quorate_rpc::audit::{AuditLog, DIRECTORY, Space};
+use quorate_access::audit::{AuditLog, DIRECTORY, Space};
 use std::path::Path;
 
 /// The lowest value of `audit_bytes`. A smaller log would hold only a few pages of record ids.

@@ -2,10 +2,10 @@
 
 use crate::error::ConfigError;
 use crate::vault::{VaultRelayTable, VaultTable};
+use quorate_access::sso::SsoSettings;
 use quorate_input::FileKind;
 use quorate_platform::ErrorContext;
 use quorate_platform::files::read_optional;
-use quorate_rpc::SsoSettings;
 use quorate_types::proof::Pin;
 use serde::Deserialize;
 use std::net::SocketAddr;

@@ -81,7 +81,7 @@ impl ConfigFile {
 
     /// Returns these settings with `history` turned on if it is not set and the index in `home` has history. A node that has
     /// pruned cannot restore its history, so only an explicit `history = false` may delete it.
-    pub(crate) fn keeping_history(&self, home: &Path) -> Self {
+    pub(crate) fn with_existing_history(&self, home: &Path) -> Self {
         let kept = || quorate_history::has_history(&home.join("data/history")).then_some(true);
         Self { history: self.history.or_else(kept), ..self.clone() }
     }
@@ -129,7 +129,7 @@ mod tests {
         let derived = ConfigFile::default().ledger().unwrap();
         let default = LedgerOptions::default();
         assert_eq!((derived.cache_bytes, derived.lag_bytes), (default.cache_bytes, default.lag_bytes));
-        let upkeep = ConfigFile::default().keeping().unwrap().upkeep;
+        let upkeep = ConfigFile::default().retention().unwrap().upkeep;
         assert_eq!(upkeep.sort_bytes, UpkeepOptions::default().sort_bytes);
     }
 

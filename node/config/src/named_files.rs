@@ -38,7 +38,7 @@ impl ConfigFile {
             ("signer_identity", one(&self.signer_identity)),
             ("signer_ca", one(&self.signer_ca)),
             ("demo_accounts", self.demo_accounts.clone()),
-            ("sso", self.sso.as_ref().map(quorate_rpc::SsoSettings::files)),
+            ("sso", self.sso.as_ref().map(quorate_access::sso::SsoSettings::files)),
         ];
         settings.into_iter().filter_map(|(name, paths)| Some((name.to_owned(), paths?))).collect()
     }
@@ -49,7 +49,7 @@ impl ConfigFile {
     /// Fails for the first setting with which a node would not start.
     pub fn validate(&self) -> Result<(), ConfigError> {
         self.ledger()?;
-        self.keeping()?;
+        self.retention()?;
         workers(self.workers)?;
         self.check_hosts_and_origins()?;
         self.check_sso()?;

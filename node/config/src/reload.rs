@@ -10,7 +10,7 @@ use crate::error::ConfigError;
 use crate::peers::{PeerConfig, configured};
 use crate::vault::VaultTable;
 use crate::webhooks;
-use quorate_rpc::Tokens;
+use quorate_access::Tokens;
 use quorate_webhooks::Target;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
@@ -279,7 +279,7 @@ mod tests {
         let mut watcher = TokenWatcher::new(home.path());
         let mut looks = || [(); 3].map(|()| watcher.poll().is_some());
         assert_eq!(looks(), [false; 3]);
-        api_tokens::add(home.path(), "wallet", quorate_rpc::Rights::new(true, true)).unwrap();
+        api_tokens::add(home.path(), "wallet", quorate_access::Rights::new(true, true)).unwrap();
         assert_eq!(looks(), [false, true, false]);
         for broken in ["[[token]]\nname = \"wal", ""] {
             fs::write(&path, broken).unwrap();
@@ -296,12 +296,12 @@ mod tests {
         for broken in [Some("[[token]]\nname = \"wal"), Some(""), None] {
             let home = tempfile::tempdir().unwrap();
             let path = home.path().join("tokens.toml");
-            api_tokens::add(home.path(), "wallet", quorate_rpc::Rights::new(true, true)).unwrap();
+            api_tokens::add(home.path(), "wallet", quorate_access::Rights::new(true, true)).unwrap();
             let valid = fs::read(&path).unwrap();
             let mut watcher = TokenWatcher::new(home.path());
             broken.map_or_else(|| fs::remove_file(&path), |text| fs::write(&path, text)).unwrap();
             assert!((0..GRACE_POLLS).all(|_| watcher.poll().is_none()));
-            assert!(watcher.poll().unwrap().are_wanted());
+            assert!(watcher.poll().unwrap().are_required());
             assert!(watcher.entries().is_empty() && watcher.suspension().reason().is_some());
             fs::write(&path, valid).unwrap();
             assert!(watcher.poll().is_none() && watcher.poll().is_some());
@@ -312,13 +312,15 @@ mod tests {
     #[test]
     fn an_open_node_without_the_file_loses_its_private_tokens_and_stays_open() {
         let home = tempfile::tempdir().unwrap();
-        let access =
-            quorate_rpc::PrivateAccess::new(quorate_rpc::Collections::All, quorate_rpc::PrivateRight::ALL);
-        let rights = quorate_rpc::Rights { private: Some(access), ..quorate_rpc::Rights::default() };
+        let access = quorate_access::PrivateAccess::new(
+            quorate_access::Collections::All,
+            quorate_access::PrivateRight::ALL,
+        );
+        let rights = quorate_access::Rights { private: Some(access), ..quorate_access::Rights::default() };
         api_tokens::add(home.path(), "vault", rights).unwrap();
         let mut watcher = TokenWatcher::new(home.path());
         fs::remove_file(home.path().join("tokens.toml")).unwrap();
-        assert!(!(0..=GRACE_POLLS).find_map(|_| watcher.poll()).unwrap().are_wanted());
+        assert!(!(0..=GRACE_POLLS).find_map(|_| watcher.poll()).unwrap().are_required());
         assert!(watcher.entries().is_empty() && watcher.suspension().reason().is_none());
     }
 
@@ -327,7 +329,7 @@ mod tests {
         let home = tempfile::tempdir().unwrap();
         let mut watcher = TokenWatcher::new(home.path());
         fs::write(home.path().join("tokens.toml"), "[[tokne]").unwrap();
-        assert!(!(0..=GRACE_POLLS).find_map(|_| watcher.poll()).unwrap().are_wanted());
+        assert!(!(0..=GRACE_POLLS).find_map(|_| watcher.poll()).unwrap().are_required());
         assert!(watcher.suspension().reason().unwrap().contains("still serves everyone"));
     }
 

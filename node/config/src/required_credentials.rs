@@ -4,7 +4,7 @@
 
 use crate::requirement::Requirement;
 use crate::resolved::NodeConfig;
-use quorate_rpc::{Closure, ServerConfig};
+use quorate_access::{Lockout, ServerConfig};
 use std::path::Path;
 
 /// The step that applies a remedy for a closed API.
@@ -16,16 +16,16 @@ const APPLY_SUPERVISED: &str =
 impl NodeConfig {
     /// Returns why one of the node's API ports must reject clients that its own settings would admit, if it must.
     #[must_use]
-    pub fn closure(&self, server: &ServerConfig) -> Option<Closure> {
+    pub fn lockout(&self, server: &ServerConfig) -> Option<Lockout> {
         match &self.clean {
-            Some(clean) => closure(server, clean, self.rpc_open, APPLY_SUPERVISED),
-            None => closure(server, &self.home.join("data"), self.rpc_open, APPLY),
+            Some(clean) => lockout(server, clean, self.rpc_open, APPLY_SUPERVISED),
+            None => lockout(server, &self.home.join("data"), self.rpc_open, APPLY),
         }
     }
 }
 
-/// Returns the closure of a port. `apply` is the last sentence of its reason.
-fn closure(server: &ServerConfig, records: &Path, is_open: bool, apply: &str) -> Option<Closure> {
+/// Returns the lockout of a port. `apply` is the last sentence of its reason.
+fn lockout(server: &ServerConfig, records: &Path, is_open: bool, apply: &str) -> Option<Lockout> {
     let is_exposed = !server.listen.ip().to_canonical().is_loopback();
     for (requirement, matters, what, setting) in [
         (Requirement::ClientCertificates, true, "client certificates", "tls_client_ca"),
@@ -33,7 +33,7 @@ fn closure(server: &ServerConfig, records: &Path, is_open: bool, apply: &str) ->
         (Requirement::Tls, is_exposed, "TLS", "tls_certificate"),
     ] {
         if matters && !requirement.is_enforced_by(server) && requirement.is_recorded(records) {
-            return Some(Closure::ToAll(format!(
+            return Some(Lockout::All(format!(
                 "the API is closed, because this node has required {what}, and `{setting}` is no longer set. Its operator \
                  must restore that setting. To do without {what}, delete data/{}. {apply}",
                 requirement.file_name()
@@ -41,14 +41,14 @@ fn closure(server: &ServerConfig, records: &Path, is_open: bool, apply: &str) ->
         }
     }
     if !server.requires_tokens() && Requirement::Tokens.is_recorded(records) {
-        return Some(Closure::ToAnonymous(format!(
+        return Some(Lockout::Anonymous(format!(
             "the API is closed, because this node has required tokens or single sign-on, and now has neither. Its operator \
              must restore tokens.toml or the [sso] table, or run `quorate token add`. To serve every client, delete \
              data/requires-tokens. {apply}"
         )));
     }
     (is_exposed && !server.requires_credentials() && !is_open).then(|| {
-        Closure::ToAnonymous(format!(
+        Lockout::Anonymous(format!(
             "the API is closed, because this port is not on a loopback address, and the node has no credentials for its \
              clients. Its operator must run `quorate token add`. To serve every client, set `rpc_open = true` or \
              QUORATE_RPC_OPEN=true. {apply}"
@@ -59,7 +59,7 @@ fn closure(server: &ServerConfig, records: &Path, is_open: bool, apply: &str) ->
 #[cfg(test)]
 mod tests {
     use super::*;
-    use quorate_rpc::{TlsFiles, Tokens};
+    use quorate_access::{TlsFiles, Tokens};
 
     fn server(listen: &str) -> ServerConfig {
         ServerConfig::new(listen.parse().unwrap())
@@ -82,7 +82,7 @@ mod tests {
     #[test]
     fn another_address_than_loopback_needs_credentials_or_the_setting() {
         let records = tempfile::tempdir().unwrap();
-        let is_closed = |server, is_open| closure(&server, records.path(), is_open, APPLY).is_some();
+        let is_closed = |server, is_open| lockout(&server, records.path(), is_open, APPLY).is_some();
         for local in ["127.0.0.1:1", "127.1.0.7:1", "[::1]:1", "[::ffff:127.0.0.1]:1"] {
             assert!(!is_closed(server(local), false), "{local}");
         }
@@ -98,7 +98,7 @@ mod tests {
     fn lost_revocation_lists_close_every_port_and_lost_tls_those_beyond_loopback() {
         let records = tempfile::tempdir().unwrap();
         let is_closed =
-            |server| matches!(closure(&server, records.path(), true, APPLY), Some(Closure::ToAll(_)));
+            |server| matches!(lockout(&server, records.path(), true, APPLY), Some(Lockout::All(_)));
         Requirement::Tls.record(records.path()).unwrap();
         assert!(is_closed(with_tokens(server("0.0.0.0:1"))) && !is_closed(server("127.0.0.1:1")));
         let mut secured = with_certificates(server("0.0.0.0:1"));
@@ -112,13 +112,13 @@ mod tests {
     #[test]
     fn neither_the_setting_nor_the_other_kind_replaces_a_recorded_requirement() {
         let records = tempfile::tempdir().unwrap();
-        let closure = |server| closure(&server, records.path(), true, APPLY);
+        let lockout = |server| lockout(&server, records.path(), true, APPLY);
         let local = || server("127.0.0.1:1");
         Requirement::Tokens.record(records.path()).unwrap();
-        assert!(matches!(closure(with_certificates(local())), Some(Closure::ToAnonymous(_))));
-        assert_eq!(closure(with_tokens(local())), None);
+        assert!(matches!(lockout(with_certificates(local())), Some(Lockout::Anonymous(_))));
+        assert_eq!(lockout(with_tokens(local())), None);
         Requirement::ClientCertificates.record(records.path()).unwrap();
-        assert!(matches!(closure(with_tokens(local())), Some(Closure::ToAll(_))));
-        assert_eq!(closure(with_certificates(with_tokens(local()))), None);
+        assert!(matches!(lockout(with_tokens(local())), Some(Lockout::All(_))));
+        assert_eq!(lockout(with_certificates(with_tokens(local()))), None);
     }
 }

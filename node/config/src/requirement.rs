@@ -4,10 +4,10 @@
 //! that it protects, and only the operator deletes it.
 
 use crate::error::ConfigError;
+use quorate_access::ServerConfig;
 use quorate_ledger::tools::REQUIREMENT_FILES;
 use quorate_platform::ErrorContext;
 use quorate_platform::files::sync_name;
-use quorate_rpc::ServerConfig;
 use std::fs::File;
 use std::io::ErrorKind;
 use std::path::Path;

@@ -1,6 +1,5 @@
 //! The validated configuration of a node, assembled from its settings, genesis document and keys.
 
-use crate::api_tokens;
 use crate::call_gas::call_gas;
 use crate::config_file::ConfigFile;
 use crate::error::ConfigError;
@@ -12,13 +11,13 @@ use crate::reload::{PeerWatcher, TokenWatcher, VaultWatcher, WebhookWatcher};
 use crate::retention::{DISK_RESERVE_BYTES, Retention};
 use crate::supervisor_notice::Notice;
 use crate::vault::{VaultConfig, VaultRelayTable, VaultTable};
-use crate::webhooks;
 use crate::workers::workers;
+use crate::{api_tokens, webhooks};
+use quorate_access::audit::AuditLog;
+use quorate_access::{ServerConfig, Token, Tokens};
 use quorate_genesis::{Genesis, OwnKeys, member};
 use quorate_ledger::{GenesisState, LedgerOptions};
 use quorate_platform::certificate_expiry::Bundle;
-use quorate_rpc::audit::AuditLog;
-use quorate_rpc::{ServerConfig, Token, Tokens};
 use quorate_signer::SignerAddress;
 use quorate_types::proof::Pin;
 use quorate_types::validator::Card;
@@ -167,7 +166,7 @@ impl NodeConfig {
             .as_deref()
             .map(|address| SignerAddress::new(address, home, identity.as_deref(), ca.as_deref()))
             .transpose()?;
-        let with_history = settings.keeping_history(home);
+        let with_history = settings.with_existing_history(home);
         let own = member::load_card(&member::card_path(home)).ok();
         let card = if signer.is_some() { own } else { check_keys(home, &genesis, own, settings)? };
         let card_name = card.map(|card| card.validator.name.to_string());
@@ -179,7 +178,7 @@ impl NodeConfig {
             name: settings.name.clone().or(card_name).unwrap_or_else(|| "observer".to_owned()),
             memory: with_history.memory()?,
             ledger: settings.ledger()?,
-            retention: settings.keeping()?,
+            retention: settings.retention()?,
             disk_reserve_bytes: settings.disk_reserve_bytes.unwrap_or(DISK_RESERVE_BYTES),
             history: with_history.has_history(),
             deletes_history: settings.history == Some(false),

@@ -90,7 +90,7 @@ impl ConfigFile {
     ///
     /// # Errors
     /// Fails if a value is invalid, or if two settings contradict each other.
-    pub fn keeping(&self) -> Result<Retention, ConfigError> {
+    pub fn retention(&self) -> Result<Retention, ConfigError> {
         let usage = |text: &str| Err(ConfigError::Invalid(text.to_owned()));
         let time = |text: &str| {
             duration::parse(text).map_err(|error| {
@@ -141,14 +141,14 @@ impl ConfigFile {
 mod tests {
     use super::*;
 
-    fn keeping(text: &str) -> Result<Retention, String> {
-        toml::from_str::<ConfigFile>(text).unwrap().keeping().map_err(|error| error.to_string())
+    fn retention(text: &str) -> Result<Retention, String> {
+        toml::from_str::<ConfigFile>(text).unwrap().retention().map_err(|error| error.to_string())
     }
 
     #[test]
     fn the_journal_is_compact_unless_the_operator_turns_that_off() {
-        assert!(keeping("").unwrap().compact_journal);
-        assert!(!keeping("compact_journal = false").unwrap().compact_journal);
+        assert!(retention("").unwrap().compact_journal);
+        assert!(!retention("compact_journal = false").unwrap().compact_journal);
     }
 
     #[test]
@@ -157,7 +157,7 @@ mod tests {
         let small = ledger("journal_segment_bytes = 4096\ncheckpoint_blocks = 8").unwrap();
         assert_eq!((small.segments.segment_bytes, small.lag_heights), (4096, 8));
         assert_eq!(small.segments.record_bytes_max, LedgerOptions::default().segments.record_bytes_max);
-        assert_eq!(keeping("checkpoint_blocks = 8").unwrap().checkpoint_blocks, Some(8));
+        assert_eq!(retention("checkpoint_blocks = 8").unwrap().checkpoint_blocks, Some(8));
         for (text, says) in [
             ("journal_segment_bytes = 0", "from 4096 to 67108864"),
             ("journal_segment_bytes = 5000", "a multiple of 4096"),
@@ -170,11 +170,14 @@ mod tests {
 
     #[test]
     fn only_a_node_that_is_told_so_gives_up_blocks() {
-        let leaps = |text| keeping(text).unwrap().state_transfer;
-        assert!(keeping("").unwrap().upkeep.is_archive() && !leaps(""));
+        let leaps = |text| retention(text).unwrap().state_transfer;
+        assert!(retention("").unwrap().upkeep.is_archive() && !leaps(""));
         assert!(leaps("retain_blocks = 1") && leaps("state_transfer = true"));
         assert!(!leaps("retain_blocks = 1\nverify_all = true"));
-        assert_eq!(keeping("retain_time = '2d'").unwrap().upkeep.retain_time, Some(Duration::from_hours(48)));
+        assert_eq!(
+            retention("retain_time = '2d'").unwrap().upkeep.retain_time,
+            Some(Duration::from_hours(48))
+        );
         for (text, says) in [
             ("retain_blocks = 0", "cannot be 0"),
             ("retain_time = '0s'", "cannot be 0"),
@@ -182,7 +185,7 @@ mod tests {
             ("verify_all = true\nstate_transfer = true", "cannot both be true"),
             ("transfer_bytes_per_second = 0", "at least"),
         ] {
-            assert!(keeping(text).unwrap_err().contains(says), "{text}");
+            assert!(retention(text).unwrap_err().contains(says), "{text}");
         }
     }
 }

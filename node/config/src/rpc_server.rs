@@ -3,8 +3,8 @@
 use crate::config_file::ConfigFile;
 use crate::error::ConfigError;
 use crate::named_files::{clean_copy, find_named};
+use quorate_access::{DemoAccount, ServerConfig, TlsFiles};
 use quorate_genesis::{KeyFile, KeyKind};
-use quorate_rpc::{DemoAccount, ServerConfig, TlsFiles};
 use std::net::{IpAddr, SocketAddr};
 use std::path::Path;
 use url::Url;

@@ -3,7 +3,7 @@
 use crate::config_file::ConfigFile;
 use crate::error::ConfigError;
 use crate::named_files::find_named;
-use quorate_rpc::{Sso, SsoError, SsoSettings};
+use quorate_access::sso::{Sso, SsoError, SsoSettings};
 use std::path::Path;
 
 impl ConfigFile {

@@ -5,7 +5,7 @@
 use crate::error::ConfigError;
 use quorate_platform::ErrorContext;
 use quorate_platform::files::{read_text, unnamed_in};
-use quorate_rpc_client::types::recovery::Supervised;
+use quorate_rpc_types::recovery::Supervised;
 use quorate_types::PublicKey;
 use quorate_types::proof::Pin;
 use serde::{Deserialize, Serialize};

@@ -1,6 +1,6 @@
 //! One token in `tokens.toml`.
 
-use quorate_rpc::{AccountLimit, PrivateAccess, Rights, Token};
+use quorate_access::{AccountLimit, PrivateAccess, Rights, Token};
 use quorate_types::{AccountId, OrganisationId};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize, Serializer};

@@ -4,9 +4,9 @@
 //! damaged one is ignored.
 
 use crate::error::ConfigError;
+use quorate_access::Token;
 use quorate_input::FileKind;
 use quorate_platform::{ErrorContext, files};
-use quorate_rpc::Token;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};

@@ -216,11 +216,14 @@ fn relays(texts: &[String]) -> Result<BTreeMap<PublicKey, String>, ConfigError> 
 
 /// Returns the name of the setting among `others` that needs the port of `listen`.
 fn user_of_port<'a>(listen: SocketAddr, others: &[(&'a str, Option<SocketAddr>)]) -> Option<&'a str> {
-    others.iter().find(|(_, other)| other.is_some_and(|other| clash(listen, other))).map(|(name, _)| *name)
+    others
+        .iter()
+        .find(|(_, other)| other.is_some_and(|other| share_a_port(listen, other)))
+        .map(|(name, _)| *name)
 }
 
 /// Returns whether two listeners would need the same port.
-fn clash(one: SocketAddr, other: SocketAddr) -> bool {
+fn share_a_port(one: SocketAddr, other: SocketAddr) -> bool {
     let overlap = one.ip() == other.ip() || one.ip().is_unspecified() || other.ip().is_unspecified();
     overlap && one.port() == other.port() && one.port() != 0
 }

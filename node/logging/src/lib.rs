@@ -15,7 +15,7 @@ pub use error::LogError;
 use filter::parse;
 use quorate_config::ConfigFile;
 use quorate_platform::ErrorContext;
-use rate_limit::{Budget, LeftOut};
+use rate_limit::{Budget, Suppressed};
 use std::backtrace::{Backtrace, BacktraceStatus};
 use std::io::Write;
 use std::panic::PanicHookInfo;
@@ -95,10 +95,10 @@ impl Log {
         let json = settings.log_json.unwrap_or(false);
         let text = if json { text.json().boxed() } else { text.with_ansi(false).boxed() };
         // The WebSocket library logs whole messages, which may contain private records, so no filter can enable it.
-        let discreet = filter_fn(|line| !line.target().contains("tungstenite"));
+        let without_tungstenite = filter_fn(|line| !line.target().contains("tungstenite"));
         let log = tracing_subscriber::registry()
             .with(filtered)
-            .with(discreet)
+            .with(without_tungstenite)
             .with(text.with_filter(budget.clone()));
         #[cfg(feature = "otel")]
         let log = log.with(otel::layer(settings.name.as_deref())?);
@@ -130,7 +130,7 @@ impl Log {
                     None => return,
                 },
                 _ = tell.tick() => {
-                    for LeftOut { lines, text } in self.budget.left_out() {
+                    for Suppressed { lines, text } in self.budget.suppressed() {
                         tracing::warn!(lines, like = text, "suppressed repeated log lines");
                     }
                     let now = self.lost.dropped_lines();

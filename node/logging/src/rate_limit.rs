@@ -25,32 +25,32 @@ const TEXT_MAX: usize = 80;
 
 /// The rate limiter for log lines. Clones share its state.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Budget(Arc<Mutex<HashMap<Kind, Spent>>>);
+pub(super) struct Budget(Arc<Mutex<HashMap<Kind, Usage>>>);
 
 /// The key by which log lines are limited: their call site and the peer that they concern. `None` is the
 /// shared limit for keys beyond the maximum.
 type Kind = Option<(Identifier, u64)>;
 
 #[derive(Debug)]
-struct Spent {
+struct Usage {
     /// The number of lines that counted against the limit at the time `at`.
     lines: u32,
     at: Instant,
-    left_out: u64,
+    suppressed: u64,
     text: String,
 }
 
 /// A count of suppressed log lines of one kind.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct LeftOut {
+pub(super) struct Suppressed {
     pub(super) lines: u64,
     /// The message of the suppressed lines, without their fields.
     pub(super) text: String,
 }
 
-impl Spent {
+impl Usage {
     fn new(now: Instant) -> Self {
-        Self { lines: 0, at: now, left_out: 0, text: String::new() }
+        Self { lines: 0, at: now, suppressed: 0, text: String::new() }
     }
 
     /// Restores the allowance that has accrued since the last update.
@@ -62,37 +62,37 @@ impl Spent {
 }
 
 impl Budget {
-    fn takes(&self, event: &Event<'_>, now: Instant) -> bool {
+    fn admits(&self, event: &Event<'_>, now: Instant) -> bool {
         let mut line = Line::default();
         event.record(&mut line);
         let mut kinds = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let mut kind = Some((event.metadata().callsite(), line.peer.finish()));
         if kinds.len() >= KINDS_MAX && !kinds.contains_key(&kind) {
-            kinds.retain(|_, spent| {
-                spent.refill(now);
-                spent.lines > 0 || spent.left_out > 0
+            kinds.retain(|_, usage| {
+                usage.refill(now);
+                usage.lines > 0 || usage.suppressed > 0
             });
             kind = kind.filter(|_| kinds.len() < KINDS_MAX);
         }
-        let spent = kinds.entry(kind).or_insert_with(|| Spent::new(now));
-        spent.refill(now);
-        let fits = spent.lines < AT_ONCE_MAX;
+        let usage = kinds.entry(kind).or_insert_with(|| Usage::new(now));
+        usage.refill(now);
+        let fits = usage.lines < AT_ONCE_MAX;
         if fits {
-            spent.lines += 1;
+            usage.lines += 1;
         } else {
-            spent.left_out += 1;
-            spent.text = line.text;
+            usage.suppressed += 1;
+            usage.text = line.text;
         }
         fits
     }
 
     /// Returns the lines that were suppressed since the last call.
-    pub(super) fn left_out(&self) -> Vec<LeftOut> {
+    pub(super) fn suppressed(&self) -> Vec<Suppressed> {
         let mut kinds = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let some = kinds.values_mut().filter(|spent| spent.left_out > 0);
-        some.map(|spent| LeftOut {
-            lines: std::mem::take(&mut spent.left_out),
-            text: std::mem::take(&mut spent.text),
+        let some = kinds.values_mut().filter(|usage| usage.suppressed > 0);
+        some.map(|usage| Suppressed {
+            lines: std::mem::take(&mut usage.suppressed),
+            text: std::mem::take(&mut usage.text),
         })
         .collect()
     }
@@ -106,7 +106,7 @@ impl<S> Filter<S> for Budget {
     /// Applies the rate limit to lines of level `info` and above. Lines of level `debug` and `trace` are
     /// never suppressed.
     fn event_enabled(&self, event: &Event<'_>, _: &Context<'_, S>) -> bool {
-        *event.metadata().level() > Level::INFO || self.takes(event, Instant::now())
+        *event.metadata().level() > Level::INFO || self.admits(event, Instant::now())
     }
 }
 
@@ -157,9 +157,9 @@ mod tests {
                 }
             }
             assert_eq!(count.swap(0, Ordering::SeqCst), 2 * AT_ONCE_MAX);
-            let left_out = || LeftOut { lines: 7, text: "refused a frame".to_owned() };
-            assert_eq!(budget.left_out(), [left_out(), left_out()]);
-            assert_eq!(budget.left_out(), []);
+            let suppressed = || Suppressed { lines: 7, text: "refused a frame".to_owned() };
+            assert_eq!(budget.suppressed(), [suppressed(), suppressed()]);
+            assert_eq!(budget.suppressed(), []);
             tracing::warn!("something else");
             for _ in 0..2 * AT_ONCE_MAX {
                 tracing::debug!("wanted");
@@ -175,10 +175,10 @@ mod tests {
     #[test]
     fn there_is_room_again_with_time() {
         let start = Instant::now();
-        let mut spent = Spent { lines: AT_ONCE_MAX, ..Spent::new(start) };
+        let mut usage = Usage { lines: AT_ONCE_MAX, ..Usage::new(start) };
         for (ms, lines) in [(999, 60), (1_999, 59), (2_000, 58), (2_500, 58), (3_000, 57), (100_000, 0)] {
-            spent.refill(start + Duration::from_millis(ms));
-            assert_eq!(spent.lines, lines, "{ms}");
+            usage.refill(start + Duration::from_millis(ms));
+            assert_eq!(usage.lines, lines, "{ms}");
         }
     }
 
@@ -188,10 +188,10 @@ mod tests {
         let log = tracing_subscriber::registry().with(Count(Arc::default()).with_filter(budget.clone()));
         let text = "é".repeat(TEXT_MAX + 1);
         tracing::subscriber::with_default(log, || {
-            while budget.0.lock().unwrap().values().all(|spent| spent.left_out == 0) {
+            while budget.0.lock().unwrap().values().all(|usage| usage.suppressed == 0) {
                 tracing::warn!("{text}");
             }
         });
-        assert_eq!(budget.left_out(), [LeftOut { lines: 1, text: "é".repeat(TEXT_MAX) }]);
+        assert_eq!(budget.suppressed(), [Suppressed { lines: 1, text: "é".repeat(TEXT_MAX) }]);
     }
 }

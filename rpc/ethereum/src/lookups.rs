@@ -2,7 +2,7 @@
 
 use crate::chain::blocks::Detail;
 use crate::chain::objects::{InBlock, ReceiptObject, TransactionObject};
-use crate::chain::transactions::{Shown, shown};
+use crate::chain::transactions::{VisibleTransaction, shown};
 use crate::chain::{Chain, Head};
 use crate::context::Context;
 use crate::encoding::{Data, Json, Quantity, json};
@@ -22,7 +22,7 @@ pub(crate) enum Form {
 }
 
 impl Form {
-    fn committed(self, block: InBlock, shown: &Shown<'_>) -> Result<Json> {
+    fn committed(self, block: InBlock, shown: &VisibleTransaction<'_>) -> Result<Json> {
         match self {
             Self::Object => json(&TransactionObject::committed(block, shown)?),
             Self::Raw => match LegacyForm::new(shown.transaction, shown.receipt) {
@@ -89,7 +89,7 @@ pub(crate) fn transaction_by_index(
 fn with_shown<T>(
     chain: &Chain,
     found: Option<(Head, TransactionRecord)>,
-    read: impl FnOnce(InBlock, &Shown<'_>) -> Result<T>,
+    read: impl FnOnce(InBlock, &VisibleTransaction<'_>) -> Result<T>,
 ) -> Result<Option<T>> {
     let Some((head, record)) = found else { return Ok(None) };
     let Some(one) = chain.show(head, &record)? else { return Ok(None) };
@@ -118,7 +118,7 @@ async fn with_committed<T: Send + 'static>(
     context: &Arc<Context>,
     hash: Word,
     search: Search,
-    read: impl FnOnce(InBlock, &Shown<'_>) -> Result<T> + Send + 'static,
+    read: impl FnOnce(InBlock, &VisibleTransaction<'_>) -> Result<T> + Send + 'static,
 ) -> Result<Option<T>> {
     if search == Search::Ledger {
         return context.read(move |chain| with_shown(chain, chain.find(hash)?, read)).await;
@@ -128,7 +128,7 @@ async fn with_committed<T: Send + 'static>(
 }
 
 pub(crate) async fn receipt(context: &Arc<Context>, hash: Word) -> Result<Option<Json>> {
-    let read = |block: InBlock, shown: &Shown<'_>| json(&ReceiptObject::new(block, shown)?);
+    let read = |block: InBlock, shown: &VisibleTransaction<'_>| json(&ReceiptObject::new(block, shown)?);
     let found = with_committed(context, hash, Search::Ledger, read).await?;
     if found.is_some() || Search::widest(context, hash) == Search::Ledger {
         return Ok(found);
@@ -138,7 +138,7 @@ pub(crate) async fn receipt(context: &Arc<Context>, hash: Word) -> Result<Option
 
 /// Returns a committed transaction, or an Ethereum transaction in the mempool.
 pub(crate) async fn transaction(context: &Arc<Context>, hash: Word, form: Form) -> Result<Option<Json>> {
-    let read = move |block: InBlock, shown: &Shown<'_>| form.committed(block, shown);
+    let read = move |block: InBlock, shown: &VisibleTransaction<'_>| form.committed(block, shown);
     if let Some(found) = with_committed(context, hash, Search::Ledger, read).await? {
         return Ok(Some(found));
     }

@@ -12,7 +12,7 @@ use crate::narrow::Narrow;
 use crate::params::{BlockId, Params};
 use crate::traces::{Tracer, debug_methods};
 use crate::{accounts, logs, lookups, node_info, submission, txpool};
-use quorate_rpc::AccountLimit;
+use quorate_access::AccountLimit;
 use quorate_types::{Address, Word};
 use serde::Serialize;
 use std::net::IpAddr;

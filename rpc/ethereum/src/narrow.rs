@@ -9,7 +9,7 @@ use crate::chain::bloom::Bloom;
 use crate::encoding::{Data, Json, json};
 use crate::error::{Error, Result};
 use crate::params::Params;
-use quorate_rpc::AccountLimit;
+use quorate_access::AccountLimit;
 use quorate_types::codec::{Bytes, List};
 use quorate_types::contracts::{Arguments, EthereumTransaction, Log, REGISTRY, selector};
 use quorate_types::registry::RegistryCall;
@@ -76,7 +76,7 @@ impl Narrow {
     pub(crate) fn filter(self, chain: &Chain, limit: &AccountLimit, result: Json) -> Result<Json> {
         match self {
             Self::Header => without_transactions(&result),
-            Self::Sent => chain.with_latest(|state| if_sent(state, limit, &result)),
+            Self::Sent => chain.with_latest(|state| only_if_sent(state, limit, &result)),
             _ => Ok(result),
         }
     }
@@ -186,14 +186,18 @@ pub(crate) fn without_transactions(header: &RawValue) -> Result<Json> {
 
 /// Returns a transaction or receipt if one of the credential's accounts sent it, and otherwise `null` as for an unknown one.
 /// A receipt keeps only the logs that the credential may see.
-fn if_sent(state: &dyn StateReader, limit: &AccountLimit, found: &RawValue) -> Result<Json> {
+fn only_if_sent(state: &dyn StateReader, limit: &AccountLimit, found: &RawValue) -> Result<Json> {
     let mut found = parse(found)?;
     let Ok(sender) = Address::deserialize(&found["from"]) else { return json(&()) };
     if !covers_sender(state, limit, sender)? {
         return json(&());
     }
     if let Some(logs) = found.get_mut("logs").and_then(Value::as_array_mut) {
-        let seen = limit.sees_logs(state, &logs.iter().map(parse_log).collect::<Result<Vec<_>>>()?)?;
+        let seen = quorate_rpc::visible_logs(
+            limit,
+            state,
+            &logs.iter().map(parse_log).collect::<Result<Vec<_>>>()?,
+        )?;
         let mut is_seen = seen.iter();
         logs.retain(|_| is_seen.next() == Some(&true));
         if seen.contains(&false) {

@@ -272,11 +272,11 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_mempool_that_stays_full_is_reported_when_the_retries_end() {
         let (mempool, mut submissions) = mpsc::channel::<Submission>(1);
-        let began = tokio::time::Instant::now();
+        let started = tokio::time::Instant::now();
         let attempts = tokio::spawn(async move {
             let mut attempts = Vec::new();
             while let Some(submission) = submissions.recv().await {
-                attempts.push(began.elapsed().as_millis());
+                attempts.push(started.elapsed().as_millis());
                 submission.answer.send(Err(Rejection::PoolFull)).unwrap();
             }
             attempts

@@ -134,10 +134,10 @@ impl Workers {
         let deadline = Deadline::after(self.time_limit);
         let metrics = self.metrics.clone();
         let job = move || {
-            let began = Instant::now();
+            let started = Instant::now();
             let run = AssertUnwindSafe(|| deadline.check().and_then(|()| job(deadline)));
             let result = (!sender.is_closed()).then(|| catch_unwind(run));
-            metrics.busy_seconds.inc_by(began.elapsed().as_secs_f64());
+            metrics.busy_seconds.inc_by(started.elapsed().as_secs_f64());
             metrics.jobs.dec();
             if let Some(result) = result {
                 let result = result.unwrap_or_else(|_| Err(Error::internal("a job panicked")));

@@ -1,23 +1,24 @@
 //! The state that all page handlers share, and their access to blocking reads.
 
 use crate::account_names::Names;
-use crate::backend::Backend;
 use crate::components::labels::Labels;
-use crate::config::ExplorerConfig;
 use crate::decoder::KnownAbis;
 use crate::demo_orders::DemoOrders;
 use crate::error::ExplorerError;
 use crate::latest_transactions::EmptyBlocks;
+use crate::previous_chain::PreviousChain;
 use maud::Html;
+use quorate_access::DemoAccount;
 use quorate_ledger::Reader;
-use quorate_ledger::tools::{History, HistoryError};
-use quorate_rpc_types::Call;
+use quorate_rpc::{Api, ApiError, Calls, Reads};
 use quorate_rpc_types::lists::ListAssets;
 use quorate_rpc_types::state::PER_PAGE_MAX;
-use quorate_types::AssetId;
+use quorate_rpc_types::{Call, Time};
 use quorate_types::state::{StateKey, StateValue};
+use quorate_types::{AssetId, TimestampMs};
+use serde_json::value::RawValue;
 use std::sync::Arc;
-use tokio::sync::{Mutex, oneshot};
+use tokio::sync::Mutex;
 
 /// The number of items on a page of a list.
 pub(crate) const PER_PAGE: u32 = 25;
@@ -27,8 +28,15 @@ pub(crate) const CHART_INTERVALS: u32 = 60;
 /// The shared state of the explorer. Cloning it is cheap.
 #[derive(Clone)]
 pub(crate) struct Explorer {
-    pub(crate) backend: Arc<dyn Backend>,
-    pub(crate) config: Arc<ExplorerConfig>,
+    /// The API's handlers, whose limits on concurrent reads the pages share.
+    pub(crate) api: Api,
+    pub(crate) calls: Arc<Calls>,
+    /// The accounts from which visitors may send transfers. Without any, the page `/explorer/send` does not exist.
+    pub(crate) demo_accounts: Arc<[DemoAccount]>,
+    pub(crate) previous_chain: Option<Arc<PreviousChain>>,
+    /// Reads of the previous chain's history run one at a time and do not count as ledger reads, because the first read of a
+    /// long history takes seconds.
+    pub(crate) previous_chain_reads: Reads,
     pub(crate) names: Arc<Names>,
     pub(crate) empty_blocks: Arc<EmptyBlocks>,
     pub(crate) listed_abis: Arc<Mutex<KnownAbis>>,
@@ -38,12 +46,19 @@ pub(crate) struct Explorer {
 }
 
 impl Explorer {
-    pub(crate) fn new(backend: Arc<dyn Backend>, config: ExplorerConfig) -> Self {
-        let names = Arc::new(Names::of(&config.genesis_json));
+    pub(crate) fn new(
+        api: Api,
+        calls: Arc<Calls>,
+        demo_accounts: &[DemoAccount],
+        previous_chain: Option<Arc<PreviousChain>>,
+    ) -> Self {
         Self {
-            backend,
-            config: Arc::new(config),
-            names,
+            previous_chain_reads: Reads::new(api.view.reader.clone(), 1),
+            names: Arc::new(Names::of(&api.view.genesis_json)),
+            api,
+            calls,
+            demo_accounts: demo_accounts.into(),
+            previous_chain,
             empty_blocks: Arc::default(),
             listed_abis: Arc::default(),
             demo_orders: Arc::default(),
@@ -53,7 +68,7 @@ impl Explorer {
 
     /// Returns the ledger, for reads that take microseconds. Use [`Self::read`] for longer ones.
     pub(crate) fn reader(&self) -> &Reader {
-        self.backend.reader()
+        &self.api.view.reader
     }
 
     /// Returns whether the chain uses a protocol version that has private data.
@@ -92,7 +107,7 @@ impl Explorer {
         .await
     }
 
-    /// Runs an API method through [`Backend::query`].
+    /// Runs an API method that reads public data, within the visitor's account limit.
     pub(crate) async fn call<C: Call + Sync>(&self, call: &C) -> Result<C::Answer, ExplorerError> {
         self.call_with::<C>(serde_json::to_value(call).map_err(unconvertible::<C>)?).await
     }
@@ -102,7 +117,8 @@ impl Explorer {
         &self,
         params: serde_json::Value,
     ) -> Result<C::Answer, ExplorerError> {
-        C::decode_answer(self.backend.query(C::METHOD, params).await?.as_bytes()).map_err(unconvertible::<C>)
+        C::decode_answer(self.call_json(C::METHOD, &params).await?.get().as_bytes())
+            .map_err(unconvertible::<C>)
     }
 
     /// Runs an API method whose response can have megabytes, and parses that on a blocking thread.
@@ -111,8 +127,32 @@ impl Explorer {
         call: &C,
     ) -> Result<C::Answer, ExplorerError> {
         let params = serde_json::to_value(call).map_err(unconvertible::<C>)?;
-        let json = self.backend.query(C::METHOD, params).await?;
-        self.read(move |_| C::decode_answer(json.as_bytes()).map_err(unconvertible::<C>)).await
+        let json = self.call_json(C::METHOD, &params).await?;
+        self.read(move |_| C::decode_answer(json.get().as_bytes()).map_err(unconvertible::<C>)).await
+    }
+
+    async fn call_json(
+        &self,
+        method: &str,
+        params: &serde_json::Value,
+    ) -> Result<Box<RawValue>, ExplorerError> {
+        match self.calls.run_read(self.api.clone(), method, &params.to_string()).await {
+            Ok(answer) => Ok(answer),
+            Err(error) => Err(self.with_earliest_time(error).await),
+        }
+    }
+
+    /// Converts an API error. One about pruned history also gets the earliest available time, because forms take dates.
+    async fn with_earliest_time(&self, error: ApiError) -> ExplorerError {
+        let ApiError::Pruned { first, .. } = error else { return error.into() };
+        // The node may have pruned further since the error.
+        let header =
+            self.api.reads.run(move |reader| Ok(reader.header(first.max(reader.first_block()))?)).await;
+        let Ok(Some(header)) = header else { return error.into() };
+        // The proof of a statement needs a block before its period.
+        let start = Time::from(TimestampMs(header.timestamp_ms.0.saturating_add(1)));
+        let message = format!("{error}. Its history starts at {start}");
+        ExplorerError::Other { status: error.kind().status(), message }
     }
 
     /// Returns all assets for a menu, or `None` if the node cannot list them on one page.
@@ -128,24 +168,7 @@ impl Explorer {
         &self,
         read: impl FnOnce(&Reader) -> Result<T, ExplorerError> + Send + 'static,
     ) -> Result<T, ExplorerError> {
-        let (sender, result) = oneshot::channel();
-        self.backend.read_ledger(Box::new(move |reader| drop(sender.send(read(reader))))).await?;
-        result.await.map_err(|_| ExplorerError::Internal)?
-    }
-
-    /// Runs a read of the previous chain's history on a blocking thread. The inner error concerns the history file.
-    pub(crate) async fn read_history<T: Send + 'static>(
-        &self,
-        read: impl FnOnce(&History) -> Result<T, HistoryError> + Send + 'static,
-    ) -> Result<Result<T, Arc<HistoryError>>, ExplorerError> {
-        let (sender, result) = oneshot::channel();
-        self.backend
-            .read_history(Box::new(move |history| {
-                let found = history.and_then(|history| read(&history).map_err(Arc::new));
-                drop(sender.send(found));
-            }))
-            .await?;
-        result.await.map_err(|_| ExplorerError::Internal)
+        self.api.reads.run(move |reader| Ok(read(reader))).await?
     }
 }
 

@@ -42,7 +42,7 @@ static STANDARD: LazyLock<Abi> = LazyLock::new(|| {
 /// A contract ABI that an account has published on the chain, with its origin. The explorer uses it to decode
 /// the calls, logs and errors on the web page that it is rendering.
 #[derive(Clone)]
-pub(crate) struct Attached {
+pub(crate) struct PageAbi {
     /// The contract for whose code the ABI was published. For a proxy, that can be the implementation.
     pub(crate) contract: Address,
     pub(crate) publisher: AccountId,
@@ -76,14 +76,14 @@ pub(crate) struct KnownAbis {
     pub(crate) lookups: usize,
     /// The contracts that were looked up, whether or not they have an ABI.
     pub(crate) asked: BTreeSet<Address>,
-    pub(crate) abis: Vec<(Address, Attached)>,
+    pub(crate) abis: Vec<(Address, PageAbi)>,
 }
 
 /// The ABIs and token descriptions that the explorer has collected for the contracts on one web page.
 #[derive(Default)]
 pub(crate) struct Decoder {
     /// The ABIs of each address, in the order in which they are tried.
-    pub(crate) abis: Vec<(Address, Attached)>,
+    pub(crate) abis: Vec<(Address, PageAbi)>,
     /// The contracts whose ABIs on the chain are ignored, because they are unchecked and were not published
     /// by the contract's creator.
     pub(crate) unused: Vec<Address>,
@@ -103,7 +103,7 @@ impl Decoder {
         address: Option<Address>,
         bytes: usize,
         decode: impl Fn(&Abi) -> Option<Decoded>,
-    ) -> Option<(Decoded, Option<&Attached>)> {
+    ) -> Option<(Decoded, Option<&PageAbi>)> {
         let attempt = |abi: &Abi, weight: usize| self.attempt(bytes, weight, || decode(abi));
         let mut own = self.abis.iter().filter(|(of, _)| address.is_none_or(|address| address == *of));
         own.find_map(|(_, attached)| Some((attempt(&attached.abi, attached.weight_bytes)?, Some(attached))))

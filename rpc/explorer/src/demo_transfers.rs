@@ -1,13 +1,13 @@
 //! Signs and submits the transfers of the demo accounts' form, once for each form that a visitor has filled in.
 
-use crate::config::DemoAccount;
 use crate::context::Explorer;
 use crate::demo_orders::Order;
 use crate::error::ExplorerError;
+use quorate_access::DemoAccount;
 use quorate_rpc_types::amount::{self, Unit};
 use quorate_rpc_types::payees::{Payee, check_spendable, no_account};
 use quorate_rpc_types::state::Account;
-use quorate_rpc_types::status::{PendingNonce, TxState};
+use quorate_rpc_types::status::{PendingNonce, TxState, TxStatus};
 use quorate_types::codec::Bytes;
 use quorate_types::crypto::Domain;
 use quorate_types::instruction::Instruction;
@@ -35,13 +35,15 @@ pub(crate) async fn send(explorer: &Explorer, order: &Order) -> Result<Transacti
         }
     };
     let id = transaction.id();
-    let Err(error) = explorer.backend.submit(transaction).await else { return Ok(id) };
-    let state = explorer.backend.transaction_status(id).await?.map(|status| status.status);
-    if matches!(state, Some(TxState::Pending | TxState::Committed)) {
+    let Err(error) = explorer.api.broadcast_sync(transaction).await.map_err(ExplorerError::from) else {
+        return Ok(id);
+    };
+    let state = explorer.api.clone().tx_status(TxStatus { id, prove: false }).await?.status;
+    if matches!(state, TxState::Pending | TxState::Committed) {
         return Ok(id);
     }
     // After a time-out, the mempool may still admit the transaction, and a node may have forgotten an earlier commit.
-    if state == Some(TxState::Never) || (error.status().is_client_error() && !is_repeated) {
+    if state == TxState::Never || (error.status().is_client_error() && !is_repeated) {
         signed.retain(|(known, _)| known != order);
     }
     Err(error)
@@ -52,7 +54,7 @@ fn bad(field: &str, error: impl Display) -> ExplorerError {
 }
 
 fn demo_account<'a>(explorer: &'a Explorer, name: &str) -> Option<&'a DemoAccount> {
-    explorer.config.demo_accounts.iter().find(|one| one.name == name)
+    explorer.demo_accounts.iter().find(|one| one.name == name)
 }
 
 async fn payee(explorer: &Explorer, text: &str) -> Result<AccountId, ExplorerError> {
@@ -61,7 +63,7 @@ async fn payee(explorer: &Explorer, text: &str) -> Result<AccountId, ExplorerErr
         return Ok(named);
     }
     let payee: Payee = text.parse().map_err(|error| bad("to", error))?;
-    if !payee.has_checksum && explorer.backend.account(Account::new(payee.account)).await.is_err() {
+    if !payee.has_checksum && explorer.api.account(Account::new(payee.account)).await.is_err() {
         return Err(bad("to", no_account(payee.account)));
     }
     Ok(payee.account)

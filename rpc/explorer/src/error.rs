@@ -2,11 +2,12 @@
 
 use axum::http::StatusCode;
 use quorate_ledger::LedgerError;
+use quorate_rpc::ApiError;
 use quorate_types::Height;
 
 /// The reason why a page cannot be shown. Visitors see the message, so it must not contain internal details.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum ExplorerError {
+pub(crate) enum ExplorerError {
     /// The URL names no page of this node.
     #[error("there is no {0}")]
     UnknownPage(String),
@@ -36,8 +37,7 @@ pub enum ExplorerError {
 
 impl ExplorerError {
     /// Returns the HTTP status of the error page.
-    #[must_use]
-    pub const fn status(&self) -> StatusCode {
+    pub(crate) const fn status(&self) -> StatusCode {
         match self {
             Self::UnknownPage(_) | Self::NotFound { .. } => StatusCode::NOT_FOUND,
             Self::BadParameters(_) => StatusCode::BAD_REQUEST,
@@ -47,24 +47,52 @@ impl ExplorerError {
     }
 }
 
+impl From<ApiError> for ExplorerError {
+    /// Keeps the error's HTTP status and its public message.
+    fn from(error: ApiError) -> Self {
+        match error {
+            ApiError::NotFound { what, height, .. } => Self::NotFound { what, height },
+            ApiError::BadParameters(message) => Self::BadParameters(message),
+            error => {
+                Self::Other { status: error.kind().status(), message: error.object().message().to_owned() }
+            }
+        }
+    }
+}
+
 impl From<LedgerError> for ExplorerError {
     fn from(error: LedgerError) -> Self {
-        match error {
-            LedgerError::NotIndexed { .. } => {
-                Self::Other { status: StatusCode::NOT_IMPLEMENTED, message: error.to_string() }
-            }
-            LedgerError::Pruned { first, last } => Self::Other {
-                status: StatusCode::GONE,
-                message: format!("this node stores the requested data only for heights {first} to {last}"),
-            },
-            error if error.is_under_repair() => Self::Other {
-                status: StatusCode::SERVICE_UNAVAILABLE,
-                message: "the node is repairing a damaged file. Retry later, or use another node".to_owned(),
-            },
-            error => {
-                tracing::error!(%error, "cannot read the ledger for an explorer page");
-                Self::Internal
-            }
+        ApiError::from(error).into()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use quorate_ledger::IndexLevel;
+    use quorate_types::rejection::Rejection;
+
+    #[test]
+    fn the_explorer_reports_errors_with_the_status_and_message_of_the_api() {
+        let pruned = || LedgerError::Pruned { first: Height(5), last: Height(9) };
+        let not_indexed =
+            || LedgerError::NotIndexed { what: "transactions", level: IndexLevel::Tx, own: IndexLevel::None };
+        let mut pairs = vec![
+            (ExplorerError::from(pruned()), ApiError::from(pruned())),
+            (ExplorerError::from(not_indexed()), ApiError::from(not_indexed())),
+            (ExplorerError::Internal, ApiError::Internal),
+            (ExplorerError::UnknownPage("page /x".to_owned()), ApiError::UnknownMethod("page /x".to_owned())),
+        ];
+        let converted = [
+            ApiError::NotFound { what: "block".to_owned(), height: Height(3), proof: None, stale: None },
+            ApiError::BadParameters("id: too short".to_owned()),
+            Rejection::Internal("/secret/path".into()).into(),
+            Rejection::NonceTaken(quorate_types::Nonce(1)).into(),
+        ];
+        pairs.extend(converted.map(|error| (ExplorerError::from(error.clone()), error)));
+        for (explorer, api) in pairs {
+            assert_eq!(explorer.status(), api.kind().status(), "{api}");
+            assert_eq!(explorer.to_string(), api.object().message());
         }
     }
 }

@@ -21,7 +21,7 @@ type Runs = BTreeMap<Height, Height>;
 pub(crate) struct EmptyBlocks(Mutex<Runs>);
 
 /// The result of a search.
-pub(crate) struct Latest {
+pub(crate) struct LatestTransactions {
     /// The transactions, newest first.
     pub(crate) found: Vec<TransactionAnswer>,
     /// Whether the search has ended within its time limit. Otherwise the next one continues it.
@@ -34,7 +34,7 @@ impl EmptyBlocks {
         &self,
         reader: &Reader,
         time: Duration,
-    ) -> Result<Latest, ExplorerError> {
+    ) -> Result<LatestTransactions, ExplorerError> {
         let known = || self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let mut runs = known().clone();
         let latest = search(reader, &mut runs, Instant::now() + time)?;
@@ -43,7 +43,7 @@ impl EmptyBlocks {
     }
 }
 
-fn search(reader: &Reader, runs: &mut Runs, deadline: Instant) -> Result<Latest, ExplorerError> {
+fn search(reader: &Reader, runs: &mut Runs, deadline: Instant) -> Result<LatestTransactions, ExplorerError> {
     let mut found = Vec::new();
     let mut height = reader.tip().height;
     while found.len() < TRANSACTIONS_MAX {
@@ -51,7 +51,7 @@ fn search(reader: &Reader, runs: &mut Runs, deadline: Instant) -> Result<Latest,
             |height| Ok(reader.header(height)?.is_some_and(|header| header.transaction_count == 0));
         match skip_empty(runs, height, is_empty, || Instant::now() >= deadline)? {
             Some(next) => height = next,
-            None => return Ok(Latest { found, is_complete: false }),
+            None => return Ok(LatestTransactions { found, is_complete: false }),
         }
         // The search ends at genesis, or below the blocks that the node stores.
         let Some(committed) = reader.block(height)? else { break };
@@ -64,7 +64,7 @@ fn search(reader: &Reader, runs: &mut Runs, deadline: Instant) -> Result<Latest,
         height = height.previous();
     }
     runs.retain(|top, _| *top > height);
-    Ok(Latest { found, is_complete: true })
+    Ok(LatestTransactions { found, is_complete: true })
 }
 
 /// Returns the highest block up to `top` that is not empty, or `None` if the time ends first. It joins the runs that it passes.

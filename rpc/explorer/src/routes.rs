@@ -1,18 +1,17 @@
 //! Maps the URLs below `/explorer` to page handlers and static files.
 
-use crate::backend::Backend;
 use crate::components::error_page::PageError;
 use crate::components::layout;
-use crate::config::ExplorerConfig;
 use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::extractors::Segment;
 use crate::pages::{
     account, account_list, api_reference, asset, asset_list, block, block_list, consensus, data_entry,
-    data_list, epochs, mempool, network, organisation, organisation_list, overview, own_accounts, parameters,
-    previous_chain, recovery, search, send_transfer, shared_folder, statement, transaction_list, validators,
-    verify,
+    data_list, epochs, login, mempool, network, organisation, organisation_list, overview, own_accounts,
+    parameters, previous_chain, recovery, search, send_transfer, shared_folder, statement, transaction_list,
+    validators, verify,
 };
+use crate::previous_chain::PreviousChain;
 use crate::security_headers;
 use crate::static_files::{LIVE, MODULE, STYLE, VERIFIER, VERIFY};
 use axum::Router;
@@ -22,25 +21,42 @@ use axum::http::{Method, StatusCode, Uri};
 use axum::middleware::{Next, from_fn_with_state, map_response};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
+use quorate_access::sso::Identity;
+use quorate_access::{Grant, ServerConfig};
+use quorate_rpc::{Api, Calls, ExplorerPages};
 use std::sync::Arc;
 
-/// Builds the explorer's routes.
-///
-/// Nest the routes under `/explorer`, because links in the pages start with that path. The routes do not check whether a
-/// visitor may read, so the caller must do that first.
-///
-/// ```
-/// use quorate_explorer::{Backend, ExplorerConfig};
-/// use std::sync::Arc;
-///
-/// fn routes(backend: Arc<dyn Backend>, config: ExplorerConfig) -> axum::Router {
-///     axum::Router::new().nest("/explorer", quorate_explorer::router(backend, config))
-/// }
-/// ```
-pub fn router<S>(backend: Arc<dyn Backend>, config: ExplorerConfig) -> Router<S> {
-    let calls = Arc::new(api_reference::render(&config.calls, &config.schemas));
-    let calls_page = async move || layout::page("API", &calls);
-    let explorer = Explorer::new(backend, config);
+/// The explorer, for [`quorate_rpc::Server::bind`]. The default is that of a chain that has replaced no other.
+#[derive(Debug, Default)]
+pub struct Pages {
+    previous_chain: Option<Arc<PreviousChain>>,
+}
+
+impl Pages {
+    /// Creates the explorer of a chain that may have replaced another.
+    #[must_use]
+    pub fn new(previous_chain: Option<PreviousChain>) -> Self {
+        Self { previous_chain: previous_chain.map(Arc::new) }
+    }
+}
+
+impl ExplorerPages for Pages {
+    fn routes(&self, api: Api, calls: Arc<Calls>, config: &ServerConfig) -> Router<Api> {
+        router(Explorer::new(api, calls, &config.demo_accounts, self.previous_chain.clone()))
+    }
+
+    fn login_page(&self, message: &str, start: &str, provider_logout: Option<&str>) -> Response {
+        login::page(message, start, provider_logout)
+    }
+
+    fn is_login_stylesheet(&self, path: &str) -> bool {
+        path.ends_with(".css") && path == STYLE.path()
+    }
+}
+
+fn router(explorer: Explorer) -> Router<Api> {
+    let reference = Arc::new(api_reference::render(&explorer.calls));
+    let calls_page = async move || layout::page("API", &reference);
     let mut routes = Router::new()
         .route("/", get(overview::page))
         .route("/blocks", get(block_list::page))
@@ -103,25 +119,28 @@ pub fn router<S>(backend: Arc<dyn Backend>, config: ExplorerConfig) -> Router<S>
     routes
         .fallback(unknown_page)
         .layer(from_fn_with_state(explorer.clone(), serve))
-        .layer(map_response(security_headers::add))
+        .layer(map_response(async |response: Response| security_headers::add(response)))
         .with_state(explorer)
 }
 
 /// Tells the layout who asks, and diverts a visitor who may see only some accounts to [`limited_page`].
 async fn serve(State(explorer): State<Explorer>, request: Request, next: Next) -> Response {
-    let limited = explorer.backend.limited_to(request.extensions());
+    let narrow = request.extensions().get::<Grant>().filter(|grant| grant.limit.is_some());
+    let limited_api = narrow.map(|grant| explorer.api.granted(grant));
     let site = layout::Site {
-        backend: Arc::clone(limited.as_ref().unwrap_or(&explorer.backend)),
-        is_limited: limited.is_some(),
+        api: explorer.api.clone(),
+        visitor: request.extensions().get::<Identity>().map(|identity| Arc::clone(&identity.name)),
+        is_limited: limited_api.is_some(),
         has_private_data: explorer.has_private_data(),
     };
-    let Some(backend) = limited else { return layout::SITE.scope(site, next.run(request)).await };
+    let Some(api) = limited_api else { return layout::SITE.scope(site, next.run(request)).await };
     layout::SITE
-        .scope(site, limited_page(Explorer { backend, is_limited: true, ..explorer }, request, next))
+        .scope(site, limited_page(Explorer { api, is_limited: true, ..explorer }, request, next))
         .await
 }
 
-/// Serves a visitor who may see only some accounts. Every route that is not listed here is refused.
+/// Serves a visitor who may see only some accounts. Every route that is not listed here is refused. The listed pages
+/// must read with [`Explorer::call`] or [`Api::account`], because only those apply the limit.
 async fn limited_page(explorer: Explorer, request: Request, next: Next) -> Response {
     let is_read = matches!(*request.method(), Method::GET | Method::HEAD);
     let matched = request.extensions().get::<MatchedPath>().filter(|_| is_read).cloned();

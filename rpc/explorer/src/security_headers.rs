@@ -8,7 +8,7 @@ pub(crate) const POLICY: &str = "default-src 'none'; script-src 'self'; style-sr
                       form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
 
 /// Adds the security headers. A page that has set its own content security policy keeps it.
-pub(crate) async fn add(mut response: Response) -> Response {
+pub(crate) fn add(mut response: Response) -> Response {
     let headers = response.headers_mut();
     headers.entry(header::CONTENT_SECURITY_POLICY).or_insert(HeaderValue::from_static(POLICY));
     headers.insert(header::X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));

@@ -36,8 +36,8 @@ impl Sums {
             let Some(next) = &shown.next else { return Ok(sums) };
             call.cursor = Some(next.clone());
         }
-        let began = Instant::now();
-        while began.elapsed() < TIME_LIMIT {
+        let started = Instant::now();
+        while started.elapsed() < TIME_LIMIT {
             let answer = explorer.call_large(&call).await?;
             // An open period may have grown since the shown response.
             let lines = answer.statement.movements.iter();
@@ -49,17 +49,18 @@ impl Sums {
                 return Ok(sums);
             }
         }
-        Err(too_much("has too many movements"))
+        Err(limit_exceeded("has too many movements"))
     }
 
     fn add(&mut self, line: &Line) -> Result<(), ExplorerError> {
         let sum = if line.credit { &mut self.credits } else { &mut self.debits };
-        sum.amount.0 = sum.amount.0.checked_add(line.amount.0).ok_or_else(|| too_much("moves too much"))?;
+        sum.amount.0 =
+            sum.amount.0.checked_add(line.amount.0).ok_or_else(|| limit_exceeded("moves too much"))?;
         sum.movements += 1;
         Ok(())
     }
 }
 
-fn too_much(excess: &str) -> ExplorerError {
+fn limit_exceeded(excess: &str) -> ExplorerError {
     ExplorerError::BadParameters(format!("the period {excess}. Choose a shorter one, or add up the CSV file"))
 }

@@ -130,7 +130,7 @@ pub(crate) fn remove(options: &Options, reader: &Reader) {
 
 /// Treats every failure to read the old index as damage, except a shortage or a failure of the disk. Those may pass,
 /// and damage costs the history that only this index can restore.
-fn judged(error: HistoryError) -> HistoryError {
+fn classify_error(error: HistoryError) -> HistoryError {
     match error {
         HistoryError::Io(error) if Lack::of(&error).is_some_and(Lack::passes) => error.into(),
         error if error.is_disk_failure() => unreadable(),
@@ -162,7 +162,7 @@ impl OldIndex {
         let old = directory.join(NAME);
         let marker = old.join(UNTRUSTED).symlink_metadata();
         let is_trusted = marker.is_err_and(|error| error.kind() == io::ErrorKind::NotFound);
-        match Store::open(&old, 0, MemoryLimit(memory_limit.0 / 4), height.next()).map_err(judged) {
+        match Store::open(&old, 0, MemoryLimit(memory_limit.0 / 4), height.next()).map_err(classify_error) {
             Err(HistoryError::Unusable(_)) => Ok(None),
             opened => Ok(Some(Self { store: opened?, is_trusted })),
         }
@@ -197,7 +197,7 @@ impl OldIndex {
 
     /// Classifies the failure of a read as damage or as temporary.
     fn checked<T>(&self, read: Result<T>) -> Result<T> {
-        read.map_err(|error| if self.store.has_read_error() { unreadable() } else { judged(error) })
+        read.map_err(|error| if self.store.has_read_error() { unreadable() } else { classify_error(error) })
     }
 }
 
@@ -226,7 +226,7 @@ mod tests {
     #[test]
     fn a_failure_of_the_disk_does_not_give_up_the_old_index() {
         const EIO: i32 = 5;
-        let gives_up = |error: io::Error| matches!(judged(error.into()), HistoryError::Unusable(_));
+        let gives_up = |error: io::Error| matches!(classify_error(error.into()), HistoryError::Unusable(_));
         assert!(!gives_up(io::Error::from_raw_os_error(EIO)));
         assert!(gives_up(io::ErrorKind::InvalidData.into()));
     }

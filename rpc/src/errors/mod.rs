@@ -13,6 +13,7 @@ pub use kinds::{ErrorKind, error_table};
 use axum::http::{HeaderValue, header};
 use axum::response::{IntoResponse, Response};
 use jsonrpsee_types::ErrorObjectOwned;
+use quorate_access::{Forbidden, PrivateAccessError};
 use quorate_ledger::LedgerError;
 use quorate_rpc_types::RpcError;
 use quorate_rpc_types::node::HealthStatus;
@@ -179,7 +180,7 @@ pub enum ApiError {
         /// The transaction's id.
         id: TransactionId,
         /// The transaction's status when the wait ended.
-        known: Fate,
+        known: UncommittedStatus,
     },
     /// A call for private data failed. [`ApiError::private`] creates this variant.
     #[error("{message}")]
@@ -195,7 +196,7 @@ pub enum ApiError {
 
 /// The status of a transaction that was not committed in time.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Fate {
+pub enum UncommittedStatus {
     /// The transaction is still pending in the mempool.
     Pending,
     /// The transaction is not committed, and submitting it again failed. It has probably left this node's
@@ -208,7 +209,7 @@ pub enum Fate {
     Never(Option<Box<Proof>>),
 }
 
-impl Fate {
+impl UncommittedStatus {
     const fn advice(&self) -> &'static str {
         match self {
             Self::Pending => "It is still pending in the mempool, so check it with tx_status later",
@@ -393,6 +394,25 @@ impl From<quorate_rpc_types::query_language::QueryError> for ApiError {
     }
 }
 
+impl From<Forbidden> for ApiError {
+    fn from(_: Forbidden) -> Self {
+        Self::Forbidden
+    }
+}
+
+impl From<PrivateAccessError> for ApiError {
+    fn from(error: PrivateAccessError) -> Self {
+        let kind = match error {
+            PrivateAccessError::TlsRequired => ErrorKind::TlsRequired,
+            PrivateAccessError::NoToken | PrivateAccessError::UnsuitableToken => ErrorKind::Unauthenticated,
+            PrivateAccessError::OtherCollection(_) | PrivateAccessError::MissingRight(_) => {
+                ErrorKind::Forbidden
+            }
+        };
+        Self::private(kind, error.to_string(), json!({}))
+    }
+}
+
 impl From<LedgerError> for ApiError {
     fn from(error: LedgerError) -> Self {
         match error {
@@ -420,8 +440,8 @@ impl ApiError {
         let mut response = (self.kind().status(), body).into_response();
         response.extensions_mut().insert(self.kind());
         // Derive the delay with the same code that clients use to read the response.
-        let said = RpcError { code: self.kind().code(), message: String::new(), data: self.data() };
-        if let Some(after) = said.retry_after() {
+        let as_received = RpcError { code: self.kind().code(), message: String::new(), data: self.data() };
+        if let Some(after) = as_received.retry_after() {
             let seconds = after.as_millis().div_ceil(1_000) as u64;
             response.headers_mut().insert(header::RETRY_AFTER, HeaderValue::from(seconds));
         }

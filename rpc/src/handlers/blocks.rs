@@ -17,6 +17,14 @@ use quorate_types::{Epoch, Height};
 use std::sync::Arc;
 
 impl Api {
+    /// Returns a committed block.
+    ///
+    /// # Errors
+    /// Fails if the block is pruned or does not exist.
+    pub async fn committed_block(&self, at: At) -> Result<Arc<CommittedBlock>, ApiError> {
+        self.reads.run(move |reader| find_block(reader, at)).await
+    }
+
     pub(crate) async fn block(self, call: Block) -> Result<BlockAnswer<BlockView>, ApiError> {
         self.reads.run(move |reader| whole(&*find_block(reader, call.height)?, call.prove)).await
     }

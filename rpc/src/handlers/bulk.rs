@@ -48,11 +48,11 @@ pub(crate) struct RefusedView {
 }
 
 /// The body of a batch submission, which is a Borsh list of encoded transactions.
-type Many = List<Bytes<TRANSACTION_BYTES_MAX>, 1, MANY_MAX>;
+type TransactionBatch = List<Bytes<TRANSACTION_BYTES_MAX>, 1, MANY_MAX>;
 
 /// Decodes the outer list of a batch submission. Its transactions are decoded separately, so that a malformed
 /// one does not fail the others.
-fn read_many(body: &[u8]) -> Result<Many, ApiError> {
+fn read_many(body: &[u8]) -> Result<TransactionBatch, ApiError> {
     let count = body.first_chunk().map_or(0, |length| u32::from_le_bytes(*length) as usize);
     if count > MANY_MAX {
         return Err(ApiError::BatchTooLarge(MANY_MAX));
@@ -71,20 +71,20 @@ impl Api {
     pub(crate) async fn broadcast_many(&self, body: &[u8]) -> Result<ManyView, ApiError> {
         let many = read_many(body)?;
         let deadline = Instant::now() + self.check_timeout;
-        let mut handed_over = Vec::with_capacity(many.len());
+        let mut recent_submissions = Vec::with_capacity(many.len());
         for bytes in many.into_inner() {
-            handed_over.push(match submission::from_bytes(&bytes) {
+            recent_submissions.push(match submission::from_bytes(&bytes) {
                 Ok(transaction) => {
-                    let checked = self.hand_over_by(transaction.clone(), deadline).await;
+                    let checked = self.enqueue_by(transaction.clone(), deadline).await;
                     checked.map(|checked| (transaction, checked))
                 }
                 Err(rejection) => Err(rejection.into()),
             });
         }
         let mut answer = ManyView::default();
-        for (index, one) in (0..).zip(handed_over) {
+        for (index, one) in (0..).zip(recent_submissions) {
             let verdict = match one {
-                Ok((transaction, checked)) => self.verdict_by(&transaction, checked, deadline).await,
+                Ok((transaction, checked)) => self.await_admission(&transaction, checked, deadline).await,
                 Err(error) => Err(error),
             };
             match verdict {

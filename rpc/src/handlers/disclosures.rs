@@ -5,7 +5,7 @@ use super::Api;
 use super::blocks::find_block;
 use super::vault::used;
 use crate::errors::{ApiError, ErrorKind};
-use crate::private_access::PrivateRight;
+use quorate_access::PrivateRight;
 use quorate_history::HistoryError;
 use quorate_ledger::Reader;
 use quorate_rpc_types::history::BlockAt;
@@ -30,7 +30,7 @@ impl Api {
         call: PrivateDisclose,
     ) -> Result<PrivateDiscloseView, ApiError> {
         let vault = self.vault_for(PrivateRight::Read, call.collection)?;
-        self.reach_optional(call.min_height).await?;
+        self.wait_for_optional_height(call.min_height).await?;
         let (record, contents) =
             vault.get_contents(request(call.collection, call.commitment, call.retained)).await?;
         let contents = committed(&record, contents).ok_or_else(|| unavailable(&record))?;
@@ -62,7 +62,7 @@ impl Api {
 
     pub(crate) async fn private_open(self, call: PrivateOpen) -> Result<PrivateOpenView, ApiError> {
         let vault = self.vault_for(PrivateRight::Read, call.collection)?;
-        self.reach_optional(call.min_height).await?;
+        self.wait_for_optional_height(call.min_height).await?;
         let mut view = PrivateOpenView::default();
         let mut bytes = 0;
         let mut read = Vec::new();

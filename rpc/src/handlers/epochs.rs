@@ -12,25 +12,32 @@ use quorate_types::{Epoch, ValidatorSet};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Validator sets by epoch. A validator index identifies a validator only within its epoch.
-pub(crate) type Sets = BTreeMap<Epoch, ValidatorSet>;
+pub type ValidatorSets = BTreeMap<Epoch, ValidatorSet>;
 
 impl Api {
-    pub(crate) async fn epochs(self, call: Epochs) -> Result<EpochsView, ApiError> {
+    /// Returns one page of the validator set changes.
+    ///
+    /// # Errors
+    /// Fails if the ledger cannot be read.
+    pub async fn epochs(self, call: Epochs) -> Result<EpochsView, ApiError> {
         self.reads.run(move |reader| page(reader, &call)).await
     }
 
     /// Returns the validator sets of the given epochs, omitting epochs that have not begun.
-    pub(crate) async fn sets(&self, epochs: BTreeSet<Epoch>) -> Result<Sets, ApiError> {
+    ///
+    /// # Errors
+    /// Fails if the ledger cannot be read.
+    pub async fn validator_sets(&self, epochs: BTreeSet<Epoch>) -> Result<ValidatorSets, ApiError> {
         let tip = self.view.reader.tip();
         if epochs.iter().all(|epoch| *epoch == tip.epoch) {
-            return Ok(Sets::from([(tip.epoch, (*tip.validators).clone())]));
+            return Ok(ValidatorSets::from([(tip.epoch, (*tip.validators).clone())]));
         }
         self.reads.run(move |reader| sets(reader, epochs)).await
     }
 }
 
-fn sets(reader: &Reader, epochs: impl IntoIterator<Item = Epoch>) -> Result<Sets, ApiError> {
-    let mut sets = Sets::new();
+fn sets(reader: &Reader, epochs: impl IntoIterator<Item = Epoch>) -> Result<ValidatorSets, ApiError> {
+    let mut sets = ValidatorSets::new();
     for epoch in epochs {
         sets.extend(reader.validators_of(epoch)?.map(|set| (epoch, set)));
     }

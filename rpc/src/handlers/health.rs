@@ -39,13 +39,14 @@ impl NodeView {
     }
 
     pub(super) fn health_with(&self, diagnosis: &Diagnosis, index: IndexCondition) -> Health {
-        let (mut node, tip) = self.seated();
+        let (mut node, tip) = self.status_with_tip();
         node.halted = node.halted.or_else(|| self.ledger_failure());
         let bases = self.reader.shelf().status();
         let damage = damage::notes(&self.reader, &bases, index);
         let has_lost_blocks = self.reader.journal_damage().set_aside_up_to.is_some();
         let mut health =
-            Facts { damage, has_lost_blocks, ..Facts::new(&node, diagnosis, &tip, now()) }.judge();
+            HealthInputs { damage, has_lost_blocks, ..HealthInputs::new(&node, diagnosis, &tip, now()) }
+                .assess();
         health.notes.extend(bases.waits.map(|why| format!("This node is waiting because {why}.")));
         health.notes.extend(bases.missing_blocks);
         health
@@ -61,7 +62,7 @@ impl NodeView {
 }
 
 /// The inputs from which the health status is derived.
-struct Facts<'a> {
+struct HealthInputs<'a> {
     node: &'a NodeStatus,
     diagnosis: &'a Diagnosis,
     tip: &'a Tip,
@@ -76,15 +77,20 @@ struct Facts<'a> {
     has_lost_blocks: bool,
 }
 
-impl<'a> Facts<'a> {
+impl<'a> HealthInputs<'a> {
     fn new(node: &'a NodeStatus, diagnosis: &'a Diagnosis, tip: &'a Tip, now: TimestampMs) -> Self {
         let mut absent = Vec::new();
         for (index, validator) in tip.validators.seats() {
-            let heard = node.validators.get(usize::from(index.0)).copied().unwrap_or_default();
-            if !heard.present {
+            let presence = node.validators.get(usize::from(index.0)).copied().unwrap_or_default();
+            if !presence.present {
                 let name = validator.name.to_string();
-                let last_heard_ms = heard.last_heard;
-                absent.push(AbsentView { validator: index, name, last_heard_ms, chain_id: heard.elsewhere });
+                let last_heard_ms = presence.last_heard;
+                absent.push(AbsentView {
+                    validator: index,
+                    name,
+                    last_heard_ms,
+                    chain_id: presence.elsewhere,
+                });
             }
         }
         let size = tip.validators.quorum();
@@ -103,7 +109,7 @@ impl<'a> Facts<'a> {
         }
     }
 
-    fn judge(self) -> Health {
+    fn assess(self) -> Health {
         let Self { node, diagnosis, tip, now, .. } = self;
         let mut urgent = warnings::urgent(diagnosis, tip, now);
         let tolerated = diagnosis.tolerated_failures(node, tip);
@@ -114,7 +120,7 @@ impl<'a> Facts<'a> {
         let trust = diagnosis.unreached_trust.map(|epoch| warnings::unreached_trust(epoch, tip));
         let (status, reason, steps) = if let Some(halted) = &node.halted {
             (HealthStatus::Halted, Some(format!("This node has stopped voting: {halted}.")), Vec::new())
-        } else if let Some((status, reason)) = self.cannot_tell() {
+        } else if let Some((status, reason)) = self.undetermined_status() {
             (status, Some(reason), Vec::new())
         } else if self.present < self.quorum {
             (HealthStatus::NoQuorum, Some(self.no_quorum()), self.steps_without_quorum())
@@ -162,12 +168,13 @@ impl<'a> Facts<'a> {
 
     /// Returns the health status if this node sees no quorum because of its own condition, while the chain
     /// may be running.
-    fn cannot_tell(&self) -> Option<(HealthStatus, String)> {
+    fn undetermined_status(&self) -> Option<(HealthStatus, String)> {
         let Self { node, diagnosis, tip, .. } = self;
         if self.present >= self.quorum {
             return None;
         }
-        let is_behind = node.peers.iter().flat_map(|peer| &peer.said).any(|said| said.height > tip.height);
+        let is_behind =
+            node.peers.iter().flat_map(|peer| &peer.said).any(|status| status.height > tip.height);
         let unreachable = self.absent.iter().filter(|one| self.is_unreachable(one)).count();
         let is_isolated = node.peers.is_empty() && unreachable >= self.quorum;
         let rotated = self.absent.iter().filter(|one| diagnosis.other_keys.contains(&one.validator));
@@ -244,7 +251,7 @@ impl<'a> Facts<'a> {
                     .to_owned();
             }
             let since = match one.last_heard_ms {
-                Some(heard) => format!("for {}", span(self.now.0.saturating_sub(heard.0))),
+                Some(last) => format!("for {}", span(self.now.0.saturating_sub(last.0))),
                 None => "since this node started or the validator last rotated its keys".to_owned(),
             };
             let dialled = self.node.unreached.get(&one.validator);

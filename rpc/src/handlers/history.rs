@@ -71,11 +71,11 @@ impl Api {
         {
             history.wait_for(height, INDEX_WAIT).await;
         }
-        let began = self.began.unwrap_or_default();
+        let genesis_time = self.genesis_time.unwrap_or_default();
         let has_predecessor = self.has_predecessor;
         let read = move |reader: &Reader| {
             match query(
-                &Query::new(reader, history.as_ref(), height, began).with_predecessor(has_predecessor),
+                &Query::new(reader, history.as_ref(), height, genesis_time).with_predecessor(has_predecessor),
             ) {
                 // The index is rebuilt after it has found damage.
                 Err(HistoryError::Unusable(_)) => {

@@ -5,7 +5,7 @@ use crate::errors::ApiError;
 use crate::narrow::excerpts::cut_row;
 use crate::narrow::rules::require_organisation;
 use crate::narrow::{Viewer, refusal};
-use crate::rights::AccountLimit;
+use quorate_access::AccountLimit;
 use quorate_history::{HistoryError, Query};
 use quorate_ledger::{LedgerError, Reader};
 use quorate_rpc_types::idempotency::IdempotencyKey;

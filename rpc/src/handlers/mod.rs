@@ -32,24 +32,21 @@ mod vault;
 
 pub(crate) use node::Ready;
 pub(crate) use quorate_system::now;
-pub use transaction_search::SEARCH_TIME_MAX;
-pub(crate) use transaction_search::{PAGE_BYTES_MAX, PAGE_TIME_MAX, find_match, page_bytes};
+pub(crate) use transaction_search::{PAGE_BYTES_MAX, find_match, page_bytes};
+pub use transaction_search::{PAGE_TIME_MAX, SEARCH_TIME_MAX};
 
 use crate::api_monitor::PortMonitor;
-use crate::audit::Actor;
-use crate::config::ServerConfig;
 use crate::errors::ApiError;
-use crate::live_tokens::Grant;
 use crate::narrow::{Viewer, refusal};
-use crate::permission::{Allowed, Scope};
-use crate::rights::AccountLimit;
 use crate::sources::Sources;
 use crate::view::{NodeStatus, NodeView};
+use quorate_access::audit::Actor;
+use quorate_access::{AccountLimit, Allowed, Grant, PrivateGrant, Scope, ServerConfig};
 use quorate_ledger::Reader;
 use quorate_types::{Height, TimestampMs};
 use reads::Reads;
-use recent_activity::Recent;
-use recent_submissions::HandedOver;
+use recent_activity::RecentActivity;
+use recent_submissions::RecentSubmissions;
 use serde_json::value::RawValue;
 use std::net::{IpAddr, Ipv4Addr};
 use std::ops::Deref;
@@ -64,8 +61,8 @@ pub const QUERY_BYTES_MAX: usize = quorate_rpc_types::query_language::QUERY_BYTE
 
 /// A handle to the API's handlers and their state, which all transports use.
 #[derive(Clone, Debug)]
-pub(crate) struct Api {
-    shared: Arc<Shared>,
+pub struct Api {
+    shared: Arc<ApiState>,
     /// The client whose share of the queue for transaction traces a call uses. The explorer's pages share the
     /// unspecified address.
     client: IpAddr,
@@ -74,21 +71,25 @@ pub(crate) struct Api {
     /// The accounts to which the request's credential is limited, if it is a narrow one.
     pub(crate) limit: Option<Arc<AccountLimit>>,
     /// The request's access to private data. The explorer's pages have none.
-    pub(crate) private_grant: crate::private_access::PrivateGrant,
+    pub(crate) private_grant: PrivateGrant,
+    /// The clock that limits the duration of searches.
+    search_clock: fn() -> std::time::Instant,
 }
 
 impl Deref for Api {
-    type Target = Shared;
-    fn deref(&self) -> &Shared {
+    type Target = ApiState;
+    fn deref(&self) -> &ApiState {
         &self.shared
     }
 }
 
 /// The state that all transports and requests share.
 #[derive(Debug)]
-pub(crate) struct Shared {
-    pub(crate) view: NodeView,
-    pub(crate) reads: Reads,
+pub struct ApiState {
+    /// The server's handles to the node.
+    pub view: NodeView,
+    /// Runs the blocking reads of the ledger within their limit.
+    pub reads: Reads,
     /// Counts the port's calls, and writes to the audit log.
     pub(crate) monitor: PortMonitor,
     /// Limits the number of requests that wait for a commit.
@@ -99,15 +100,16 @@ pub(crate) struct Shared {
     pub(crate) delayed_calls: Arc<AtomicU64>,
     pub(crate) check_timeout: Duration,
     pub(crate) commit_timeout: Duration,
-    pub(crate) recent: Recent,
-    pub(crate) handed_over: HandedOver,
+    /// The statistics of recent blocks.
+    pub recent: RecentActivity,
+    pub(crate) recent_submissions: RecentSubmissions,
     /// Whether reading required an API token or a client certificate when the server started.
     pub(crate) private: bool,
     /// Becomes true when the server shuts down, which ends all streams.
     pub(crate) stopping: watch::Receiver<bool>,
     genesis: Arc<RawValue>,
     /// The timestamp of the genesis document.
-    pub(crate) began: Option<TimestampMs>,
+    pub genesis_time: Option<TimestampMs>,
     /// Whether the chain replaced another one in a disaster recovery.
     has_predecessor: bool,
     /// Held while the proof of an account statement is built.
@@ -116,14 +118,13 @@ pub(crate) struct Shared {
     simulations: simulation::Queue,
     /// The queue of the service's queries, which can take a tenth of a second each.
     service_queries: simulation::Queue,
-    pub(crate) sources: Sources,
-    /// The clock that limits the duration of searches. Tests replace it.
-    search_clock: fn() -> std::time::Instant,
+    /// The optional parts of the node.
+    pub sources: Sources,
 }
 
 /// The fields of the genesis document that the API needs.
 #[derive(serde::Deserialize)]
-struct Began {
+struct GenesisFields {
     timestamp_ms: TimestampMs,
     predecessor: Option<serde::de::IgnoredAny>,
 }
@@ -137,8 +138,8 @@ impl Api {
         sources: Sources,
         stopping: watch::Receiver<bool>,
     ) -> Result<Self, serde_json::Error> {
-        let began: Option<Began> = serde_json::from_str(&view.genesis_json).ok();
-        let shared = Arc::new(Shared {
+        let genesis: Option<GenesisFields> = serde_json::from_str(&view.genesis_json).ok();
+        let shared = Arc::new(ApiState {
             reads: Reads::new(view.reader.clone(), config.reads_max),
             monitor: PortMonitor::default(),
             waiting: Arc::new(Semaphore::new(config.waiting_max)),
@@ -146,19 +147,18 @@ impl Api {
             delayed_calls: Arc::default(),
             check_timeout: config.check_timeout,
             commit_timeout: config.commit_timeout,
-            recent: Recent::default(),
-            handed_over: HandedOver::default(),
-            private: config.tokens.are_wanted()
+            recent: RecentActivity::default(),
+            recent_submissions: RecentSubmissions::default(),
+            private: config.tokens.are_required()
                 || config.tls.as_ref().is_some_and(|tls| tls.client_ca.is_some()),
             stopping,
             genesis: RawValue::from_string(view.genesis_json.to_string())?.into(),
-            began: began.as_ref().map(|began| began.timestamp_ms),
-            has_predecessor: began.is_some_and(|began| began.predecessor.is_some()),
+            genesis_time: genesis.as_ref().map(|fields| fields.timestamp_ms),
+            has_predecessor: genesis.is_some_and(|fields| fields.predecessor.is_some()),
             proving: Arc::new(Semaphore::new(1)),
             simulations: simulation::Queue::default(),
             service_queries: simulation::Queue::default(),
             sources,
-            search_clock: std::time::Instant::now,
             view,
         });
         Ok(Self {
@@ -166,7 +166,8 @@ impl Api {
             client: Ipv4Addr::UNSPECIFIED.into(),
             actor: Actor::default(),
             limit: None,
-            private_grant: Default::default(),
+            private_grant: PrivateGrant::default(),
+            search_clock: std::time::Instant::now,
         })
     }
 
@@ -176,20 +177,22 @@ impl Api {
     }
 
     /// Returns a handle whose calls have a request's caller, account limit and access to private data.
-    pub(crate) fn granted(&self, grant: &Grant) -> Self {
+    #[must_use]
+    pub fn granted(&self, grant: &Grant) -> Self {
         Self {
             shared: Arc::clone(&self.shared),
             client: self.client,
             actor: grant.actor(),
             limit: grant.limit.clone(),
             private_grant: grant.private.clone(),
+            search_clock: self.search_clock,
         }
     }
 
     /// Checks a permission for a route that applies this handle's account limit. A narrow credential is refused unless the
     /// handle comes from [`Self::granted`].
     pub(crate) fn authorise(&self, allowed: Allowed, scope: Scope) -> Result<(), ApiError> {
-        if self.limit.is_some() { allowed.check_narrowed(scope) } else { allowed.check(scope) }
+        Ok(if self.limit.is_some() { allowed.check_narrowed(scope) } else { allowed.check(scope) }?)
     }
 
     /// Runs a short check if the request's credential is narrow.
@@ -205,14 +208,10 @@ impl Api {
         if self.limit.is_some() { Err(refusal(reason)) } else { Ok(()) }
     }
 
-    /// Replaces the search clock with one that advances by a millisecond each time it is read.
-    #[cfg(test)]
-    pub(crate) fn use_ticking_search_clock(&mut self) {
-        use std::cell::Cell;
-        // A search runs on one thread, so other tests cannot advance its clock.
-        thread_local!(static NOW: Cell<std::time::Instant> = Cell::new(std::time::Instant::now()));
-        Arc::get_mut(&mut self.shared).unwrap().search_clock =
-            || NOW.replace(NOW.get() + Duration::from_millis(1));
+    /// Returns a handle whose searches measure their time limit with `clock`, so that a test can decide where they stop.
+    #[must_use]
+    pub fn with_search_clock(self, clock: fn() -> std::time::Instant) -> Self {
+        Self { search_clock: clock, ..self }
     }
 
     pub(crate) fn node(&self) -> NodeStatus {
@@ -220,7 +219,7 @@ impl Api {
     }
 
     /// Waits until a height is committed here.
-    async fn reach(&self, height: Height) -> Result<(), ApiError> {
+    async fn wait_for_height(&self, height: Height) -> Result<(), ApiError> {
         let mut committed = self.view.committed.clone();
         if *committed.borrow_and_update() >= height {
             return Ok(());

@@ -46,7 +46,9 @@ impl Settled {
 }
 
 impl Api {
-    pub(crate) fn health(&self) -> Health {
+    /// Returns whether the chain is committing blocks, and the reason if it is not.
+    #[must_use]
+    pub fn health(&self) -> Health {
         let history = self.sources.history.as_ref();
         let index = IndexCondition {
             is_damaged: history.is_some_and(quorate_history::History::is_damaged),
@@ -72,21 +74,24 @@ impl Api {
 
     /// Returns the reason why the node is not ready to serve clients, or `None` if it is ready.
     pub(crate) fn not_ready(&self, wanted: Ready) -> Option<String> {
-        let (node, tip) = self.view.seated();
+        let (node, tip) = self.view.status_with_tip();
         let height = tip.height;
         let quorum = tip.validators.quorum().q();
-        let heard = node.validators.iter().filter(|heard| heard.present).count();
+        let voting = node.validators.iter().filter(|presence| presence.present).count();
         let behind = node.highest.0.saturating_sub(height.0);
         // The highest height needs f + 1 validators, which an observer may not be connected to.
-        let has_peer_with_blocks =
-            node.peers.iter().filter_map(|peer| peer.said.as_ref()).any(|said| said.height > Height::ZERO);
+        let has_peer_with_blocks = node
+            .peers
+            .iter()
+            .filter_map(|peer| peer.said.as_ref())
+            .any(|status| status.height > Height::ZERO);
         if let Some(halted) = node.halted.or_else(|| self.view.ledger_failure()) {
             Some(format!("the node has halted: {halted}"))
         } else if self.view.reader.journal_damage().set_aside_up_to.is_some() {
             Some(format!("the node is at height {height}, and is restoring later blocks after damage"))
         } else if height == Height::ZERO && (behind > 0 || has_peer_with_blocks) {
             Some("the node has no block, but a peer reports that the chain has some".to_owned())
-        } else if height == Height::ZERO && heard < quorum {
+        } else if height == Height::ZERO && voting < quorum {
             Some("the node has no block, and no quorum has confirmed that the chain has none".to_owned())
         } else if behind > wanted.max_behind {
             Some(format!("the node is at height {height}, which is {behind} blocks behind the chain"))
@@ -96,13 +101,13 @@ impl Api {
                 node.peers.len(),
                 wanted.min_peers
             ))
-        } else if wanted.quorum && heard < quorum {
-            Some(format!("only {heard} validators are voting, but a quorum needs {quorum}"))
+        } else if wanted.quorum && voting < quorum {
+            Some(format!("only {voting} validators are voting, but a quorum needs {quorum}"))
         } else if wanted.quorum
             && self.sources.diagnosis.as_ref().is_some_and(|diagnosis| diagnosis.borrow().is_split)
         {
             Some(format!(
-                "{heard} validators are voting, but no {quorum} of them are all connected to each other"
+                "{voting} validators are voting, but no {quorum} of them are all connected to each other"
             ))
         } else {
             None
@@ -113,7 +118,9 @@ impl Api {
         self.status_at(&self.view.reader.tip())
     }
 
-    pub(crate) fn status_at(&self, tip: &Tip) -> Status {
+    /// Returns the node's status, with the height and the hashes of `tip`.
+    #[must_use]
+    pub fn status_at(&self, tip: &Tip) -> Status {
         let node = self.node();
         Status {
             chain_id: self.view.reader.chain(),
@@ -142,7 +149,9 @@ impl Api {
         (*self.genesis).to_owned()
     }
 
-    pub(crate) fn net_info(&self) -> NetInfoView {
+    /// Returns the connected peers.
+    #[must_use]
+    pub fn net_info(&self) -> NetInfoView {
         let peers = self.node().peers.into_iter();
         let peer = |peer: crate::view::PeerInfo| PeerView {
             network: peer.network,
@@ -152,8 +161,10 @@ impl Api {
         NetInfoView { peers: peers.map(peer).collect(), trust: Trust::Node }
     }
 
-    pub(crate) fn links(&self) -> LinksView {
-        let (node, tip) = self.view.seated();
+    /// Returns the measurements of the connections to peers.
+    #[must_use]
+    pub fn links(&self) -> LinksView {
+        let (node, tip) = self.view.status_with_tip();
         let diagnosis = self.diagnosis();
         let mut view = LinksView::default();
         view.tolerated_failures = diagnosis.tolerated_failures(&node, &tip);
@@ -161,10 +172,14 @@ impl Api {
         view
     }
 
-    pub(crate) async fn consensus_state(self) -> Result<ConsensusView, ApiError> {
+    /// Returns the current view, the votes for uncommitted heights, and the recent view changes.
+    ///
+    /// # Errors
+    /// Fails if the node is busy or stopping.
+    pub async fn consensus_state(self) -> Result<ConsensusView, ApiError> {
         let in_flight = self.ask(|answer| Question::InFlight { answer }).await?;
-        let (node, tip) = self.view.seated();
-        let heard = tip.validators.indices().zip(&node.validators);
+        let (node, tip) = self.view.status_with_tip();
+        let validators = tip.validators.indices().zip(&node.validators);
         Ok(ConsensusView {
             height: tip.height.next(),
             epoch: node.epoch,
@@ -172,7 +187,7 @@ impl Api {
             primary: node.primary,
             voting: node.voting,
             quorum: u32::try_from(tip.validators.quorum().q()).unwrap_or(u32::MAX),
-            present: heard.filter(|(_, heard)| heard.present).map(|(index, _)| index).collect(),
+            present: validators.filter(|(_, presence)| presence.present).map(|(index, _)| index).collect(),
             in_flight,
             views: self.recent.views(),
             trust: Trust::Node,
@@ -183,7 +198,11 @@ impl Api {
         NumUnconfirmedView { total: self.view.status.borrow().mempool_transactions, trust: Trust::Node }
     }
 
-    pub(crate) async fn unconfirmed(self, call: UnconfirmedTxs) -> Result<UnconfirmedView, ApiError> {
+    /// Returns one page of the mempool, oldest transaction first.
+    ///
+    /// # Errors
+    /// Fails if the node is busy or stopping.
+    pub async fn unconfirmed(self, call: UnconfirmedTxs) -> Result<UnconfirmedView, ApiError> {
         let take = call.per_page.clamp(1, PER_PAGE_MAX) as usize;
         let skip = call.page.saturating_sub(1) as usize * take;
         let some = self.ask(|answer| Question::Waiting { skip, take, answer }).await?;
@@ -218,7 +237,7 @@ impl Api {
         // This is the consensus core's epoch, or an earlier one.
         let epoch = self.view.status.borrow().epoch;
         let in_flight = self.ask(|answer| Question::InFlight { answer }).await?;
-        self.reach(in_flight.iter().map(|one| one.height).max().unwrap_or_default()).await?;
+        self.wait_for_height(in_flight.iter().map(|one| one.height).max().unwrap_or_default()).await?;
         Ok(Settled(epoch))
     }
 
@@ -226,10 +245,18 @@ impl Api {
         let bytes = hex::decode(&call.evidence).map_err(|error| {
             ApiError::BadParameters(format!("the parameter evidence is not hexadecimal: {error}"))
         })?;
-        let judged = self.ask(|answer| Question::Evidence { bytes, answer }).await?;
-        judged.map_err(|why| {
+        let verified = self.ask(|answer| Question::Evidence { bytes, answer }).await?;
+        verified.map_err(|why| {
             ApiError::BadParameters(format!("the evidence of double signing was rejected: {why}"))
         })
+    }
+
+    /// Returns the stored evidence of double signing.
+    ///
+    /// # Errors
+    /// Fails if the node is busy or stopping.
+    pub async fn stored_evidence(&self) -> Result<Vec<EvidenceView>, ApiError> {
+        self.ask(|answer| Question::Convictions { answer }).await
     }
 
     /// Sends a query to the node and waits for the reply. Fails with `busy` if the queue is full.

@@ -10,9 +10,9 @@ use quorate_rpc_types::state::{After, StateCall};
 use quorate_types::Instruction;
 
 /// The ledger's latest state.
-struct Latest(Reader);
+struct LatestState(Reader);
 
-impl Source for Latest {
+impl Source for LatestState {
     type Error = HistoryError;
 
     fn state<C: StateCall>(&self, call: C) -> Result<Option<C::Value>, HistoryError> {
@@ -29,7 +29,7 @@ impl Source for Latest {
 
 impl Api {
     pub(crate) async fn proposals(self) -> Result<ProposalsView, ApiError> {
-        let state = Latest(self.view.reader.clone());
+        let state = LatestState(self.view.reader.clone());
         let chain = self.status().chain_id;
         self.indexed(move |query| {
             Governance::read(&state, chain)?.pending(|call| query.list_publishers(call), now())
@@ -39,7 +39,10 @@ impl Api {
 
     /// Returns the warnings about each proposal, from the chain's state and from this node's knowledge of the validators. A proposal
     /// that cannot be reviewed has an error of its own.
-    pub(crate) async fn proposal_warnings(
+    ///
+    /// # Errors
+    /// Fails if the chain's governance state cannot be read.
+    pub async fn proposal_warnings(
         &self,
         proposals: Vec<Instruction>,
     ) -> Result<Vec<Result<Vec<String>, ApiError>>, ApiError> {
@@ -47,7 +50,7 @@ impl Api {
         let absent = self.health().absent;
         let peers = self.net_info().peers;
         let read = move |reader: &Reader| {
-            let state = Latest(reader.clone());
+            let state = LatestState(reader.clone());
             let chain = Governance::read(&state, status.chain_id)?;
             let reports = || Ok(ValidatorReports::new(&chain.set, &status, &absent, &peers));
             let review = |proposal: &Instruction| {

@@ -10,14 +10,16 @@ type BoxedRead = Box<dyn FnOnce(&Reader) -> Result<Box<dyn Any + Send>, ApiError
 
 /// A ledger reader with a limit on concurrent blocking reads.
 #[derive(Clone, Debug)]
-pub(crate) struct Reads {
+pub struct Reads {
     reader: Reader,
-    turns: Arc<Semaphore>,
+    permits: Arc<Semaphore>,
 }
 
 impl Reads {
-    pub(crate) fn new(reader: Reader, reads_max: usize) -> Self {
-        Self { reader, turns: Arc::new(Semaphore::new(reads_max)) }
+    /// Creates a reader that runs up to `reads_max` reads at once.
+    #[must_use]
+    pub fn new(reader: Reader, reads_max: usize) -> Self {
+        Self { reader, permits: Arc::new(Semaphore::new(reads_max)) }
     }
 
     /// Runs a read on the current thread. Use it for reads of microseconds, where waking another thread would
@@ -28,7 +30,10 @@ impl Reads {
 
     /// Waits for a permit and runs `read` on a blocking thread. The permit is held until `read` returns, even
     /// if the caller is cancelled.
-    pub(crate) async fn run<T: Send + 'static>(
+    ///
+    /// # Errors
+    /// Fails if `read` fails or panics.
+    pub async fn run<T: Send + 'static>(
         &self,
         read: impl FnOnce(&Reader) -> Result<T, ApiError> + Send + 'static,
     ) -> Result<T, ApiError> {
@@ -38,13 +43,13 @@ impl Reads {
 
     /// Implements [`Self::run`] without its types, so that Tokio's task is compiled once and not for each read.
     async fn run_boxed(&self, read: BoxedRead) -> Result<Box<dyn Any + Send>, ApiError> {
-        let Ok(turn) = Arc::clone(&self.turns).acquire_owned().await else {
+        let Ok(permit) = Arc::clone(&self.permits).acquire_owned().await else {
             return Err(ApiError::Stopping);
         };
         let reader = self.reader.clone();
         let task = tokio::task::spawn_blocking(move || {
             let answer = read(&reader);
-            drop(turn);
+            drop(permit);
             answer
         });
         task.await.unwrap_or_else(|error| {

@@ -16,59 +16,66 @@ pub(crate) const BLOCKS_MAX: usize = 1_000;
 /// The number of recent seconds for which throughput and latency are kept.
 pub(crate) const SECONDS_MAX: usize = 60;
 /// The number of recent consensus views that are kept.
-pub(crate) const VIEWS_MAX: usize = 50;
+pub const VIEWS_MAX: usize = 50;
 /// The maximum number of blocks that are read before the task yields.
 const BLOCKS_AT_ONCE: usize = 64;
 /// The number of seconds over which the block rate is averaged.
-const LATELY: usize = 5;
+const RATE_SECONDS: usize = 5;
 
 /// The proposer of a block, and the validators that signed its commit certificate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Signers {
+pub struct BlockSigners {
     pub(crate) height: Height,
-    pub(crate) epoch: Epoch,
-    pub(crate) proposer: ValidatorIndex,
+    /// The block's epoch.
+    pub epoch: Epoch,
+    /// The validator that proposed the block.
+    pub proposer: ValidatorIndex,
     /// The signers as a bitmap by validator index. A validator set has at most 128 members.
-    pub(crate) seats: u128,
+    pub(crate) signers: u128,
 }
 
-impl Signers {
+impl BlockSigners {
     fn of(block: &CommittedBlock) -> Self {
         let header = &block.block.header;
         let bit = |index: ValidatorIndex| 1_u128.checked_shl(index.0.into()).unwrap_or(0);
-        let seats = block.certificate.signatures.iter().fold(0, |seats, one| seats | bit(one.validator));
-        Self { height: header.height, epoch: header.epoch, proposer: header.proposer, seats }
+        let signers =
+            block.certificate.signatures.iter().fold(0, |signers, one| signers | bit(one.validator));
+        Self { height: header.height, epoch: header.epoch, proposer: header.proposer, signers }
     }
 
-    pub(crate) fn has(self, index: ValidatorIndex) -> bool {
-        self.seats.checked_shr(index.0.into()).unwrap_or(0) & 1 == 1
+    /// Returns whether the validator signed the certificate.
+    #[must_use]
+    pub fn has(self, index: ValidatorIndex) -> bool {
+        self.signers.checked_shr(index.0.into()).unwrap_or(0) & 1 == 1
     }
 }
 
 /// The commit statistics of one second.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Second {
+pub struct SecondStats {
     /// The second, as Unix time.
     at: u64,
-    pub(crate) transactions: u64,
+    /// The number of committed transactions.
+    pub transactions: u64,
     blocks: u64,
     /// The sum over all blocks of the time from the block's timestamp to its commit on this node.
     latency_ms: u64,
 }
 
-impl Second {
+impl SecondStats {
     /// Returns the mean time from a block's timestamp to its commit on this node, or `None` if this second
     /// had no block.
-    pub(crate) fn latency_ms(self) -> Option<u64> {
+    #[must_use]
+    pub fn latency_ms(self) -> Option<u64> {
         self.latency_ms.checked_div(self.blocks)
     }
 }
 
 #[derive(Debug, Default)]
-struct Past {
+struct Samples {
     /// The signers of recent blocks, newest last.
-    blocks: VecDeque<Signers>,
-    seconds: VecDeque<Second>,
+    blocks: VecDeque<BlockSigners>,
+    seconds: VecDeque<SecondStats>,
     views: VecDeque<EnteredView>,
     /// One sample of time and height for each recent second with a commit. Blocks fetched while catching up
     /// count too.
@@ -77,29 +84,32 @@ struct Past {
 
 /// The statistics of recent blocks, throughput and consensus views.
 #[derive(Debug, Default)]
-pub(crate) struct Recent(Mutex<Past>);
+pub struct RecentActivity(Mutex<Samples>);
 
-impl Recent {
-    fn past(&self) -> MutexGuard<'_, Past> {
+impl RecentActivity {
+    fn samples(&self) -> MutexGuard<'_, Samples> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Returns the signers of up to `most` recent blocks of one epoch, newest first. Other epochs are
     /// excluded because their indices may refer to other validators.
-    pub(crate) fn blocks(&self, epoch: Epoch, most: usize) -> Vec<Signers> {
-        self.past().blocks.iter().rev().filter(|block| block.epoch == epoch).take(most).copied().collect()
+    #[must_use]
+    pub fn blocks(&self, epoch: Epoch, most: usize) -> Vec<BlockSigners> {
+        self.samples().blocks.iter().rev().filter(|block| block.epoch == epoch).take(most).copied().collect()
     }
 
-    /// The signers of the last blocks, whatever their epochs, newest first.
-    pub(crate) fn all_blocks(&self) -> Vec<Signers> {
-        self.past().blocks.iter().rev().copied().collect()
+    /// Returns the signers of the recent blocks of all epochs, newest first.
+    #[must_use]
+    pub fn all_blocks(&self) -> Vec<BlockSigners> {
+        self.samples().blocks.iter().rev().copied().collect()
     }
 
     /// Returns the statistics of the recent complete seconds before `now`, oldest first.
-    pub(crate) fn seconds(&self, now: TimestampMs) -> Vec<Second> {
-        let past = self.past();
+    #[must_use]
+    pub fn seconds(&self, now: TimestampMs) -> Vec<SecondStats> {
+        let samples = self.samples();
         let end = now.0 / 1_000;
-        let second = |at| past.seconds.iter().find(|second| second.at == at).copied();
+        let second = |at| samples.seconds.iter().find(|second| second.at == at).copied();
         let first = end.saturating_sub(SECONDS_MAX as u64);
         (first..end).map(|at| second(at).unwrap_or_default()).collect()
     }
@@ -107,34 +117,34 @@ impl Recent {
     /// Returns the recent commit rate in blocks per second.
     pub(crate) fn blocks_per_s(&self, tip: Height, now: TimestampMs) -> u64 {
         let ago = |(at, height): &(TimestampMs, Height)| (now.0.saturating_sub(at.0), *height);
-        let first = self.past().heights.iter().map(ago).find(|(ms, _)| *ms <= 1_000 * LATELY as u64);
+        let first = self.samples().heights.iter().map(ago).find(|(ms, _)| *ms <= 1_000 * RATE_SECONDS as u64);
         first.map_or(0, |(ms, height)| 1_000 * tip.0.saturating_sub(height.0) / ms.max(1_000))
     }
 
     fn note_height(&self, height: Height, now: TimestampMs) {
-        let heights = &mut self.past().heights;
+        let heights = &mut self.samples().heights;
         if heights.back().is_none_or(|(at, _)| at.0 / 1_000 != now.0 / 1_000) {
-            push(heights, (now, height), LATELY);
+            push(heights, (now, height), RATE_SECONDS);
         }
     }
 
     /// Returns the consensus views that the node has recently entered, newest first.
     pub(crate) fn views(&self) -> Vec<EnteredView> {
-        self.past().views.iter().rev().copied().collect()
+        self.samples().views.iter().rev().copied().collect()
     }
 
     /// Records a committed block. `seen` is the time of its commit on this node, or `None` for an old block
     /// that must not count towards throughput and latency.
     fn note_block(&self, block: &CommittedBlock, seen: Option<TimestampMs>) {
-        let mut past = self.past();
-        push(&mut past.blocks, Signers::of(block), BLOCKS_MAX);
+        let mut samples = self.samples();
+        push(&mut samples.blocks, BlockSigners::of(block), BLOCKS_MAX);
         let Some(seen) = seen else { return };
         let header = &block.block.header;
         let at = seen.0 / 1_000;
-        if past.seconds.back().is_none_or(|last| last.at < at) {
-            push(&mut past.seconds, Second { at, ..Second::default() }, SECONDS_MAX + 1);
+        if samples.seconds.back().is_none_or(|last| last.at < at) {
+            push(&mut samples.seconds, SecondStats { at, ..SecondStats::default() }, SECONDS_MAX + 1);
         }
-        if let Some(second) = past.seconds.back_mut() {
+        if let Some(second) = samples.seconds.back_mut() {
             second.transactions += u64::from(header.transaction_count);
             second.blocks += 1;
             second.latency_ms += seen.0.saturating_sub(header.timestamp_ms.0);
@@ -142,10 +152,10 @@ impl Recent {
     }
 
     fn note_view(&self, node: &NodeStatus) {
-        let mut past = self.past();
-        if past.views.back().is_none_or(|last| (last.epoch, last.view) != (node.epoch, node.view)) {
+        let mut samples = self.samples();
+        if samples.views.back().is_none_or(|last| (last.epoch, last.view) != (node.epoch, node.view)) {
             let NodeStatus { epoch, view, primary, .. } = *node;
-            push(&mut past.views, EnteredView { since_ms: now(), epoch, view, primary }, VIEWS_MAX);
+            push(&mut samples.views, EnteredView { since_ms: now(), epoch, view, primary }, VIEWS_MAX);
         }
     }
 }
@@ -215,7 +225,7 @@ mod tests {
 
     #[test]
     fn only_the_last_ones_are_kept() {
-        let recent = Recent::default();
+        let recent = RecentActivity::default();
         for view in 0..VIEWS_MAX as u64 + 5 {
             let node = NodeStatus { view: View(view), ..NodeStatus::default() };
             recent.note_view(&node);
@@ -224,8 +234,8 @@ mod tests {
         for height in 0..BLOCKS_MAX as u64 + 5 {
             let epoch = Epoch(0);
             let proposer = ValidatorIndex(0);
-            let signers = Signers { height: Height(height), epoch, proposer, seats: 1 };
-            push(&mut recent.past().blocks, signers, BLOCKS_MAX);
+            let signers = BlockSigners { height: Height(height), epoch, proposer, signers: 1 };
+            push(&mut recent.samples().blocks, signers, BLOCKS_MAX);
         }
         let blocks = recent.blocks(Epoch(0), usize::MAX);
         assert_eq!((blocks.len(), blocks[0].height), (BLOCKS_MAX, Height(BLOCKS_MAX as u64 + 4)));
@@ -235,9 +245,9 @@ mod tests {
 
     #[test]
     fn a_second_without_blocks_has_no_latency() {
-        let recent = Recent::default();
-        let second = Second { at: 99, transactions: 8, blocks: 2, latency_ms: 10 };
-        recent.past().seconds.push_back(second);
+        let recent = RecentActivity::default();
+        let second = SecondStats { at: 99, transactions: 8, blocks: 2, latency_ms: 10 };
+        recent.samples().seconds.push_back(second);
         let seconds = recent.seconds(TimestampMs(100_500));
         assert_eq!((seconds.len(), seconds[SECONDS_MAX - 1]), (SECONDS_MAX, second));
         assert_eq!((second.latency_ms(), seconds[0].latency_ms()), (Some(5), None));
@@ -245,8 +255,12 @@ mod tests {
 
     #[test]
     fn the_last_seat_has_its_bit() {
-        let signers =
-            Signers { height: Height(1), epoch: Epoch(0), proposer: ValidatorIndex(0), seats: 1 << 127 | 1 };
+        let signers = BlockSigners {
+            height: Height(1),
+            epoch: Epoch(0),
+            proposer: ValidatorIndex(0),
+            signers: 1 << 127 | 1,
+        };
         let signed = [0, 1, 127, 128, u16::MAX].map(|index| signers.has(ValidatorIndex(index)));
         assert_eq!(signed, [true, false, true, false, false]);
     }

@@ -35,10 +35,10 @@ pub(crate) fn find_form(
 }
 
 #[derive(Debug, Default)]
-pub(crate) struct HandedOver(Mutex<Kept>);
+pub(crate) struct RecentSubmissions(Mutex<Entries>);
 
 #[derive(Debug, Default)]
-struct Kept {
+struct Entries {
     transactions: HashMap<TransactionId, Transaction>,
     order: VecDeque<TransactionId>,
     bytes: usize,
@@ -49,7 +49,7 @@ fn footprint(transaction: &Transaction) -> usize {
     2 * transaction.bytes().len() + OVERHEAD_BYTES
 }
 
-impl HandedOver {
+impl RecentSubmissions {
     pub(crate) fn remember(&self, transaction: &Transaction) {
         if !can_be_cut(transaction) {
             return;
@@ -107,14 +107,14 @@ mod tests {
 
     #[test]
     fn so_many_are_remembered_and_those_that_nobody_can_cut_need_not_be() {
-        let handed_over = HandedOver::default();
+        let recent_submissions = RecentSubmissions::default();
         let fit = REMEMBERED_BYTES_MAX / footprint(&made(0, 2));
         for nonce in 0..=fit {
-            handed_over.remember(&made(nonce, 2));
+            recent_submissions.remember(&made(nonce, 2));
         }
-        assert_eq!(handed_over.get(made(0, 2).id()), None, "the oldest has gone");
-        assert_eq!(handed_over.get(made(1, 2).id()), Some(made(1, 2)));
-        handed_over.remember(&made(1, 1));
-        assert_eq!(handed_over.get(made(1, 1).id()), None);
+        assert_eq!(recent_submissions.get(made(0, 2).id()), None, "the oldest has gone");
+        assert_eq!(recent_submissions.get(made(1, 2).id()), Some(made(1, 2)));
+        recent_submissions.remember(&made(1, 1));
+        assert_eq!(recent_submissions.get(made(1, 1).id()), None);
     }
 }

@@ -10,15 +10,19 @@ use quorate_rpc_types::recovery::{RecoveryView, SeatRecovery};
 use quorate_types::state::{StateKey, StateValue};
 
 impl Api {
-    pub(crate) fn recovery(&self) -> Result<RecoveryView, ApiError> {
+    /// Returns the state of every validator's proactive recovery.
+    ///
+    /// # Errors
+    /// Fails if the ledger cannot be read.
+    pub fn recovery(&self) -> Result<RecoveryView, ApiError> {
         self.reads.now(|reader| self.read_recovery(reader))
     }
 
     fn read_recovery(&self, reader: &Reader) -> Result<RecoveryView, ApiError> {
-        let (node, tip) = self.view.seated();
+        let (node, tip) = self.view.status_with_tip();
         let time_ms = now();
-        let mut heard =
-            self.sources.recoveries.as_ref().map(|heard| heard.borrow().clone()).unwrap_or_default();
+        let mut reports =
+            self.sources.recoveries.as_ref().map(|reports| reports.borrow().clone()).unwrap_or_default();
         let mut seats = Vec::new();
         for (validator, seat) in tip.validators.seats() {
             let entry = match reader.get(&StateKey::Seat(seat.identity))? {
@@ -31,9 +35,12 @@ impl Api {
                 identity: seat.identity,
                 network: seat.network,
                 address: entry.as_ref().map(|entry| entry.address.to_string()),
-                present: node.validators.get(usize::from(validator.0)).is_some_and(|heard| heard.present),
-                keys_made_ms: entry.map(|entry| entry.changed_ms).max(self.began).unwrap_or_default(),
-                supervised: heard.seats.remove(&seat.identity),
+                present: node
+                    .validators
+                    .get(usize::from(validator.0))
+                    .is_some_and(|presence| presence.present),
+                keys_made_ms: entry.map(|entry| entry.changed_ms).max(self.genesis_time).unwrap_or_default(),
+                supervised: reports.seats.remove(&seat.identity),
             });
         }
         // R55: two compromises that are further apart than twice a key's lifetime never affect the same
@@ -42,11 +49,11 @@ impl Api {
         Ok(RecoveryView {
             time_ms,
             window_ms: time_ms.0.saturating_sub(oldest.0).saturating_mul(2),
-            bound_ms: heard.bound_ms,
+            bound_ms: reports.bound_ms,
             faulty: tip.validators.quorum().f() as u32,
             seats,
-            own: heard.own,
-            check: heard.check,
+            own: reports.own,
+            check: reports.check,
             trust: Trust::Node,
         })
     }

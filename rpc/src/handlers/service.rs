@@ -19,11 +19,11 @@ impl Api {
     pub(crate) async fn service_query(self, call: ServiceQuery) -> Result<ServiceQueryView, ApiError> {
         let must_be_current = call.challenge.is_some() && call.height == At::Latest;
         let settled = if must_be_current { Some(self.settle().await?) } else { None };
-        self.reach(call.min_height.max(call.height.height()).unwrap_or_default()).await?;
-        let turn = self.service_queries.turn().await?;
+        self.wait_for_height(call.min_height.max(call.height.height()).unwrap_or_default()).await?;
+        let permit = self.service_queries.permit().await?;
         let read = move |reader: &Reader| {
             // The turn lasts until the query ends, even if the client has disconnected.
-            let _turn = turn;
+            let _permit = permit;
             Ok((answer(reader, &call)?, call))
         };
         let (mut result, call) = self.reads.run(read).await?;

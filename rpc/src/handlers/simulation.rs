@@ -35,7 +35,7 @@ impl Default for Queue {
 }
 
 impl Queue {
-    pub(super) async fn turn(&self) -> Result<OwnedSemaphorePermit, ApiError> {
+    pub(super) async fn permit(&self) -> Result<OwnedSemaphorePermit, ApiError> {
         let _waiting = self.waiting.try_acquire().map_err(|_| Rejection::Busy)?;
         Arc::clone(&self.running).acquire_owned().await.map_err(|_| ApiError::Stopping)
     }
@@ -67,10 +67,11 @@ impl Api {
         self.check_size_for_chain(call.tx.len() / 2)?;
         let transaction = signed_or_unsigned(&hex_bytes("tx", &call.tx)?)?;
         self.check_limit(|viewer| check_simulation(viewer, transaction.body()))?;
-        let turn = if calls_contracts(&transaction) { Some(self.simulations.turn().await?) } else { None };
+        let permit =
+            if calls_contracts(&transaction) { Some(self.simulations.permit().await?) } else { None };
         let read = move |reader: &Reader| {
             // The turn lasts until the simulation ends, even if the client has disconnected.
-            let _turn = turn;
+            let _permit = permit;
             let state = reader.latest()?;
             let account = transaction.body().account;
             if state.account_entry(account).map_err(LedgerError::from)?.is_none() {
@@ -169,10 +170,10 @@ mod tests {
     #[test]
     fn one_simulation_runs_and_a_full_queue_is_busy() {
         let queue = Queue::default();
-        let running = queue.turn().now_or_never().unwrap().unwrap();
-        let mut waiting: Vec<_> = (0..SIMULATIONS_WAITING_MAX).map(|_| Box::pin(queue.turn())).collect();
-        assert!(waiting.iter_mut().all(|turn| turn.now_or_never().is_none()));
-        assert_eq!(queue.turn().now_or_never().unwrap().unwrap_err(), Rejection::Busy.into());
+        let running = queue.permit().now_or_never().unwrap().unwrap();
+        let mut waiting: Vec<_> = (0..SIMULATIONS_WAITING_MAX).map(|_| Box::pin(queue.permit())).collect();
+        assert!(waiting.iter_mut().all(|permit| permit.now_or_never().is_none()));
+        assert_eq!(queue.permit().now_or_never().unwrap().unwrap_err(), Rejection::Busy.into());
         drop(running);
         assert!(waiting.remove(0).now_or_never().unwrap().is_ok());
     }

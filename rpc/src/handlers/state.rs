@@ -5,9 +5,9 @@ use crate::errors::ApiError;
 use crate::narrow::rules::STATE_PROOF;
 use quorate_history::Query;
 use quorate_ledger::{LedgerError, Reader, StateAt};
-use quorate_rpc_types::At;
 use quorate_rpc_types::node::HealthStatus;
-use quorate_rpc_types::state::{After, DataMany, DataManyView, ReadOptions, StateAnswer, StateCall};
+use quorate_rpc_types::state::{Account, After, DataMany, DataManyView, ReadOptions, StateAnswer, StateCall};
+use quorate_rpc_types::{At, Call};
 use quorate_types::proof::Proof;
 use quorate_types::{Height, TimestampMs};
 
@@ -22,30 +22,42 @@ struct Read<T> {
 }
 
 impl Api {
-    /// Serves a call that reads a few state entries, on the current thread.
-    pub(crate) async fn state<C: StateCall<Value: Send> + Send + 'static>(
+    /// Reads an account.
+    ///
+    /// # Errors
+    /// Fails as [`Self::state`] does, or if the credential is limited to other accounts.
+    pub async fn account(&self, call: Account) -> Result<<Account as Call>::Answer, ApiError> {
+        self.check_limit(|viewer| viewer.require(call.address))?;
+        self.clone().state(call).await
+    }
+
+    /// Serves a call that reads a few state entries, on the current thread. It does not check the credential's account limit.
+    ///
+    /// # Errors
+    /// Fails if the entry does not exist, or if the node lacks the state at that height.
+    pub async fn state<C: StateCall<Value: Send> + Send + 'static>(
         self,
         call: C,
     ) -> Result<StateAnswer<C::Value>, ApiError> {
-        let options = self.when_reached(call.options()).await?;
+        let options = self.wait_for_min_height(call.options()).await?;
         let stale = self.staleness(options);
         match self.reads.now(|reader| answer(reader, &call, options)) {
             Err(ApiError::Pruned { .. }) if self.has_history() => self.past_state(call, options).await,
-            answer => marked(answer, stale),
+            answer => with_staleness(answer, stale),
         }
     }
 
     /// Serves a call that may read hundreds of state entries, on a blocking thread.
-    pub(crate) async fn much_state<C: StateCall<Value: Send> + Send + 'static>(
+    pub(crate) async fn large_state<C: StateCall<Value: Send> + Send + 'static>(
         self,
         call: C,
     ) -> Result<StateAnswer<C::Value>, ApiError> {
-        let options = self.when_reached(call.options()).await?;
+        let options = self.wait_for_min_height(call.options()).await?;
         let stale = self.staleness(options);
         let (answer, call) = self.reads.run(move |reader| Ok((answer(reader, &call, options), call))).await?;
         match answer {
             Err(ApiError::Pruned { .. }) if self.has_history() => self.past_state(call, options).await,
-            answer => marked(answer, stale),
+            answer => with_staleness(answer, stale),
         }
     }
 
@@ -77,22 +89,22 @@ impl Api {
     }
 
     /// Checks the options of a read, waits until the node has reached their `min_height`, and returns them.
-    async fn when_reached(&self, options: ReadOptions) -> Result<ReadOptions, ApiError> {
+    async fn wait_for_min_height(&self, options: ReadOptions) -> Result<ReadOptions, ApiError> {
         if options.prove {
             self.refuse_narrow(STATE_PROOF)?;
         }
         if let Some(height) = options.min_height {
-            self.reach(height).await?;
+            self.wait_for_height(height).await?;
         }
         Ok(options)
     }
 
     pub(crate) async fn data_many(self, call: DataMany) -> Result<StateAnswer<DataManyView>, ApiError> {
-        if call.keys.len() <= FEW_KEYS { self.state(call).await } else { self.much_state(call).await }
+        if call.keys.len() <= FEW_KEYS { self.state(call).await } else { self.large_state(call).await }
     }
 }
 
-fn marked<T>(
+fn with_staleness<T>(
     mut answer: Result<StateAnswer<T>, ApiError>,
     health: Option<HealthStatus>,
 ) -> Result<StateAnswer<T>, ApiError> {

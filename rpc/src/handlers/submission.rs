@@ -5,7 +5,7 @@ use super::Api;
 use super::recent_submissions::find_form;
 use super::state::answer;
 use super::transactions::{user_of_nonce, user_of_nonce_in};
-use crate::errors::{ApiError, Fate};
+use crate::errors::{ApiError, UncommittedStatus};
 use crate::narrow::steps::check_submission;
 use crate::view::Submission;
 use quorate_ledger::{LedgerError, Reader, TransactionRecord};
@@ -22,7 +22,7 @@ use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::oneshot;
 use tokio::time::{Instant, timeout_at};
 
-pub(crate) type Checked = oneshot::Receiver<Result<(), Rejection>>;
+pub(crate) type AdmissionReceiver = oneshot::Receiver<Result<(), Rejection>>;
 
 /// Decodes a transaction from its bytes.
 pub(crate) fn from_bytes(bytes: &[u8]) -> Result<Transaction, Rejection> {
@@ -80,23 +80,26 @@ impl Api {
     /// Submits a transaction without waiting for its admission check.
     fn broadcast_async(&self, transaction: Transaction) -> Result<SubmittedView, ApiError> {
         let id = transaction.id();
-        self.hand_over(transaction)?;
+        self.enqueue(transaction)?;
         Ok(SubmittedView { id })
     }
 
     /// Submits a transaction and waits for its admission check.
-    pub(crate) async fn broadcast_sync(&self, transaction: Transaction) -> Result<SubmittedView, ApiError> {
-        let checked = self.hand_over(transaction.clone())?;
-        self.verdict_by(&transaction, checked, Instant::now() + self.check_timeout).await?;
+    ///
+    /// # Errors
+    /// Fails if the transaction is rejected, or if the check takes too long.
+    pub async fn broadcast_sync(&self, transaction: Transaction) -> Result<SubmittedView, ApiError> {
+        let checked = self.enqueue(transaction.clone())?;
+        self.await_admission(&transaction, checked, Instant::now() + self.check_timeout).await?;
         Ok(SubmittedView { id: transaction.id() })
     }
 
     /// Waits until `deadline` for the result of an admission check. A transaction that is already in the
     /// chain fails with `already_committed`.
-    pub(crate) async fn verdict_by(
+    pub(crate) async fn await_admission(
         &self,
         transaction: &Transaction,
-        checked: Checked,
+        checked: AdmissionReceiver,
         deadline: Instant,
     ) -> Result<(), ApiError> {
         let Err(error) = self.checked(checked, deadline).await else { return Ok(()) };
@@ -123,7 +126,7 @@ impl Api {
             return Err(Rejection::Busy.into());
         };
         let before = *self.view.committed.borrow();
-        let checked = self.hand_over(transaction.clone())?;
+        let checked = self.enqueue(transaction.clone())?;
         match self.checked(checked, Instant::now() + self.check_timeout).await {
             Ok(()) | Err(ApiError::Rejected(Rejection::Duplicate)) => {
                 self.wait_for_commit(transaction, before).await
@@ -134,15 +137,15 @@ impl Api {
 
     /// Checks a transaction's size, and that the request's credential may submit it. Then builds the submission for the node,
     /// and the channel on which its admission result arrives.
-    fn submission(&self, transaction: Transaction) -> Result<(Submission, Checked), ApiError> {
+    fn submission(&self, transaction: Transaction) -> Result<(Submission, AdmissionReceiver), ApiError> {
         self.check_size_for_chain(transaction.bytes().len())?;
         self.check_limit(|viewer| check_submission(viewer, transaction.body()))?;
-        self.handed_over.remember(&transaction);
+        self.recent_submissions.remember(&transaction);
         let (answer, checked) = oneshot::channel();
         Ok((Submission { transaction, answer }, checked))
     }
 
-    fn hand_over(&self, transaction: Transaction) -> Result<Checked, ApiError> {
+    fn enqueue(&self, transaction: Transaction) -> Result<AdmissionReceiver, ApiError> {
         let (submission, checked) = self.submission(transaction)?;
         match self.view.submit.try_send(submission) {
             Ok(()) => Ok(checked),
@@ -152,11 +155,11 @@ impl Api {
     }
 
     /// Submits one transaction of a batch. If the node's queue is full, it waits until `deadline`.
-    pub(crate) async fn hand_over_by(
+    pub(crate) async fn enqueue_by(
         &self,
         transaction: Transaction,
         deadline: Instant,
-    ) -> Result<Checked, ApiError> {
+    ) -> Result<AdmissionReceiver, ApiError> {
         let (submission, checked) = self.submission(transaction)?;
         match timeout_at(deadline, self.view.submit.send(submission)).await {
             Ok(Ok(())) => Ok(checked),
@@ -165,7 +168,7 @@ impl Api {
         }
     }
 
-    async fn checked(&self, checked: Checked, deadline: Instant) -> Result<(), ApiError> {
+    async fn checked(&self, checked: AdmissionReceiver, deadline: Instant) -> Result<(), ApiError> {
         match timeout_at(deadline, checked).await {
             Ok(Ok(verdict)) => Ok(verdict.inspect_err(log_failure)?),
             Ok(Err(_)) => Err(ApiError::Stopping),
@@ -217,18 +220,18 @@ impl Api {
         transaction: Transaction,
         seen: Height,
     ) -> Result<CommittedView, ApiError> {
-        let mut awaited = Awaited { transaction: transaction.clone(), seen };
+        let mut awaited = AwaitedTransaction { transaction: transaction.clone(), seen };
         let deadline = Instant::now() + self.commit_wait();
         let mut committed = self.view.committed.clone();
         loop {
             committed.mark_unchanged();
-            if let Some(found) = self.look(&mut awaited).await? {
+            if let Some(found) = self.poll_commit(&mut awaited).await? {
                 return Ok(found);
             }
             match timeout_at(deadline, committed.changed()).await {
                 Ok(Ok(())) => {}
                 Ok(Err(_)) => return Err(ApiError::Stopping),
-                Err(_) => return self.too_late(transaction, awaited).await,
+                Err(_) => return self.commit_timeout_error(transaction, awaited).await,
             }
         }
     }
@@ -238,8 +241,8 @@ impl Api {
     /// # Errors
     /// Fails if the transaction has expired or its nonce is used. The status `never` tells a client to pay again, so it
     /// is given only if a transaction with another body is known to have used the nonce.
-    async fn look(&self, awaited: &mut Awaited) -> Result<Option<CommittedView>, ApiError> {
-        let Awaited { transaction, seen } = awaited;
+    async fn poll_commit(&self, awaited: &mut AwaitedTransaction) -> Result<Option<CommittedView>, ApiError> {
+        let AwaitedTransaction { transaction, seen } = awaited;
         let body = transaction.body();
         let (height, next) = self.committed_nonce(body.account)?;
         if next > Some(body.nonce) {
@@ -247,8 +250,8 @@ impl Api {
                 Some(found) if is_same_payment(&found.transaction, transaction) => {
                     return Ok(Some(CommittedView::new(found.height, found.index, &found.receipt)));
                 }
-                Some(found) if found.transaction.body() != body => self.never(body.account).await,
-                Some(_) | None => Fate::Unseen,
+                Some(found) if found.transaction.body() != body => self.never_committed(body.account).await,
+                Some(_) | None => UncommittedStatus::Unseen,
             };
             return Err(ApiError::CommitTimeout { id: transaction.id(), known });
         }
@@ -290,25 +293,25 @@ impl Api {
 
     /// Determines the status of a transaction that was not committed in time. It does so by submitting the
     /// transaction again, which has no effect if it is still pending.
-    async fn too_late(
+    async fn commit_timeout_error(
         &self,
         transaction: Transaction,
-        mut awaited: Awaited,
+        mut awaited: AwaitedTransaction,
     ) -> Result<CommittedView, ApiError> {
-        let again = match self.hand_over(transaction) {
+        let again = match self.enqueue(transaction) {
             Ok(checked) => self.checked(checked, Instant::now() + self.check_timeout).await,
             Err(error) => Err(error),
         };
         let known = match again {
-            Ok(()) | Err(ApiError::Rejected(Rejection::Duplicate)) => Fate::Pending,
+            Ok(()) | Err(ApiError::Rejected(Rejection::Duplicate)) => UncommittedStatus::Pending,
             // The transaction may have been committed just now.
             Err(ApiError::Rejected(Rejection::WrongNonce { .. } | Rejection::Expired { .. })) => {
-                match self.look(&mut awaited).await? {
+                match self.poll_commit(&mut awaited).await? {
                     Some(found) => return Ok(found),
-                    None => Fate::Unseen,
+                    None => UncommittedStatus::Unseen,
                 }
             }
-            Err(_) => Fate::Unseen,
+            Err(_) => UncommittedStatus::Unseen,
         };
         Err(ApiError::CommitTimeout { id: awaited.transaction.id(), known })
     }
@@ -321,7 +324,7 @@ fn unless_damaged<T>(read: Result<Option<T>, LedgerError>) -> Result<Option<T>, 
 }
 
 /// A transaction whose commit is awaited, and the latest height at which it appeared to be pending.
-struct Awaited {
+struct AwaitedTransaction {
     transaction: Transaction,
     seen: Height,
 }
@@ -329,14 +332,14 @@ struct Awaited {
 impl Api {
     /// Builds the status of a transaction whose nonce another one has used, with a proof of the sender's
     /// account unless the credential is narrow.
-    async fn never(&self, account: AccountId) -> Fate {
+    async fn never_committed(&self, account: AccountId) -> UncommittedStatus {
         if self.limit.is_some() {
-            return Fate::Never(None);
+            return UncommittedStatus::Never(None);
         }
         let call = Account::new(account).proven();
         let options = call.options();
         let read = self.reads.run(move |reader| answer(reader, &call, options)).await;
-        Fate::Never(read.ok().and_then(|account| account.proof))
+        UncommittedStatus::Never(read.ok().and_then(|account| account.proof))
     }
 }
 
@@ -362,7 +365,11 @@ mod tests {
     }
 
     /// Returns the height at which a waiting client finds its transaction, or the status that it is told.
-    async fn outcome(chain: &TestChain, transaction: &Transaction, seen: u64) -> Result<Height, Fate> {
+    async fn outcome(
+        chain: &TestChain,
+        transaction: &Transaction,
+        seen: u64,
+    ) -> Result<Height, UncommittedStatus> {
         match chain.api.wait_for_commit(transaction.clone(), Height(seen)).await {
             Ok(found) => Ok(found.height),
             Err(ApiError::CommitTimeout { known, .. }) => Err(known),
@@ -376,7 +383,7 @@ mod tests {
         assert_eq!(outcome(&chain, &transaction, 1).await, Ok(Height(1)), "the mempool was a block behind");
         chain.evict_recent_blocks();
         assert_eq!(outcome(&chain, &transaction, 0).await, Ok(Height(1)));
-        assert_eq!(outcome(&chain, &transaction, 1).await, Err(Fate::Unseen));
+        assert_eq!(outcome(&chain, &transaction, 1).await, Err(UncommittedStatus::Unseen));
     }
 
     #[tokio::test]
@@ -399,8 +406,12 @@ mod tests {
         assert_eq!(outcome(&chain, &with_surplus_signature, 0).await, Ok(Height(2)));
         assert_eq!(outcome(&chain, &signed(marked, &[(sender, 1)]), 0).await, Ok(Height(1)));
         let signed_again = signed(&plain, &[(sender, 1)]);
-        assert_eq!(outcome(&chain, &signed_again, 0).await, Err(Fate::Unseen), "it may be the same payment");
+        assert_eq!(
+            outcome(&chain, &signed_again, 0).await,
+            Err(UncommittedStatus::Unseen),
+            "it may be the same payment"
+        );
         let other = signed(&TransactionBody { valid_until: Height(1_000), ..plain }, &[(sender, 0)]);
-        assert!(matches!(outcome(&chain, &other, 0).await, Err(Fate::Never(Some(_)))));
+        assert!(matches!(outcome(&chain, &other, 0).await, Err(UncommittedStatus::Never(Some(_)))));
     }
 }

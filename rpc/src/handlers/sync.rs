@@ -13,7 +13,9 @@ pub(crate) fn pruned_below(reader: &Reader) -> Option<Height> {
 }
 
 impl Api {
-    pub(crate) fn sync(&self) -> SyncView {
+    /// Returns the blocks and state snapshots that the node stores, and its sync progress.
+    #[must_use]
+    pub fn sync(&self) -> SyncView {
         let status = self.view.reader.shelf().status();
         let node = self.node();
         let height = self.height();

@@ -10,7 +10,7 @@ use quorate_rpc_types::traces::{TraceTx, TraceView};
 impl Api {
     pub(crate) async fn contract_read(self, call: ContractRead) -> Result<ContractReadView, ApiError> {
         if let Some(height) = call.min_height {
-            self.reach(height).await?;
+            self.wait_for_height(height).await?;
         }
         let absent = || ApiError::NotIndexed("this server does not run contracts. Use a node".to_owned());
         self.sources.traces.as_ref().ok_or_else(absent)?.read(self.client, call).await

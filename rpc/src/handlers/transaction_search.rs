@@ -5,7 +5,7 @@ use super::blocks::find_block;
 use crate::errors::ApiError;
 use crate::narrow::Viewer;
 use crate::narrow::excerpts::{check_query, matching};
-use crate::rights::AccountLimit;
+use quorate_access::AccountLimit;
 use quorate_history::Query;
 use quorate_ledger::{CommittedBlock, Reader};
 use quorate_rpc_types::At;
@@ -24,7 +24,7 @@ use std::time::{Duration, Instant};
 /// continue from.
 pub const SEARCH_TIME_MAX: Duration = Duration::from_millis(500);
 /// The shorter time limit of a transaction search that an explorer page waits for.
-pub(crate) const PAGE_TIME_MAX: Duration = Duration::from_millis(10);
+pub const PAGE_TIME_MAX: Duration = Duration::from_millis(10);
 /// A page of transactions ends early once their encoded instructions and events exceed this size. One
 /// contract call can log 2 MiB.
 pub(crate) const PAGE_BYTES_MAX: usize = 4 * 1024 * 1024;
@@ -47,7 +47,7 @@ impl Page {
     }
 
     /// Counts one search result, and returns whether it belongs on the page.
-    const fn wants(&mut self) -> bool {
+    const fn admits_result(&mut self) -> bool {
         if self.skip > 0 {
             self.skip -= 1;
             return false;
@@ -62,7 +62,7 @@ impl Page {
 }
 
 /// An iterator over transaction positions from newest to oldest, either of one account or of the whole chain.
-struct Places<'a> {
+struct Positions<'a> {
     query: &'a Query<'a>,
     filter: &'a Filter,
     /// The position that was examined last.
@@ -74,7 +74,7 @@ struct Places<'a> {
     block: Option<Arc<CommittedBlock>>,
 }
 
-impl<'a> Places<'a> {
+impl<'a> Positions<'a> {
     fn new(
         query: &'a Query<'a>,
         filter: &'a Filter,
@@ -150,7 +150,7 @@ impl<'a> Places<'a> {
     }
 
     /// Returns the cursor from which the search can continue, or `None` if it is complete.
-    fn rest(&self) -> Option<Cursor> {
+    fn next_cursor(&self) -> Option<Cursor> {
         (self.at.height >= self.first()).then_some(self.at)
     }
 }
@@ -193,54 +193,53 @@ impl Api {
     }
 
     /// Searches transactions for at most `time`, and returns the results found by then.
-    pub(crate) async fn search_within(
-        self,
-        call: TxSearch,
-        time: Duration,
-    ) -> Result<FoundTransactions, ApiError> {
+    ///
+    /// # Errors
+    /// Fails if the query is invalid, or if the node lacks the blocks or the index.
+    pub async fn search_within(self, call: TxSearch, time: Duration) -> Result<FoundTransactions, ApiError> {
         let filter: Filter = call.query.parse()?;
         self.check_limit(|viewer| check_query(viewer, &filter))?;
         let limit = self.limit.clone();
-        let read = move |mut places: Places<'_>| {
+        let read = move |mut positions: Positions<'_>| {
             let mut page = Page::new(call.page, call.per_page);
             let mut transactions = Vec::new();
             let mut bytes = 0;
             while !page.is_full()
                 && bytes <= PAGE_BYTES_MAX
-                && let Some((block, index)) = places.next()?
+                && let Some((block, index)) = positions.next()?
             {
                 if let Some(answer) =
-                    find_match(places.query.reader(), limit.as_deref(), places.filter, &block, index)?
-                    && page.wants()
+                    find_match(positions.query.reader(), limit.as_deref(), positions.filter, &block, index)?
+                    && page.admits_result()
                 {
                     bytes += page_bytes(&answer);
                     transactions.push(answer);
                 }
             }
-            Ok(FoundTransactions { transactions, next: places.rest(), trust: Trust::Node })
+            Ok(FoundTransactions { transactions, next: positions.next_cursor(), trust: Trust::Node })
         };
         self.search(filter, call.before, time, read).await
     }
 
     pub(crate) async fn block_search(self, call: BlockSearch) -> Result<FoundBlocks, ApiError> {
         let filter: Filter = call.query.parse()?;
-        let read = move |mut places: Places<'_>| {
+        let read = move |mut positions: Positions<'_>| {
             let mut page = Page::new(call.page, call.per_page);
             let mut blocks = Vec::new();
             while !page.is_full()
-                && let Some((block, index)) = places.next()?
+                && let Some((block, index)) = positions.next()?
             {
                 let Some((transaction, receipt)) = one(&block, index) else { continue };
-                if places.filter.matches(transaction, receipt) {
+                if positions.filter.matches(transaction, receipt) {
                     // Skip the block's other transactions.
-                    places.at.index = Some(0);
-                    places.found.retain(|(height, _)| *height < places.at.height);
-                    if page.wants() {
+                    positions.at.index = Some(0);
+                    positions.found.retain(|(height, _)| *height < positions.at.height);
+                    if page.admits_result() {
                         blocks.push(HeaderView::from(&block.certified()));
                     }
                 }
             }
-            Ok(FoundBlocks { blocks, next: places.rest(), trust: Trust::Node })
+            Ok(FoundBlocks { blocks, next: positions.next_cursor(), trust: Trust::Node })
         };
         self.search(filter, call.before, SEARCH_TIME_MAX, read).await
     }
@@ -251,11 +250,11 @@ impl Api {
         filter: Filter,
         before: Option<Cursor>,
         time: Duration,
-        read: impl FnOnce(Places<'_>) -> Result<T, ApiError> + Send + 'static,
+        read: impl FnOnce(Positions<'_>) -> Result<T, ApiError> + Send + 'static,
     ) -> Result<T, ApiError> {
         let clock = self.search_clock;
         let wait = self.has_history() && !filter.accounts.is_empty();
-        let run = move |query: &Query<'_>| Ok(read(Places::new(query, &filter, before, time, clock)));
+        let run = move |query: &Query<'_>| Ok(read(Positions::new(query, &filter, before, time, clock)));
         self.indexed_at(self.view.reader.tip().height, wait, run).await?
     }
 }
@@ -268,7 +267,9 @@ mod tests {
     #[tokio::test]
     async fn a_search_stops_at_the_time_limit_and_resumes_from_its_cursor() {
         let mut chain = TestChain::new();
-        chain.api.use_ticking_search_clock();
+        // A search runs on one thread, so other tests cannot advance its clock.
+        thread_local!(static NOW: std::cell::Cell<Instant> = std::cell::Cell::new(Instant::now()));
+        chain.api = chain.api.clone().with_search_clock(|| NOW.replace(NOW.get() + Duration::from_millis(1)));
         // Each transaction takes one millisecond, and the last tick only detects the deadline.
         let examined = usize::try_from(SEARCH_TIME_MAX.as_millis()).unwrap() - 1;
         chain.commit(examined + 10);

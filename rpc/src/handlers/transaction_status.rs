@@ -33,13 +33,17 @@ use tokio::time::{Instant, sleep_until};
 const MAY_COMMIT: &str = "Another node may have it, so do not make the payment with a new transaction yet.";
 
 impl Api {
-    pub(crate) async fn tx_status(self, call: TxStatus) -> Result<TxStatusView, ApiError> {
+    /// Returns the status of a transaction.
+    ///
+    /// # Errors
+    /// Fails if the node is busy or stopping.
+    pub async fn tx_status(self, call: TxStatus) -> Result<TxStatusView, ApiError> {
         let TxStatus { id, prove } = call;
         if let Ok(Some(status)) = self.status_in_ledger(id, prove).await {
             return Ok(status);
         }
         let known = self.ask_mempool(|mempool| mempool.find(id)).await?.flatten();
-        if let Some(transaction) = known.or_else(|| self.handed_over.get(id)) {
+        if let Some(transaction) = known.or_else(|| self.recent_submissions.get(id)) {
             return self.status_of(transaction, prove).await;
         }
         // The transaction may have moved from the mempool to the ledger between the two lookups.
@@ -62,7 +66,7 @@ impl Api {
 
     pub(crate) async fn payment_status(self, call: PaymentStatus) -> Result<TxStatusView, ApiError> {
         let PaymentStatus { address, idempotency_key: key, min_height, prove } = call;
-        self.reach(min_height.unwrap_or_default()).await?;
+        self.wait_for_height(min_height.unwrap_or_default()).await?;
         // A transaction moves from the mempool to the ledger, so reading them in this order cannot miss it.
         let queue = self.queue_of(address).await?;
         let pending = queue.transactions.iter().find(|one| has_key(one.body(), address, &key)).cloned();

@@ -8,9 +8,26 @@ use quorate_ledger::{CommittedBlock, LedgerError, Reader, TransactionRecord};
 use quorate_rpc_types::At;
 use quorate_rpc_types::block::{BlockAnswer, SentTx, TransactionAnswer, Tx};
 use quorate_rpc_types::status::{TxState, TxStatus};
-use quorate_types::{Height, Transaction, TransactionBody, TransactionId};
+use quorate_types::{Height, TimestampMs, Transaction, TransactionBody, TransactionId};
 
 impl Api {
+    /// Returns the committed transaction with this id or Ethereum hash, and its block's timestamp if the node still has that.
+    ///
+    /// # Errors
+    /// Fails if the node has no such transaction.
+    pub async fn committed_transaction(
+        &self,
+        id: TransactionId,
+    ) -> Result<(TransactionRecord, Option<TimestampMs>), ApiError> {
+        let read = move |reader: &Reader| {
+            let missing = || not_found(reader, format!("committed transaction {id}"));
+            let record = by_id_or_hash(reader, id)?.ok_or_else(missing)?;
+            let time = reader.header(record.height)?.map(|header| header.timestamp_ms);
+            Ok((record, time))
+        };
+        self.reads.run(read).await
+    }
+
     pub(crate) async fn transaction(self, call: Tx) -> Result<BlockAnswer<TransactionAnswer>, ApiError> {
         if let Some(answer) = self.find_committed(call.id, call.prove).await? {
             return Ok(answer);
@@ -32,9 +49,9 @@ impl Api {
         prove: bool,
     ) -> Result<Option<BlockAnswer<TransactionAnswer>>, ApiError> {
         // A proof covers one exact id, so a form with other signatures cannot be substituted.
-        let handed_over = self.handed_over.get(id).filter(|_| !prove);
+        let recent_submissions = self.recent_submissions.get(id).filter(|_| !prove);
         let read = move |reader: &Reader| {
-            let found = match (by_id_or_hash(reader, id)?, &handed_over) {
+            let found = match (by_id_or_hash(reader, id)?, &recent_submissions) {
                 (None, Some(transaction)) => find_form(reader, transaction)?,
                 (found, _) => found,
             };

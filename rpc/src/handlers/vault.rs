@@ -2,10 +2,10 @@
 //! it looks at anything else, and returns no record before the audit log has its entry.
 
 use super::Api;
-use crate::audit::Event;
 use crate::errors::{ApiError, ErrorKind};
-use crate::private_access::PrivateRight;
 use crate::vault_access::VaultAccess;
+use quorate_access::PrivateRight;
+use quorate_access::audit::Event;
 use quorate_rpc_types::private::{
     Fields, PrivateErase, PrivateEraseView, PrivateExport, PrivateExportView, PrivateGet, PrivateImport,
     PrivateImportView, PrivateList, PrivateListView, PrivatePut, PrivatePutView, PrivateRecord,
@@ -50,13 +50,13 @@ impl Api {
     }
 
     /// Waits until a height is committed here, if one is given.
-    pub(crate) async fn reach_optional(&self, height: Option<Height>) -> Result<(), ApiError> {
-        self.reach(height.unwrap_or_default()).await
+    pub(crate) async fn wait_for_optional_height(&self, height: Option<Height>) -> Result<(), ApiError> {
+        self.wait_for_height(height.unwrap_or_default()).await
     }
 
     pub(crate) async fn private_put(self, call: PrivatePut) -> Result<PrivatePutView, ApiError> {
         let vault = self.vault_for(PrivateRight::Write, call.collection)?;
-        self.reach_optional(call.min_height).await?;
+        self.wait_for_optional_height(call.min_height).await?;
         let collection = call.collection;
         let view = vault.put(call).await?;
         // Without the step in the response, the record cannot be committed.
@@ -66,7 +66,7 @@ impl Api {
 
     pub(crate) async fn private_get(self, call: PrivateGet) -> Result<PrivateRecord, ApiError> {
         let vault = self.vault_for(PrivateRight::Read, call.collection)?;
-        self.reach_optional(call.min_height).await?;
+        self.wait_for_optional_height(call.min_height).await?;
         let collection = call.collection;
         let (mut record, contents) = vault.get_contents(call).await?;
         let read = contents.is_some().then_some(record.commitment);
@@ -77,7 +77,7 @@ impl Api {
 
     pub(crate) async fn private_list(self, call: PrivateList) -> Result<PrivateListView, ApiError> {
         let vault = self.vault_for(PrivateRight::Read, call.collection)?;
-        self.reach_optional(call.min_height).await?;
+        self.wait_for_optional_height(call.min_height).await?;
         let name = if call.matching.is_some() { "private_search" } else { "private_list" };
         let collection = call.collection;
         let view = vault.list(call).await?;
@@ -89,7 +89,7 @@ impl Api {
 
     pub(crate) async fn private_erase(self, call: PrivateErase) -> Result<PrivateEraseView, ApiError> {
         let vault = self.vault_for(PrivateRight::Erase, call.collection)?;
-        self.reach_optional(call.min_height).await?;
+        self.wait_for_optional_height(call.min_height).await?;
         let event = used("private_erase", call.collection, [call.commitment]);
         self.audit(event.with("own_copy", call.own_copy)).await?;
         vault.erase(call).await

@@ -153,7 +153,7 @@ pub(crate) fn matching(
     let visible = if excerpt.steps[..] == body.instructions[..] {
         transaction.clone()
     } else {
-        stand_in(body, &excerpt.steps).ok_or(ApiError::Internal)?
+        transaction_with_steps(body, &excerpt.steps).ok_or(ApiError::Internal)?
     };
     if !filter.matches_excerpt(&visible, &Receipt { events, ..*receipt }, Some(&excerpt.movements)) {
         return Ok(None);
@@ -164,7 +164,7 @@ pub(crate) fn matching(
 }
 
 /// Builds an unsigned transaction with only these steps, against which a query can be matched.
-fn stand_in(body: &TransactionBody, steps: &[Step]) -> Option<Transaction> {
+fn transaction_with_steps(body: &TransactionBody, steps: &[Step]) -> Option<Transaction> {
     // A transaction needs a step.
     let steps = if steps.is_empty() { vec![unique_marker(0)] } else { steps.to_vec() };
     let body = TransactionBody { sponsor: None, instructions: List::new(steps).ok()?, ..*body };
@@ -196,7 +196,7 @@ pub(crate) fn cut_row(viewer: &Viewer<'_>, row: &mut TransactionRow) {
 mod tests {
     use super::*;
     use crate::narrow::viewer::tests::State;
-    use crate::rights::AccountLimit;
+    use quorate_access::AccountLimit;
     use quorate_rpc_types::block::Outcome;
     use quorate_rpc_types::idempotency::IdempotencyKey;
     use quorate_types::codec::Bytes;
@@ -277,7 +277,8 @@ mod tests {
             logs: List::default(),
             balances,
         };
-        let mut transaction = TransactionView::from(&stand_in(&body, &body.instructions).unwrap());
+        let mut transaction =
+            TransactionView::from(&transaction_with_steps(&body, &body.instructions).unwrap());
         let mut receipt = ReceiptView {
             status: Outcome::Success,
             error: None,
@@ -295,7 +296,7 @@ mod tests {
         expected.extend((holder != wallet.account()).then_some((Some(wallet.account()), None)));
         assert_eq!((transaction.instructions, seen), (vec![], expected));
 
-        let visible = stand_in(&body, &[]).unwrap();
+        let visible = transaction_with_steps(&body, &[]).unwrap();
         let events = List::new(receipt.events).unwrap();
         let excerpt = Receipt { transaction: visible.id(), status: ReceiptStatus::Success, events };
         let matches = |query: &str| {

@@ -1,20 +1,22 @@
 //! Decides which movements, actions and logs a narrow credential sees. Receipts, events, lists and searches all ask here.
 
 use super::viewer::Viewer;
-use crate::rights::AccountLimit;
+use quorate_access::AccountLimit;
 use quorate_rpc_types::movements::{Action, Movement};
 use quorate_types::contracts::Log;
 use quorate_types::state::{StateError, StateReader};
 use quorate_types::{AccountId, Address, Word};
 
-impl AccountLimit {
-    /// Returns for each log of a call whether a credential with this limit may see it.
-    ///
-    /// # Errors
-    /// Fails if the state cannot be read.
-    pub fn sees_logs(&self, state: &dyn StateReader, logs: &[Log]) -> Result<Vec<bool>, StateError> {
-        Viewer::read(self, state, |viewer| viewer.sees_logs(logs))
-    }
+/// Returns for each log of a call whether a credential with this limit may see it.
+///
+/// # Errors
+/// Fails if the state cannot be read.
+pub fn visible_logs(
+    limit: &AccountLimit,
+    state: &dyn StateReader,
+    logs: &[Log],
+) -> Result<Vec<bool>, StateError> {
+    Viewer::read(limit, state, |viewer| viewer.sees_logs(logs))
 }
 
 impl Viewer<'_> {

@@ -1,6 +1,6 @@
 //! Narrow rights, which limit a credential to some accounts or to one organisation.
 //!
-//! Everything is refused by default. [`Allowed::check`](crate::permission::Allowed::check) fails for a narrow credential, so a
+//! Everything is refused by default. [`Allowed::check`](quorate_access::Allowed::check) fails for a narrow credential, so a
 //! route serves one only if it calls `Api::authorise` instead. Each line of the table of calls names its [`Narrow`] rule.
 //!
 //! | File | Contents |
@@ -19,5 +19,6 @@ pub(crate) mod rules;
 pub(crate) mod steps;
 mod viewer;
 
+pub use lines::visible_logs;
 pub(crate) use rules::Narrow;
 pub(crate) use viewer::{Viewer, refusal};

@@ -3,7 +3,7 @@
 use super::excerpts::{cut, may_see_proof};
 use super::viewer::{Viewer, refusal};
 use crate::errors::ApiError;
-use crate::rights::AccountLimit;
+use quorate_access::AccountLimit;
 use quorate_rpc_types::Call;
 use quorate_rpc_types::block::{BlockAnswer, SentTx, TransactionAnswer, Tx};
 use quorate_rpc_types::contracts::{AnyAddress, EthereumAddress};

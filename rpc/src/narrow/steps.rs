@@ -93,7 +93,7 @@ fn subject(instruction: &Instruction) -> Result<Option<AccountId>, ApiError> {
 mod tests {
     use super::*;
     use crate::narrow::viewer::tests::State;
-    use crate::rights::AccountLimit;
+    use quorate_access::AccountLimit;
     use quorate_types::codec::{Bytes, List};
     use quorate_types::state::{Account, Roles, StateKey, StateValue};
     use quorate_types::{Amount, AssetId, ChainId, Nonce, OrganisationId, Step};

@@ -1,55 +1,14 @@
 //! Decides which accounts a narrow credential covers. The latest state decides, also for requests about the past.
 
 use crate::errors::ApiError;
-use crate::rights::AccountLimit;
+use quorate_access::AccountLimit;
 use quorate_ledger::LedgerError;
 use quorate_rpc_types::address::visible;
 use quorate_rpc_types::movements::Movement;
 use quorate_rpc_types::system_state::PartyView;
-use quorate_types::state::{Account, StateError, StateKey, StateReader};
-use quorate_types::state::{ContractReader, has_consented};
-use quorate_types::{AccountId, AssetId, Nonce, OrganisationId};
+use quorate_types::state::{ContractReader, StateError, StateKey, StateReader};
+use quorate_types::{AccountId, AssetId};
 use std::cell::Cell;
-
-impl AccountLimit {
-    /// Returns whether a credential with this limit may read an account.
-    ///
-    /// An organisation covers only the accounts that have consented to it, because an admin can register any unused address.
-    ///
-    /// # Errors
-    /// Fails if the state cannot be read.
-    pub fn covers(&self, state: &dyn StateReader, id: AccountId) -> Result<bool, StateError> {
-        match self {
-            Self::Accounts(accounts) => Ok(accounts.contains(&id)),
-            Self::Organisation(organisation) => match member(state, id, *organisation)? {
-                Some(account) => has_consented(state, id, &account),
-                None => Ok(false),
-            },
-        }
-    }
-
-    /// Returns whether a credential with this limit may submit an account's transactions and read its nonce. Unlike
-    /// [`Self::covers`], this includes an organisation's unused accounts, whose first transaction gives the consent.
-    ///
-    /// # Errors
-    /// Fails if the state cannot be read.
-    pub fn covers_sender(&self, state: &dyn StateReader, id: AccountId) -> Result<bool, StateError> {
-        if let Self::Organisation(organisation) = self
-            && member(state, id, *organisation)?.is_some_and(|account| account.nonce == Nonce::ZERO)
-        {
-            return Ok(true);
-        }
-        self.covers(state, id)
-    }
-}
-
-fn member(
-    state: &dyn StateReader,
-    id: AccountId,
-    organisation: OrganisationId,
-) -> Result<Option<Account>, StateError> {
-    Ok(state.account_entry(id)?.filter(|account| account.organisation == Some(organisation)))
-}
 
 /// Builds the error `forbidden` for a narrow credential. `consequence` completes a sentence after "so".
 pub(crate) fn refusal(consequence: &str) -> ApiError {
@@ -150,7 +109,8 @@ impl<'a> Viewer<'a> {
 #[cfg(test)]
 pub(super) mod tests {
     use super::*;
-    use quorate_types::state::{Roles, StateValue};
+    use quorate_types::state::{Account, Roles, StateValue};
+    use quorate_types::{Nonce, OrganisationId};
     use std::collections::BTreeMap;
 
     /// A state in memory. Reading the account with the id of all zeros fails.

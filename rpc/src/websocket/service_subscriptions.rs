@@ -1,11 +1,11 @@
 //! The subscriptions of a [`JsonRpcService`], which follow Ethereum's conventions.
 
-use super::{Begin, Session};
+use super::{Session, StartSignal};
 use crate::errors::ApiError;
 use crate::json_rpc_transport::{Reply, Request};
-use crate::permission::Scope;
 use crate::service::{JsonRpcService, ServiceResult};
 use futures::StreamExt;
+use quorate_access::Scope;
 use serde_json::value::to_raw_value;
 use std::sync::Arc;
 use tokio::sync::oneshot;
@@ -19,7 +19,7 @@ impl Session {
         &mut self,
         service: &dyn JsonRpcService,
         request: &Request<'_>,
-        begin: &mut Vec<Begin>,
+        begin: &mut Vec<StartSignal>,
     ) -> Option<Option<Reply>> {
         let started = std::time::Instant::now();
         let result = match request.method.strip_prefix(service.namespace())? {
@@ -28,7 +28,7 @@ impl Session {
             _ => return None,
         };
         let error_code = result.as_ref().err().map(|error| error.code());
-        self.door.json_rpc.record(service.method_name(&request.method), started, error_code);
+        self.endpoint.json_rpc.record(service.method_name(&request.method), started, error_code);
         Some(request.reply_with(result))
     }
 
@@ -36,15 +36,15 @@ impl Session {
         &mut self,
         service: &dyn JsonRpcService,
         params: &str,
-        begin: &mut Vec<Begin>,
+        begin: &mut Vec<StartSignal>,
     ) -> ServiceResult {
-        self.door.json_rpc.api.authorise(self.allowed, Scope::Read).map_err(|error| error.object())?;
+        self.endpoint.json_rpc.api.authorise(self.allowed, Scope::Read).map_err(|error| error.object())?;
         if self.subscriptions.len() >= SERVICE_SUBSCRIPTIONS_MAX {
             return Err(ApiError::TooManySubscriptions(SERVICE_SUBSCRIPTIONS_MAX).object());
         }
-        let place = Arc::clone(&self.door.json_rpc.api.subscriptions).try_acquire_owned();
+        let place = Arc::clone(&self.endpoint.json_rpc.api.subscriptions).try_acquire_owned();
         let place = place.map_err(|_| ApiError::from(quorate_types::Rejection::Busy).object())?;
-        let mut notifications = match self.door.json_rpc.api.limit.as_deref() {
+        let mut notifications = match self.endpoint.json_rpc.api.limit.as_deref() {
             Some(limit) => service.subscribe_limited(limit, params)?,
             None => service.subscribe(params)?,
         };

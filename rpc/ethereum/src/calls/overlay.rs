@@ -3,8 +3,8 @@
 use super::request::AccountOverride;
 use crate::error::{Error, Result};
 use crate::workers::Deadline;
+use quorate_access::AccountLimit;
 use quorate_ledger::Reader;
-use quorate_rpc::AccountLimit;
 use quorate_types::contracts::AssetSlot;
 use quorate_types::state::{
     Account, ContractReader, Holding, Roles, StateError, StateKey, StateReader, StateValue, code_bytes_max,

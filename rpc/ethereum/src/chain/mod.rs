@@ -23,7 +23,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 use tokio::time::Instant;
-use transactions::{Preceding, Shown, shown};
+use transactions::{PrecedingTotals, VisibleTransaction, shown};
 
 /// The number of attempts to read the latest state. An attempt fails if newer states replace that state
 /// during the read.
@@ -47,7 +47,7 @@ pub(crate) struct Chain {
     summaries: Summaries,
     computed_hashes: ComputedHashes,
     /// For each shown transaction of a block, its position and the sums from which its indexes follow.
-    numberings: BlockCache<Box<[(usize, Preceding)]>>,
+    numberings: BlockCache<Box<[(usize, PrecedingTotals)]>>,
 }
 
 /// The latest height, and the offset between Quorate's heights and EVM block numbers, which is 0 unless the
@@ -238,10 +238,10 @@ impl Chain {
         let Some(history) = &self.history else { return };
         let Some(indexed) = history.height() else { return };
         if indexed < height && indexed.0 != stalled_at.load(Ordering::Relaxed) {
-            let began = Instant::now();
+            let started = Instant::now();
             history.wait_for(height, time).await;
             // A wait for a distant height returns at once, which says nothing about the index.
-            if history.height() == Some(indexed) && began.elapsed() >= time {
+            if history.height() == Some(indexed) && started.elapsed() >= time {
                 stalled_at.store(indexed.0, Ordering::Relaxed);
             }
         }
@@ -249,7 +249,11 @@ impl Chain {
 
     /// Returns a committed transaction with its indexes, or `None` if the API does not show it. Only the first call
     /// for a block reads the whole block.
-    pub(crate) fn show<'a>(&self, head: Head, record: &'a TransactionRecord) -> Result<Option<Shown<'a>>> {
+    pub(crate) fn show<'a>(
+        &self,
+        head: Head,
+        record: &'a TransactionRecord,
+    ) -> Result<Option<VisibleTransaction<'a>>> {
         let numbering = match self.numberings.get(record.height) {
             Some(numbering) => numbering,
             None => {
@@ -261,7 +265,9 @@ impl Chain {
         };
         let position = record.index as usize;
         let found = numbering.binary_search_by_key(&position, |(position, _)| *position).ok();
-        Ok(found.and_then(|at| Shown::new(&record.transaction, &record.receipt, position, numbering[at].1)))
+        Ok(found.and_then(|at| {
+            VisibleTransaction::new(&record.transaction, &record.receipt, position, numbering[at].1)
+        }))
     }
 
     /// Reads the state after a block. It is never the state of another block.

@@ -1,6 +1,6 @@
 //! The JSON objects for transactions, receipts and logs.
 
-use super::transactions::{Shown, hash_of};
+use super::transactions::{VisibleTransaction, hash_of};
 use super::{Head, bloom};
 use crate::encoding::{BigQuantity, Data, Json, Quantity, json};
 use crate::error::{Error, Result};
@@ -123,7 +123,7 @@ impl<'a> TransactionObject<'a> {
         }
     }
 
-    pub(crate) fn committed(block: InBlock, shown: &Shown<'a>) -> Result<Self> {
+    pub(crate) fn committed(block: InBlock, shown: &VisibleTransaction<'a>) -> Result<Self> {
         let mut object = Self::pending(shown.transaction)?;
         if let Some(form) = LegacyForm::new(shown.transaction, shown.receipt) {
             object = object.native(form);
@@ -154,7 +154,13 @@ struct LogObject<'a> {
 }
 
 /// Serialises the log with the given index in its block. `hash` is that of its transaction.
-pub(crate) fn log(block: InBlock, shown: &Shown<'_>, hash: Word, index: usize, log: &Log) -> Result<Json> {
+pub(crate) fn log(
+    block: InBlock,
+    shown: &VisibleTransaction<'_>,
+    hash: Word,
+    index: usize,
+    log: &Log,
+) -> Result<Json> {
     json(&LogObject {
         address: log.address,
         topics: &log.topics,
@@ -192,7 +198,7 @@ pub(crate) struct ReceiptObject {
 }
 
 impl ReceiptObject {
-    pub(crate) fn new(block: InBlock, shown: &Shown<'_>) -> Result<Self> {
+    pub(crate) fn new(block: InBlock, shown: &VisibleTransaction<'_>) -> Result<Self> {
         let TransactionObject { r#type, hash, from, to, .. } = TransactionObject::committed(block, shown)?;
         let logs = shown.logs().zip(shown.first_log_index..);
         let created =

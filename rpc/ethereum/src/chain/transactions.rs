@@ -10,7 +10,7 @@ use std::borrow::Cow;
 /// A committed transaction that the Ethereum API shows. Its indexes count only the shown transactions and
 /// their logs.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Shown<'a> {
+pub(crate) struct VisibleTransaction<'a> {
     pub(crate) transaction: &'a Transaction,
     pub(crate) receipt: &'a Receipt,
     /// The transaction's position among all transactions of the block, including those that the Ethereum API
@@ -25,19 +25,19 @@ pub(crate) struct Shown<'a> {
 
 /// The sums over the shown transactions that precede one in its block.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Preceding {
+pub(crate) struct PrecedingTotals {
     transactions: usize,
     logs: usize,
     gas_used: u64,
 }
 
-impl<'a> Shown<'a> {
+impl<'a> VisibleTransaction<'a> {
     /// Returns `None` unless the transaction is an Ethereum transaction, or has a contract call or a log.
     pub(crate) fn new(
         transaction: &'a Transaction,
         receipt: &'a Receipt,
         position: usize,
-        preceding: Preceding,
+        preceding: PrecedingTotals,
     ) -> Option<Self> {
         if !logs::is_shown(transaction, receipt) {
             return None;
@@ -56,8 +56,8 @@ impl<'a> Shown<'a> {
         })
     }
 
-    pub(crate) const fn preceding(&self) -> Preceding {
-        Preceding {
+    pub(crate) const fn preceding(&self) -> PrecedingTotals {
+        PrecedingTotals {
             transactions: self.index,
             logs: self.first_log_index,
             gas_used: self.cumulative_gas_used - self.gas_used,
@@ -75,11 +75,11 @@ pub(crate) fn hash_of(transaction: &Transaction) -> Word {
 }
 
 /// Returns the Ethereum transactions of a block, and the native ones that have a contract call or a log.
-pub(crate) fn shown(block: &CommittedBlock) -> impl Iterator<Item = Shown<'_>> {
-    let mut preceding = Preceding::default();
+pub(crate) fn shown(block: &CommittedBlock) -> impl Iterator<Item = VisibleTransaction<'_>> {
+    let mut preceding = PrecedingTotals::default();
     let all = block.block.transactions.iter().zip(&block.receipts).enumerate();
     all.filter_map(move |(position, (transaction, receipt))| {
-        let one = Shown::new(transaction, receipt, position, preceding)?;
+        let one = VisibleTransaction::new(transaction, receipt, position, preceding)?;
         preceding.transactions += 1;
         preceding.logs += one.log_count;
         preceding.gas_used += one.gas_used;

@@ -47,7 +47,7 @@ impl Filter {
 type SharedFilter = Arc<tokio::sync::Mutex<Filter>>;
 
 #[derive(Debug)]
-struct Installed {
+struct InstalledFilter {
     filter: SharedFilter,
     client: IpAddr,
     expiry: Instant,
@@ -55,10 +55,10 @@ struct Installed {
 
 /// The installed filters. Ids are random, so that clients cannot use each other's filters.
 #[derive(Debug, Default)]
-pub(crate) struct Filters(Mutex<HashMap<Word, Installed>>);
+pub(crate) struct Filters(Mutex<HashMap<Word, InstalledFilter>>);
 
 impl Filters {
-    fn table(&self) -> MutexGuard<'_, HashMap<Word, Installed>> {
+    fn table(&self) -> MutexGuard<'_, HashMap<Word, InstalledFilter>> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -76,8 +76,10 @@ impl Filters {
                 "too many filters are installed on this node. Uninstall one, or use eth_getLogs or eth_subscribe",
             ));
         }
-        table
-            .insert(id, Installed { filter: Arc::new(filter.into()), client, expiry: now + FILTER_LIFETIME });
+        table.insert(
+            id,
+            InstalledFilter { filter: Arc::new(filter.into()), client, expiry: now + FILTER_LIFETIME },
+        );
         Ok(BigQuantity(id))
     }
 

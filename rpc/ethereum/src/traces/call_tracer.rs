@@ -3,7 +3,7 @@
 use super::options::TracerConfig;
 use super::replay::contract_steps;
 use crate::calls::revert_reason;
-use crate::chain::transactions::Shown;
+use crate::chain::transactions::VisibleTransaction;
 use crate::encoding::{BigQuantity, Data, Json, Quantity};
 use crate::error::{Error, Result};
 use quorate_history::logs;
@@ -124,7 +124,7 @@ pub(super) fn tree(frames: &[Frame], first_log: usize, config: TracerConfig) -> 
 ///
 /// The root is the frame of its only instruction that runs in the EVM. If it has none or several, or logs
 /// from asset transfers outside the EVM, the root is a frame for the transaction itself.
-pub(super) fn of_transaction(shown: &Shown<'_>, mut view: TraceView) -> Vec<Frame> {
+pub(super) fn of_transaction(shown: &VisibleTransaction<'_>, mut view: TraceView) -> Vec<Frame> {
     let mut native_logs = Vec::new();
     let mut calls = 0;
     for event in shown.receipt.events.iter() {

@@ -5,7 +5,7 @@ use super::options::Format;
 use super::replay::{Replayed, Replayer};
 use super::{Tracer, frames, opcode_logger};
 use crate::calls::{self, CallRequest};
-use crate::chain::transactions::{Shown, hash_of, shown};
+use crate::chain::transactions::{VisibleTransaction, hash_of, shown};
 use crate::context::Context;
 use crate::encoding::{Json, json};
 use crate::error::{Error, Result};
@@ -34,7 +34,7 @@ fn render(format: Format, frames: &[Frame], first_log: usize, opcodes: &OpcodeLo
     }
 }
 
-fn render_committed(format: Format, shown: &Shown<'_>, replayed: Replayed) -> Result<Json> {
+fn render_committed(format: Format, shown: &VisibleTransaction<'_>, replayed: Replayed) -> Result<Json> {
     render(format, &of_transaction(shown, replayed.view), shown.first_log_index, &replayed.opcodes)
 }
 

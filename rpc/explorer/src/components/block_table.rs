@@ -1,10 +1,10 @@
 //! The table of the latest blocks with their proposers.
 
-use crate::backend::ValidatorSets;
 use crate::components::formatting::{block_link, moment, short, validator};
 use crate::components::layout::{Column, number, table, text};
 use maud::{Html, html};
 use quorate_ledger::CommittedBlock;
+use quorate_rpc::ValidatorSets;
 use std::sync::Arc;
 
 const BLOCKS: [Column; 5] =

@@ -129,7 +129,7 @@ pub(crate) fn linked(labels: &Labels<'_>, reserved: Address, id: Digest) -> Html
     }
 }
 
-pub(crate) fn ran(
+pub(crate) fn successful_call(
     labels: &Labels<'_>,
     gas_used: u64,
     created: &[Address],

@@ -5,7 +5,7 @@
 use crate::components::formatting::{clipped, count, full, short};
 use crate::components::labels::Labels;
 use crate::components::system_calls::{self, built_in_abi};
-use crate::decoder::Attached;
+use crate::decoder::PageAbi;
 use maud::{Html, html};
 use quorate_abi::{Abi, Argument, Decoded, Item, ItemKind};
 use quorate_rpc_types::contract_calls::revert_reason;
@@ -26,7 +26,7 @@ const VALUE_CHARACTERS: usize = 600;
 enum Source<'a> {
     /// The code is part of the protocol, so its ABI is certain.
     BuiltIn,
-    Published(&'a Attached),
+    Published(&'a PageAbi),
     /// The signature is well known, but any contract can imitate it.
     Standard,
 }
@@ -96,7 +96,7 @@ pub(crate) fn call(labels: &Labels<'_>, to: Address, input: &[u8]) -> Option<Htm
 /// Names the function of a call without its arguments, if an ABI of `to` or a standard signature fits it.
 pub(crate) fn function_name(labels: &Labels<'_>, to: Address, input: &[u8]) -> Option<Html> {
     let (decoded, source) = decode_at(labels, Some(to), input.len(), |abi| abi.decode_call(input))?;
-    let is_checked = |attached: &Attached| attached.matches_hash && !attached.is_borrowed;
+    let is_checked = |attached: &PageAbi| attached.matches_hash && !attached.is_borrowed;
     Some(html! {
         "Call " bdi.function { (clipped(&decoded.name, NAME_CHARACTERS)) }
         @if let Source::Published(attached) = source { @if !is_checked(attached) { " " (tag(attached)) } }
@@ -224,7 +224,7 @@ fn value(labels: &Labels<'_>, argument: &Argument, source: Source<'_>) -> Html {
 
 /// Links to the page of an ABI that an account has published, and says whether the ABI was checked against
 /// the contract's code.
-fn tag(attached: &Attached) -> Html {
+fn tag(attached: &PageAbi) -> Html {
     let (class, text) = match (attached.is_borrowed, attached.matches_hash) {
         (true, _) => ("tag warn", "ABI of another address"),
         (false, true) => ("tag faint", "ABI matches hash"),

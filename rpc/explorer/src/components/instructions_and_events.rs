@@ -90,7 +90,7 @@ pub(crate) fn instruction(labels: &Labels<'_>, actor: AccountId, instruction: &I
             "Appoint " (labels.account(*account)) " as a chain admin" (approved(approvals.len()))
         },
         Instruction::ChangeSeat { leaves, card, approvals, presence: _ } => html! {
-            (seat_change(*leaves, card.as_deref())) (approved(approvals.len()))
+            (validator_change(*leaves, card.as_deref())) (approved(approvals.len()))
         },
         Instruction::Transfer { to, asset: of, amount, memo } => html! {
             "Transfer " (labels.amount(*amount, *of)) " from " (labels.account(actor)) " to " (labels.account(*to))
@@ -168,7 +168,7 @@ fn acting_keys(keys: &[AccountKey], threshold: u16) -> Html {
     }
 }
 
-fn seat_change(leaves: Option<PublicKey>, card: Option<&Card>) -> Html {
+fn validator_change(leaves: Option<PublicKey>, card: Option<&Card>) -> Html {
     let name = |card: &Card| shown(&card.validator.name).to_string();
     match (leaves, card) {
         (Some(leaves), Some(card)) if leaves == card.validator.identity => html! {
@@ -279,7 +279,7 @@ pub(crate) fn event(labels: &Labels<'_>, event: &Event) -> Html {
         },
         Event::ContractsSet { settings } => html! { "The validators set " (contracts::settings(*settings)) },
         Event::ContractRan { gas_used, contracts: created, logs, balances, .. } => {
-            contracts::ran(labels, *gas_used, created, logs, balances)
+            contracts::successful_call(labels, *gas_used, created, logs, balances)
         }
         Event::ContractFailed { gas_used, revert_data } => contracts::failed(labels, *gas_used, revert_data),
         Event::AddressLinked { address, id } => contracts::linked(labels, *address, *id),

@@ -1,18 +1,20 @@
 //! The HTML frame of every page, with navigation, search box and footer, and the generic sections and tables.
 
-use crate::backend::Backend;
 use crate::components::{health, navigation};
 use crate::static_files;
 use axum::http::header::CACHE_CONTROL;
 use axum::response::{IntoResponse, Response};
 use maud::{DOCTYPE, Html, html};
+use quorate_rpc::Api;
 use quorate_rpc_types::node::Health;
 use std::sync::Arc;
 
 /// The node and the visitor's rights, which decide the menu and the health warning of every page.
 #[derive(Clone)]
 pub(crate) struct Site {
-    pub(crate) backend: Arc<dyn Backend>,
+    pub(crate) api: Api,
+    /// The name of a visitor who has logged in.
+    pub(crate) visitor: Option<Arc<str>>,
     /// Whether the visitor may see only some accounts.
     pub(crate) is_limited: bool,
     pub(crate) has_private_data: bool,
@@ -21,8 +23,6 @@ pub(crate) struct Site {
 tokio::task_local! {
     /// The site as the visitor may see it. `routes.rs` sets it for each request, so that error pages have it too.
     pub(crate) static SITE: Site;
-    /// The name of the visitor. It is set only for a request with a login.
-    pub(crate) static VISITOR: Arc<str>;
 }
 
 /// Renders the title, the stylesheet and the other elements that the HTML head of every page has.
@@ -44,13 +44,13 @@ pub(crate) fn page(title: &str, body: &Html) -> Html {
 
 /// Renders a [`page`] whose search box still has the text that the visitor has searched for.
 pub(crate) fn search_page(title: &str, sought: &str, body: &Html) -> Html {
-    let warning = SITE.with(|site| health::warning(site.backend.health().status, site.is_limited));
+    let warning = SITE.with(|site| health::warning(site.api.health().status, site.is_limited));
     frame(title, sought, &html! { (warning) (body) })
 }
 
 /// Renders a page that the browser keeps up to date, and withdraws if the node stops responding.
 pub(crate) fn live_page(title: &str, parts: &Html) -> Response {
-    live_page_with_health(title, &SITE.with(|site| site.backend.health()), parts)
+    live_page_with_health(title, &SITE.with(|site| site.api.health()), parts)
 }
 
 /// Renders a [`live_page`] with the health report on which its parts are based.
@@ -76,7 +76,7 @@ fn frame(title: &str, sought: &str, body: &Html) -> Html {
             }
             body {
                 a.skip href="#main" { "Skip to content" }
-                @if let Ok(name) = VISITOR.try_with(Arc::clone) {
+                @if let Some(name) = &site.visitor {
                     aside aria-label="Login" {
                         form.visitor action="/explorer/logout" method="post" {
                             span { "Logged in as " bdi { (&*name) } }

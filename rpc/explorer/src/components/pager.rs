@@ -12,13 +12,13 @@ const TRAIL_BYTES_MAX: usize = 2_000;
 const SEPARATOR: char = '/';
 
 /// The texts of the links to the first, the previous and the next page.
-type Words = [&'static str; 3];
+type LinkTexts = [&'static str; 3];
 
-const PAGES: Words = ["First page", "← Previous page", "Next page →"];
+const PAGES: LinkTexts = ["First page", "← Previous page", "Next page →"];
 
 /// The links and the figures under one page of a list.
 pub(crate) struct Pager {
-    words: Words,
+    words: LinkTexts,
     first: Option<String>,
     previous: Option<String>,
     next: Option<String>,
@@ -60,7 +60,7 @@ impl Pager {
         }
     }
 
-    fn by_cursor(path: &str, filters: &Filters, name: &str, next: Option<&str>, words: Words) -> Self {
+    fn by_cursor(path: &str, filters: &Filters, name: &str, next: Option<&str>, words: LinkTexts) -> Self {
         let url = |cursor: &str, number: Option<u64>, trail: &str| {
             let number = number.map(|number| number.to_string()).unwrap_or_default();
             filters.without_cursor().with(name, cursor).with(PAGE, number).with(TRAIL, trail).url(path)

@@ -15,14 +15,14 @@ use quorate_types::receipt::Event;
 use quorate_types::{AccountId, Address, Instruction, Step, TransactionBody};
 
 /// Steps with their positions in the transaction.
-type Numbered<'a> = Vec<(usize, &'a Step)>;
+type NumberedSteps<'a> = Vec<(usize, &'a Step)>;
 
 /// The steps of one transaction.
 pub(crate) struct Steps<'a> {
     body: &'a TransactionBody,
     payments: Vec<KeyedPayment>,
     /// The payer of a payment request, if the sender only carries that request.
-    pub(crate) carried_for: Option<AccountId>,
+    pub(crate) payment_request_sponsor: Option<AccountId>,
 }
 
 impl<'a> Steps<'a> {
@@ -30,12 +30,12 @@ impl<'a> Steps<'a> {
         let mut payments = keyed_payments(body);
         // A guard that protects nothing only uses up its reference, which must stay visible.
         payments.retain(|payment| !body.instructions[payment.steps.clone()].iter().all(is_unique_marker));
-        Self { body, payments, carried_for: carried_for(body) }
+        Self { body, payments, payment_request_sponsor: payment_request_sponsor(body) }
     }
 
     /// Returns the account whose transaction this is for a reader.
     pub(crate) fn owner(&self) -> AccountId {
-        self.carried_for.unwrap_or(self.body.account)
+        self.payment_request_sponsor.unwrap_or(self.body.account)
     }
 
     /// Returns the payment to whose guard the step at a position belongs.
@@ -44,9 +44,9 @@ impl<'a> Steps<'a> {
     }
 
     /// Returns the steps that readers see, and then the internal ones. The first list is never empty.
-    fn split(&self) -> (Numbered<'a>, Numbered<'a>) {
+    fn split(&self) -> (NumberedSteps<'a>, NumberedSteps<'a>) {
         let is_own = |(position, step): &(usize, &Step)| {
-            let is_deadline = *position == 0 && self.carried_for.is_some();
+            let is_deadline = *position == 0 && self.payment_request_sponsor.is_some();
             !is_deadline && !is_unique_marker(step) && self.guarded_by(*position).is_none()
         };
         let all = self.body.instructions.iter().enumerate();
@@ -77,7 +77,7 @@ impl<'a> Steps<'a> {
 
     /// Returns the rows of a details table that name the sender, or else the payer, and all references.
     pub(crate) fn sender_rows(&self, labels: &Labels<'_>) -> Vec<(&'static str, Html)> {
-        let mut rows = match self.carried_for {
+        let mut rows = match self.payment_request_sponsor {
             Some(payer) => vec![("Payer", labels.account(payer))],
             None => {
                 vec![("Sender", labels.account(self.body.account)), ("Nonce", html! { (self.body.nonce) })]
@@ -110,7 +110,7 @@ impl<'a> Steps<'a> {
                         "pending transaction, or to let a payment request expire."
                     }
                     (self.numbered(labels, &internal))
-                    @if self.carried_for.is_some() {
+                    @if self.payment_request_sponsor.is_some() {
                         p {
                             "The carrier " (labels.account(self.body.account)) " sent this transaction for the payer, with its "
                             "own nonce " (self.body.nonce) "."
@@ -146,7 +146,7 @@ pub(crate) fn call_of(step: &Step) -> Option<(Address, &[u8])> {
 }
 
 /// Returns the sponsor of a transaction that has the form of a payment request: a deadline, and then only steps of that sponsor.
-fn carried_for(body: &TransactionBody) -> Option<AccountId> {
+fn payment_request_sponsor(body: &TransactionBody) -> Option<AccountId> {
     let payer = body.sponsor.filter(|payer| *payer != body.account)?;
     let (first, rest) = body.instructions.split_first()?;
     let is_request =

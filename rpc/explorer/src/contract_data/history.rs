@@ -42,11 +42,6 @@ pub(crate) const fn runs_contract(step: &Step) -> bool {
     matches!(step.instruction, Instruction::Ethereum { .. } | Instruction::CallContract { .. })
 }
 
-/// Returns the contract address that a transaction step (instruction) calls.
-pub(crate) fn target(step: &Step) -> Option<Address> {
-    step.instruction.called_address()
-}
-
 /// Reads the receipts of search results, within [`READ_BYTES_MAX`].
 #[derive(Default)]
 pub(crate) struct Receipts {
@@ -159,7 +154,7 @@ fn creation_in(
     let origin = if is_own || through_create2_factory(step) == Some(address) {
         Origin::Deployment
     } else {
-        target(step).map_or(Origin::Constructor, Origin::Call)
+        step.instruction.called_address().map_or(Origin::Constructor, Origin::Call)
     };
     Some(Creation { transaction: row.clone(), actor: body.actor(step), origin })
 }

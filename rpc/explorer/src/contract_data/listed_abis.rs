@@ -1,8 +1,9 @@
 //! Keeps the ABIs with which lists name contract calls for a few seconds, because every open live page asks for them each second.
 
-use super::publications::{Finder, first_distinct};
+use super::publications::{PublicationFinder, first_distinct};
 use crate::context::Explorer;
 use crate::decoder::{Decoder, KnownAbis};
+use quorate_rpc::SEARCH_TIME_MAX;
 use quorate_types::Address;
 use std::time::{Duration, Instant};
 use tokio::time::timeout;
@@ -14,7 +15,7 @@ const LOOKUPS: usize = 8;
 
 /// Returns a decoder for these contracts. Other lists wait for a while if it looks some up.
 pub(crate) async fn decoder(explorer: &Explorer, contracts: Vec<Address>) -> Decoder {
-    let Ok(mut known) = timeout(explorer.config.search_time, explorer.listed_abis.lock()).await else {
+    let Ok(mut known) = timeout(SEARCH_TIME_MAX, explorer.listed_abis.lock()).await else {
         return Decoder::default();
     };
     let contracts = first_distinct(contracts);
@@ -25,9 +26,9 @@ pub(crate) async fn decoder(explorer: &Explorer, contracts: Vec<Address>) -> Dec
     }
     let new: Vec<_> = contracts.into_iter().filter(|contract| !known.asked.contains(contract)).collect();
     if !new.is_empty() {
-        let lookup = Finder::new(explorer, None).decoder(new.clone(), Vec::new());
+        let lookup = PublicationFinder::new(explorer, None).decoder(new.clone(), Vec::new());
         // A list must not wait for an index that is behind.
-        let found = timeout(explorer.config.search_time, lookup).await.unwrap_or_default();
+        let found = timeout(SEARCH_TIME_MAX, lookup).await.unwrap_or_default();
         known.lookups += 1;
         known.asked.extend(new);
         known.abis.extend(found.abis);

@@ -11,7 +11,7 @@
 use super::code::{Contract, Proxy};
 use super::{history, tokens};
 use crate::context::Explorer;
-use crate::decoder::{Attached, Decoder, weight_bytes};
+use crate::decoder::{Decoder, PageAbi, weight_bytes};
 use crate::error::ExplorerError;
 use quorate_abi::Abi;
 use quorate_abi::published::{
@@ -35,7 +35,7 @@ const FAILED_SEARCHES: usize = 2;
 /// The requirement that a published ABI with its sources must meet in a search. Each variant includes those
 /// before it.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Need {
+enum Requirement {
     /// The ABI is valid.
     Abi,
     /// The Solidity metadata has the hash that the contract's code carries.
@@ -79,7 +79,7 @@ pub(crate) struct Found {
 }
 
 /// Looks up the published ABIs and sources of contracts for one page.
-pub(crate) struct Finder<'a> {
+pub(crate) struct PublicationFinder<'a> {
     explorer: &'a Explorer,
     /// The account whose published ABI and sources the visitor has chosen.
     chosen: Option<AccountId>,
@@ -87,7 +87,7 @@ pub(crate) struct Finder<'a> {
     failed_searches: usize,
 }
 
-impl<'a> Finder<'a> {
+impl<'a> PublicationFinder<'a> {
     pub(crate) const fn new(explorer: &'a Explorer, chosen: Option<AccountId>) -> Self {
         Self { explorer, chosen, loaded_bytes: 0, failed_searches: 0 }
     }
@@ -99,11 +99,11 @@ impl<'a> Finder<'a> {
         let is_default = |used: &Published| used.matches_hash() && Some(used.publisher) != self.chosen;
         if found.publishers.len() > 1 && found.used.as_ref().is_some_and(is_default) {
             let all = found.publishers.iter().map(|row| row.publisher).collect();
-            let mut complete = self.first(contract, all, Need::Sources).await?;
+            let mut complete = self.first(contract, all, Requirement::Sources).await?;
             // Large publications of other accounts can use up the budget of that search.
             if complete.is_none() {
                 let deployer = self.deployer(contract).await;
-                complete = self.first(contract, deployer.into_iter().collect(), Need::Sources).await?;
+                complete = self.first(contract, deployer.into_iter().collect(), Requirement::Sources).await?;
             }
             found.used = complete.or(found.used);
         }
@@ -116,15 +116,15 @@ impl<'a> Finder<'a> {
         call.limit = Some(PER_PAGE_MAX);
         let mut publishers = self.explorer.call(&call).await?.items;
         publishers.sort_by_key(|row| row.written);
-        let mut used = self.first(contract, self.chosen.into_iter().collect(), Need::Abi).await?;
+        let mut used = self.first(contract, self.chosen.into_iter().collect(), Requirement::Abi).await?;
         if used.is_none() {
             used = self
-                .first(contract, publishers.iter().map(|row| row.publisher).collect(), Need::Hash)
+                .first(contract, publishers.iter().map(|row| row.publisher).collect(), Requirement::Hash)
                 .await?;
         }
         if used.is_none() && !publishers.is_empty() {
             let deployer = self.deployer(contract).await;
-            used = self.first(contract, deployer.into_iter().collect(), Need::Abi).await?;
+            used = self.first(contract, deployer.into_iter().collect(), Requirement::Abi).await?;
         }
         Ok(Found { used, publishers })
     }
@@ -146,7 +146,7 @@ impl<'a> Finder<'a> {
         &mut self,
         contract: &Contract,
         publishers: Vec<AccountId>,
-        need: Need,
+        need: Requirement,
     ) -> Result<Option<Published>, ExplorerError> {
         if publishers.is_empty() {
             return Ok(None);
@@ -202,7 +202,7 @@ impl<'a> Finder<'a> {
         is_borrowed: bool,
     ) {
         if let Some((_, known)) = decoder.abis.iter().find(|(_, known)| known.contract == contract.address) {
-            return decoder.abis.push((address, Attached { is_borrowed, ..known.clone() }));
+            return decoder.abis.push((address, PageAbi { is_borrowed, ..known.clone() }));
         }
         // An index that is behind makes each lookup wait, so the first failure ends them all.
         let has_ended = self.loaded_bytes >= LOADED_BYTES_MAX || decoder.failure.is_some();
@@ -211,7 +211,7 @@ impl<'a> Finder<'a> {
         }
         match self.find(contract).await {
             Ok(Found { used: Some(used), .. }) => {
-                let attached = Attached {
+                let attached = PageAbi {
                     contract: contract.address,
                     publisher: used.publisher,
                     matches_hash: used.matches_hash(),
@@ -246,10 +246,10 @@ fn load(
     reader: &Reader,
     contract: &Contract,
     publisher: AccountId,
-    need: Need,
+    need: Requirement,
     bytes: &mut usize,
 ) -> Result<Option<Published>, ExplorerError> {
-    let must_match = need != Need::Abi;
+    let must_match = need != Requirement::Abi;
     let head =
         value(reader, publisher, &head_key(contract.code_hash))?.and_then(|value| Head::parse(&value).ok());
     let Some(head) = head.filter(|head| head.kind == Kind::Metadata || !must_match) else { return Ok(None) };
@@ -267,7 +267,7 @@ fn load(
     let Ok(abi) = abi else { return Ok(None) };
     let published =
         Published { publisher, head, weight_bytes: weight_bytes(&abi), abi: Arc::new(abi), metadata };
-    if let (Need::Sources, Some((metadata, _))) = (need, &published.metadata) {
+    if let (Requirement::Sources, Some((metadata, _))) = (need, &published.metadata) {
         *bytes += head.sources.map_or(0, Blob::bytes);
         let sources = published.sources(reader, contract)?;
         if metadata.paths().any(|path| metadata.file(path, &sources).is_none()) {

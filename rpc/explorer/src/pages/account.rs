@@ -35,7 +35,7 @@ pub(crate) async fn page(
     UrlQuery(filters): UrlQuery<Filters>,
 ) -> Result<Response, PageError> {
     let address: AccountId = parse_id("address", &address)?;
-    let answer = explorer.backend.account(Account::new(address)).await?;
+    let answer = explorer.api.account(Account::new(address)).await?;
     let path = format!("/explorer/accounts/{address}");
     let held = match past_state(&explorer, address, &filters).await {
         Ok(past) => {
@@ -50,8 +50,7 @@ pub(crate) async fn page(
     let found = transaction_list::search(&explorer, &filters.clone().with("account", address)).await;
     let recent = found.as_ref().map_or(&[][..], |page| &page.items);
     let asset = filters.parse("asset").ok().flatten().unwrap_or_else(|| usual_asset(&answer.value, recent));
-    let query = format!("account = {address}");
-    let past = transaction_list::history(&explorer, &path, &filters, found, &query, Some(address)).await;
+    let past = transaction_list::history(&explorer, &path, &filters, found, Some(address)).await;
     let chart = match (filters.cursor(), &past) {
         (None, Ok(_)) => {
             section("Cannot draw the balance over time", chart(&explorer, address, asset, &filters).await)
@@ -122,7 +121,7 @@ async fn past_state(
             return Err(ExplorerError::BadParameters("enter either a date or a block height".to_owned()));
         }
     };
-    explorer.backend.account(Account { height: At::Height(height), ..Account::new(address) }).await.map(Some)
+    Ok(Some(explorer.api.account(Account { height: At::Height(height), ..Account::new(address) }).await?))
 }
 
 /// Names the folded balances and details on a phone, and shows the current balance of one asset.

@@ -18,6 +18,7 @@ use crate::pages::token_balances::{balances, decoder_of};
 use axum::extract::State;
 use axum::response::Response;
 use maud::{Html, html};
+use quorate_rpc::ApiError;
 use quorate_rpc_types::state::Account;
 use quorate_types::contracts::account_address;
 use quorate_types::{AccountId, Address};
@@ -28,9 +29,9 @@ pub(crate) async fn page(
     UrlQuery(filters): UrlQuery<Filters>,
 ) -> Result<Response, PageError> {
     let id: AccountId = parse_id("address", &address)?;
-    let (holder, top) = match (explorer.backend.account(Account::new(id)).await, id.wallet_address()) {
+    let (holder, top) = match (explorer.api.account(Account::new(id)).await, id.wallet_address()) {
         (Ok(_), _) => (account_address(id), account_header(&explorer.labels(), id, "Tokens")),
-        (Err(ExplorerError::NotFound { .. }), Some(holder)) => (holder, header_without_account(holder)),
+        (Err(ApiError::NotFound { .. }), Some(holder)) => (holder, header_without_account(holder)),
         (Err(error), _) => return Err(error.into()),
     };
     let path = format!("/explorer/accounts/{id}/tokens");

@@ -32,11 +32,10 @@ pub(crate) async fn page(
     UrlQuery(filters): UrlQuery<Filters>,
 ) -> Result<Response, PageError> {
     let id: AssetId = parse_id("id", &id)?;
-    let answer = explorer.backend.asset(Asset::new(id)).await?;
+    let answer = explorer.api.clone().state(Asset::new(id)).await?;
     let path = format!("/explorer/assets/{id}");
     let found = transaction_list::search(&explorer, &filters.clone().with("asset", id)).await;
-    let past =
-        transaction_list::history(&explorer, &path, &filters, found, &format!("asset = {id}"), None).await;
+    let past = transaction_list::history(&explorer, &path, &filters, found, None).await;
     let fields = html! { (period_fields(&filters)) (text_field(&filters, "memo", "Memo", "Whole words")) (order_field(&filters)) };
     let details = details(&explorer, &answer).await?;
     let top = html! {
@@ -53,7 +52,7 @@ pub(crate) async fn holders(
     Segment(id): Segment,
     UrlQuery(filters): UrlQuery<Filters>,
 ) -> Result<Response, PageError> {
-    let answer = explorer.backend.asset(Asset::new(parse_id("id", &id)?)).await?;
+    let answer = explorer.api.clone().state(Asset::new(parse_id("id", &id)?)).await?;
     let list = holder_list(&explorer, &answer.value, &filters).await;
     Ok(with_form("Holders", &header(&explorer, answer.value.id, "Holders"), list))
 }

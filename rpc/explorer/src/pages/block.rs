@@ -26,10 +26,10 @@ const TRANSACTIONS_MAX: usize = 500;
 
 pub(crate) async fn page(State(explorer): State<Explorer>, Segment(at): Segment) -> Result<Html, PageError> {
     let at: At = at.parse().map_err(ExplorerError::BadParameters)?;
-    let committed = explorer.backend.block(at).await?;
+    let committed = explorer.api.committed_block(at).await?;
     let tip = explorer.reader().tip();
     let epoch = committed.block.header.epoch;
-    let sets = explorer.backend.validator_sets([epoch].into()).await?;
+    let sets = explorer.api.validator_sets([epoch].into()).await?;
     let set = sets.get(&epoch).ok_or(ExplorerError::Internal)?;
     let height = committed.block.header.height;
     let list = transactions(&explorer, Arc::clone(&committed)).await?;
@@ -65,7 +65,7 @@ fn header(committed: &CommittedBlock, set: &ValidatorSet) -> Html {
         ("Hash", full(&committed.block.hash().to_string())),
         ("Parent hash", full(&header.parent.to_string())),
         ("Timestamp", time(header.timestamp_ms)),
-        ("Epoch", html! { a href={ "/explorer/" (epochs::place(header.epoch)) } { (header.epoch) } }),
+        ("Epoch", html! { a href={ "/explorer/" (epochs::page_path(header.epoch)) } { (header.epoch) } }),
         ("Proposer", validator(header.proposer, Some(set))),
         ("Transactions", html! { (header.transaction_count) " (" (count(bytes, "byte")) ")" }),
         ("Transactions root", full(&header.transactions_root.to_string())),

@@ -2,7 +2,6 @@
 //!
 //! This live page shows the current view, the votes that this node holds for uncommitted heights, and recent view changes.
 
-use crate::backend::{ValidatorSets, ValidatorStatus};
 use crate::components::error_page::PageError;
 use crate::components::formatting::{count, short, time, validator};
 use crate::components::health::voting;
@@ -13,6 +12,7 @@ use axum::extract::State;
 use axum::response::Response;
 use maud::{Html, html};
 use quorate_ledger::Tip;
+use quorate_rpc::{VIEWS_MAX, ValidatorSets};
 use quorate_rpc_types::node::{ConsensusView, EnteredView, InFlightView};
 use quorate_types::ValidatorIndex;
 use quorate_types::validator::ValidatorSet;
@@ -22,13 +22,13 @@ pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Response, P
 }
 
 async fn parts(explorer: &Explorer) -> Result<Html, ExplorerError> {
-    let ValidatorStatus { tip, me, .. } = explorer.backend.validator_status();
-    let seen = explorer.backend.consensus_state().await?;
-    let sets = explorer.backend.validator_sets(seen.views.iter().map(|view| view.epoch).collect()).await?;
+    let (node, tip) = explorer.api.view.status_with_tip();
+    let seen = explorer.api.clone().consensus_state().await?;
+    let sets = explorer.api.validator_sets(seen.views.iter().map(|view| view.epoch).collect()).await?;
     Ok(html! {
-        (part("view", "Current view", &view(&seen, &tip, me)))
+        (part("view", "Current view", &view(&seen, &tip, node.me)))
         (part("flight", "Blocks being voted on", &in_flight(&seen, &tip.validators)))
-        (part("changes", "View changes", &changes(&seen.views, &sets, explorer.config.recent_views)))
+        (part("changes", "View changes", &changes(&seen.views, &sets, VIEWS_MAX)))
         p.neighbours { a href="/v1/consensus_state" { "JSON" } }
     })
 }

@@ -14,6 +14,7 @@ use crate::pages::verify;
 use axum::extract::rejection::PathRejection;
 use axum::extract::{Path, State};
 use maud::{Html, html};
+use quorate_rpc::ApiError;
 use quorate_rpc_types::state::Data;
 use quorate_types::AccountId;
 use quorate_types::codec::Bytes;
@@ -37,10 +38,10 @@ pub(crate) async fn page(
     let bytes = parse_hex("key", &key)?;
     let shown = readable(&bytes);
     let bytes = Bytes::new(bytes).map_err(|error| ExplorerError::BadParameters(format!("key: {error}")))?;
-    let answer = explorer.backend.data(Data::new(namespace, bytes)).await;
+    let answer = explorer.api.clone().state(Data::new(namespace, bytes)).await;
     let path = format!("/explorer/data/{namespace}/{key}");
     let conditions = format!("account = {namespace} AND data = {key}");
-    let past = query_results(&explorer, &path, &query, &conditions, None).await?;
+    let past = query_results(&explorer, &path, &query, &conditions).await?;
     let now = match answer {
         Ok(answer) => layout::facts(&[
             (
@@ -51,7 +52,7 @@ pub(crate) async fn page(
             ("Last written", html! { "in " (as_of(answer.value.written)) }),
             ("As of", as_of(answer.height)),
         ]),
-        Err(ExplorerError::NotFound { .. }) => html! { p { "This key currently has no value." } },
+        Err(ApiError::NotFound { .. }) => html! { p { "This key currently has no value." } },
         Err(error) => return Err(error.into()),
     };
     Ok(layout::page(

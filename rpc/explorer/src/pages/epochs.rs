@@ -19,20 +19,20 @@ use serde::Deserialize;
 const EPOCHS_MAX: u32 = 20;
 
 #[derive(Debug, Deserialize)]
-pub(crate) struct Older {
+pub(crate) struct EpochsQuery {
     before: Option<Epoch>,
 }
 
 /// Returns the path, relative to `/explorer/`, of the list page that starts with this epoch.
-pub(crate) fn place(epoch: Epoch) -> String {
+pub(crate) fn page_path(epoch: Epoch) -> String {
     format!("epochs?before={}", epoch.next())
 }
 
 pub(crate) async fn page(
     State(explorer): State<Explorer>,
-    UrlQuery(asked): UrlQuery<Older>,
+    UrlQuery(query): UrlQuery<EpochsQuery>,
 ) -> Result<Html, PageError> {
-    let history = history(&explorer, asked.before).await?;
+    let history = history(&explorer, query.before).await?;
     let content = html! {
         h1 { "Validator set changes" }
         p.neighbours { a href="/explorer/validators" { "Current validators" } }
@@ -43,7 +43,7 @@ pub(crate) async fn page(
 
 /// Renders a page of the epochs below `before`, or of the latest ones, with links to the other pages.
 pub(crate) async fn history(explorer: &Explorer, before: Option<Epoch>) -> Result<Html, ExplorerError> {
-    let found = explorer.backend.epochs(Epochs { before, per_page: EPOCHS_MAX }).await?;
+    let found = explorer.api.clone().epochs(Epochs { before, per_page: EPOCHS_MAX }).await?;
     let columns = [
         number("Epoch"),
         text("Change"),

@@ -38,8 +38,7 @@ pub(crate) async fn page(
     };
     let path = format!("/explorer/holds/{id}");
     let found = transaction_list::search(&explorer, &filters.clone().with("hold", id)).await;
-    let past =
-        transaction_list::history(&explorer, &path, &filters, found, &format!("hold = {id}"), None).await?;
+    let past = transaction_list::history(&explorer, &path, &filters, found, None).await?;
     let body = html! {
         h1 { "Hold" }
         p { (full(&id.to_string())) }
@@ -59,7 +58,10 @@ fn details(labels: &Labels<'_>, answer: &StateAnswer<HoldView>) -> Html {
     let none = || html! { "none" };
     let word = |word: Word| full(&word.to_string());
     let mut rows = vec![
-        ("State", html! { (state_tag(hold, answer.timestamp_ms)) " " (outlook(hold, answer.timestamp_ms)) }),
+        (
+            "State",
+            html! { (state_tag(hold, answer.timestamp_ms)) " " (possible_outcomes(hold, answer.timestamp_ms)) },
+        ),
         ("Payer", party(labels, hold.payer)),
         ("Beneficiary", party(labels, hold.beneficiary)),
         ("Arbiter", hold.arbiter.map_or_else(none, |arbiter| party(labels, arbiter))),
@@ -79,7 +81,7 @@ fn details(labels: &Labels<'_>, answer: &StateAnswer<HoldView>) -> Html {
 }
 
 /// Explains what can still happen to a hold at the block time `now`.
-fn outlook(hold: &HoldView, now: TimestampMs) -> Html {
+fn possible_outcomes(hold: &HoldView, now: TimestampMs) -> Html {
     let receiver = if hold.state == HoldState::Refunded { "payer" } else { "beneficiary" };
     html! {
         @if hold.paid { "The escrow has paid the " (receiver) "." }

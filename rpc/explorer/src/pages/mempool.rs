@@ -38,7 +38,7 @@ pub(crate) async fn page(
 }
 
 async fn parts(explorer: &Explorer, page: u32) -> Result<Html, ExplorerError> {
-    let waiting = explorer.backend.mempool(UnconfirmedTxs { page, per_page: PER_PAGE }).await?;
+    let waiting = explorer.api.clone().unconfirmed(UnconfirmedTxs { page, per_page: PER_PAGE }).await?;
     let summaries = waiting.transactions.iter().map(Summary::pending).collect();
     let table = decoded(explorer, "Pending transactions, oldest first", None, summaries).await?;
     let per_page = u64::from(PER_PAGE);

@@ -16,6 +16,7 @@ pub(crate) mod data_list;
 pub(crate) mod epochs;
 pub(crate) mod hold;
 pub(crate) mod hold_list;
+pub(crate) mod login;
 pub(crate) mod mempool;
 pub(crate) mod network;
 pub(crate) mod organisation;

@@ -17,20 +17,20 @@ pub(crate) async fn page(State(explorer): State<Explorer>) -> Response {
 }
 
 fn parts(explorer: &Explorer) -> Html {
-    let peers = explorer.backend.net_info().peers;
-    let tip = explorer.backend.validator_status().tip;
+    let peers = explorer.api.net_info().peers;
+    let (_, tip) = explorer.api.view.status_with_tip();
     let row = |peer: &PeerView| {
-        let said = peer.said.as_ref();
+        let status = peer.said.as_ref();
         [
             match peer.validator {
                 Some(index) => validator(index, Some(&tip.validators)),
                 None => html! { "observer" },
             },
             short(&peer.network.to_string()),
-            html! { @if let Some(said) = said { (said.height) } @else { "–" } },
-            html! { @if let Some(said) = said { (milliseconds(said.round_trip_us)) } @else { "–" } },
-            html! { @if let Some(said) = said { (format!("{:+} ms", said.clock_ahead_ms)) } @else { "–" } },
-            html! { @if let Some(said) = said { (said.version) } @else { "–" } },
+            html! { @if let Some(status) = status { (status.height) } @else { "–" } },
+            html! { @if let Some(status) = status { (milliseconds(status.round_trip_us)) } @else { "–" } },
+            html! { @if let Some(status) = status { (format!("{:+} ms", status.clock_ahead_ms)) } @else { "–" } },
+            html! { @if let Some(status) = status { (status.version) } @else { "–" } },
         ]
     };
     let columns = [
@@ -50,9 +50,9 @@ fn parts(explorer: &Explorer) -> Html {
         p.neighbours { a href="/v1/net_info" { "JSON" } }
     };
     let rows: Vec<_> =
-        explorer.backend.sync().rows().into_iter().map(|(name, text)| (name, html! { (text) })).collect();
+        explorer.api.sync().rows().into_iter().map(|(name, text)| (name, html! { (text) })).collect();
     let kept = html! { (layout::facts(&rows)) p.neighbours { a href="/v1/sync" { "JSON" } } };
-    let links = links(&explorer.backend.links(), &tip.validators);
+    let links = links(&explorer.api.links(), &tip.validators);
     html! { (part("peers", "Peers", &body)) (part("links", "Links", &links)) (part("sync", "Sync status and stored data", &kept)) }
 }
 

@@ -10,12 +10,12 @@ use crate::components::history_charts;
 use crate::components::instructions_and_events::status_tag;
 use crate::components::layout;
 use crate::context::{CHART_INTERVALS, Explorer};
-use crate::error::ExplorerError;
 use crate::extractors::{Segment, UrlQuery, parse_id};
 use crate::filters::Filters;
 use crate::pages::{account_list, organisation_list, verify};
 use axum::extract::State;
 use maud::{Html, html};
+use quorate_rpc::ApiError;
 use quorate_rpc_types::state::Organisation;
 use quorate_types::OrganisationId;
 use quorate_types::text::shown;
@@ -29,15 +29,15 @@ pub(crate) async fn page(
     let tip = explorer.reader().tip();
     let seats = tip.validators.validators().iter().filter(|seat| seat.organisation == id);
     let names: Vec<_> = seats.map(|seat| shown(&seat.name).into_owned()).collect();
-    let answer = match explorer.backend.organisation(Organisation::new(id)).await {
+    let answer = match explorer.api.clone().state(Organisation::new(id)).await {
         // Genesis registers its members' organisations, but a validator that joins later registers none.
-        Err(ExplorerError::NotFound { .. }) if !names.is_empty() => {
-            let said = format!(
+        Err(ApiError::NotFound { .. }) if !names.is_empty() => {
+            let message = format!(
                 "This organisation operates a validator ({}), but has no accounts because no admin has \
                  registered it on the chain yet.",
                 names.join(", ")
             );
-            return Ok(layout::message_page("Organisation", &said));
+            return Ok(layout::message_page("Organisation", &message));
         }
         answer => answer?,
     };

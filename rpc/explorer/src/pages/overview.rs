@@ -5,7 +5,7 @@
 use crate::components::block_table;
 use crate::components::charts::bars;
 use crate::components::error_page::{PageError, section};
-use crate::components::formatting::{count, full, looked_from, moment, validator, with_commands};
+use crate::components::formatting::{count, full, moment, oldest_block_note, validator, with_commands};
 use crate::components::health::voting;
 use crate::components::labels::Labels;
 use crate::components::layout::{self, part, table, text};
@@ -18,6 +18,7 @@ use axum::extract::State;
 use axum::response::Response;
 use maud::{Html, html};
 use quorate_ledger::{CommittedBlock, Reader, Tip};
+use quorate_rpc::SEARCH_TIME_MAX;
 use quorate_rpc_types::node::{Health, Status};
 use quorate_types::text::shown;
 use quorate_types::validator::Validator;
@@ -31,17 +32,16 @@ const SIGNED_MAX: usize = 50;
 
 pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Response, PageError> {
     let (tip, blocks) = latest(explorer.reader())?;
-    let sets =
-        explorer.backend.validator_sets(blocks.iter().map(|one| one.block.header.epoch).collect()).await?;
+    let sets = explorer.api.validator_sets(blocks.iter().map(|one| one.block.header.epoch).collect()).await?;
     let transactions = section("Cannot load the transactions", transactions(&explorer).await);
     let labels = explorer.labels();
-    let status = explorer.backend.status(&tip);
-    let health = explorer.backend.health();
+    let status = explorer.api.status_at(&tip);
+    let health = explorer.api.health();
     let parts = html! {
         div #notes { @for note in health.notes.iter().filter(|note| Some(*note) != health.reason.as_ref()) {
             p.badge.warn { (with_commands(note)) }
         } }
-        @if let Some(old) = &explorer.config.previous_chain { section #before aria-label="Previous chain" { (previous_chain::mention(old)) } }
+        @if let Some(old) = &explorer.previous_chain { section #before aria-label="Previous chain" { (previous_chain::mention(old)) } }
         (part("transactions", "Latest transactions", &transactions))
         (part("now", "Current activity", &figures(&explorer, &status)))
         (part("validators", "Validators", &validators(&explorer, &health, &tip, &labels)))
@@ -63,11 +63,11 @@ fn latest(reader: &Reader) -> Result<(Arc<Tip>, Vec<Arc<CommittedBlock>>), Explo
 }
 
 fn figures(explorer: &Explorer, status: &Status) -> Html {
-    let seconds = explorer.backend.recent_seconds();
+    let seconds = explorer.api.recent.seconds(quorate_system::now());
     let rates: Vec<_> = seconds.iter().map(|second| second.transactions).collect();
-    let latencies: Vec<_> = seconds.iter().map(|second| second.latency_ms.unwrap_or(0)).collect();
+    let latencies: Vec<_> = seconds.iter().map(|second| second.latency_ms().unwrap_or(0)).collect();
     let last = seconds.last().copied().unwrap_or_default();
-    let latency = seconds.iter().rev().find_map(|second| second.latency_ms);
+    let latency = seconds.iter().rev().find_map(|second| second.latency_ms());
     html! {
         div.tiles {
             (tile("Block height", &html! { (status.height) }, &html! {
@@ -97,8 +97,7 @@ fn chart(subject: &str, unit: &str, values: &[u64]) -> Html {
 }
 
 fn validators(explorer: &Explorer, health: &Health, tip: &Tip, labels: &Labels<'_>) -> Html {
-    let recent = explorer.backend.recent_signers().into_iter();
-    let blocks: Vec<_> = recent.filter(|block| block.epoch == tip.epoch).take(SIGNED_MAX).collect();
+    let blocks = explorer.api.recent.blocks(tip.epoch, SIGNED_MAX);
     let columns = [text("Validator"), text("Organisation"), text("Status"), text("Blocks signed")];
     let row = |(index, seat): (ValidatorIndex, &Validator)| {
         let absent = health.absent.iter().any(|absent| absent.validator == index);
@@ -125,7 +124,7 @@ fn validators(explorer: &Explorer, health: &Health, tip: &Tip, labels: &Labels<'
 
 async fn transactions(explorer: &Explorer) -> Result<Html, ExplorerError> {
     let empty = Arc::clone(&explorer.empty_blocks);
-    let time = explorer.config.search_time;
+    let time = SEARCH_TIME_MAX;
     let latest = explorer.read(move |reader| empty.latest_transactions(reader, time)).await?;
     let summaries = latest.found.iter().map(Summary::from).collect();
     let table = decoded(explorer, "Transactions, newest first", None, summaries).await?;
@@ -134,14 +133,14 @@ async fn transactions(explorer: &Explorer) -> Result<Html, ExplorerError> {
         @if !latest.is_complete {
             p.note { "The node is still searching its older blocks for transactions." }
         } @else if latest.found.is_empty() {
-            p { (looked_from(explorer.reader()).map_or_else(
+            p { (oldest_block_note(explorer.reader()).map_or_else(
                 || "No transaction has been committed yet.".to_owned(),
                 |note| format!("No transactions found. {note}"),
             )) }
         }
         p.neighbours {
             a href="/explorer/transactions" { "All transactions" }
-            @if !explorer.config.demo_accounts.is_empty() { a href="/explorer/send" { "Send a transfer" } }
+            @if !explorer.demo_accounts.is_empty() { a href="/explorer/send" { "Send a transfer" } }
         }
     })
 }

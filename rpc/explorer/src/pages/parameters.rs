@@ -11,10 +11,11 @@ use crate::pages::verify;
 use axum::extract::State;
 use maud::{Html, html};
 use quorate_rpc_types::schemas::parameter_descriptions;
+use quorate_rpc_types::state::{ConsensusParams, Rules};
 
 pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Html, PageError> {
-    let answer = explorer.backend.parameters().await?;
-    let rules = explorer.backend.rules().await?.value;
+    let answer = explorer.api.clone().state(ConsensusParams::new()).await?;
+    let rules = explorer.api.clone().state(Rules::new()).await?.value;
     let values = serde_json::json!(answer.value);
     let row = |(name, description): (&str, String)| {
         [html! { code { (name) } }, html! { (values[name]) }, html! { (description) }]

@@ -8,12 +8,12 @@ use crate::components::labels::Labels;
 use crate::components::layout::{self, number, table, text};
 use crate::components::pager::Pager;
 use crate::components::transaction_table::{Summary, transactions};
-use crate::config::PreviousChain;
 use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::extractors::{Segment, UrlQuery, parse_id};
 use crate::filters::Filters;
 use crate::pages::transaction;
+use crate::previous_chain::PreviousChain;
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Redirect, Response};
@@ -25,6 +25,7 @@ use quorate_types::text::shown;
 use quorate_types::{Header, Height, TransactionId};
 use serde::Deserialize;
 use std::io::ErrorKind;
+use std::sync::Arc;
 
 /// The number of table rows per page.
 const ROWS: usize = 50;
@@ -35,9 +36,8 @@ pub(crate) struct PageQuery {
     from: Option<u64>,
 }
 
-fn predecessor(explorer: &Explorer) -> Result<&PreviousChain, ExplorerError> {
+fn predecessor(explorer: &Explorer) -> Result<&Arc<PreviousChain>, ExplorerError> {
     explorer
-        .config
         .previous_chain
         .as_ref()
         .filter(|before| !before.is_import)
@@ -50,8 +50,9 @@ async fn read<T: Send + 'static>(
     explorer: &Explorer,
     read: impl FnOnce(&History) -> Result<T, HistoryError> + Send + 'static,
 ) -> Result<Result<T, String>, ExplorerError> {
-    predecessor(explorer)?;
-    let found = explorer.read_history(read).await?;
+    let chain = Arc::clone(predecessor(explorer)?);
+    let open_and_read = move || read(&*chain.history()?).map_err(Arc::new);
+    let found = explorer.previous_chain_reads.run(move |_| Ok(open_and_read())).await?;
     Ok(found.map_err(|error| {
         let why = match &*error {
             HistoryError::Io(error) if error.kind() == ErrorKind::NotFound => {
@@ -68,7 +69,7 @@ async fn read<T: Send + 'static>(
 
 /// Returns the path of the page for the previous chain's block or transaction with this hash, if it exists
 /// and can be read.
-pub(crate) async fn place(explorer: &Explorer, id: [u8; 32]) -> Option<String> {
+pub(crate) async fn page_path(explorer: &Explorer, id: [u8; 32]) -> Option<String> {
     let block = read(explorer, move |history| history.find(id)).await.ok()?.ok()??.block;
     Some(if block.hash().0 == id {
         format!("before/blocks/{}", block.header.height)
@@ -262,7 +263,7 @@ pub(crate) async fn any_transaction(
     match transaction::page(State(explorer.clone()), Segment(id), &filters).await {
         Ok(page) => Ok(page.into_response()),
         Err(error) => {
-            let place = place(&explorer, sought.0).await.ok_or(error)?;
+            let place = page_path(&explorer, sought.0).await.ok_or(error)?;
             Ok(Redirect::to(&format!("/explorer/{place}")).into_response())
         }
     }

@@ -13,9 +13,11 @@ use quorate_types::text::shown;
 pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Html, PageError> {
     let found = explorer.call_large(&ListProposals::default()).await?;
     let instructions = found.proposals.iter().map(|proposal| proposal.instruction.clone()).collect();
-    let (warnings, failure) = match explorer.backend.proposal_warnings(instructions).await {
+    let (warnings, failure) = match explorer.api.proposal_warnings(instructions).await {
         Ok(warnings) => (warnings, None),
-        Err(error) => (found.proposals.iter().map(|_| Ok(Vec::new())).collect(), Some(error)),
+        Err(error) => {
+            (found.proposals.iter().map(|_| Ok(Vec::new())).collect(), Some(ExplorerError::from(error)))
+        }
     };
     let content = html! {
         h1 { "Proposals" }
@@ -30,7 +32,7 @@ pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Html, PageE
         }
         @if let Some(error) = &failure { (notice("Cannot check the proposals for warnings", error)) }
         @if found.proposals.is_empty() { p { "No proposal is pending." } }
-        @for (proposal, warnings) in found.proposals.iter().zip(warnings) { (section(proposal, warnings)) }
+        @for (proposal, warnings) in found.proposals.iter().zip(warnings) { (section(proposal, warnings.map_err(ExplorerError::from))) }
         p.neighbours { a href="/v1/proposals" { "JSON" } }
     };
     Ok(layout::page("Proposals", &content))

@@ -22,7 +22,7 @@ pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Response, P
 }
 
 fn parts(explorer: &Explorer) -> Result<Html, ExplorerError> {
-    let view = explorer.backend.recovery()?;
+    let view = explorer.api.recovery()?;
     let seats = html! {
         p.note { "Key ages come from the ledger. All other values are reported by each validator and are not verified." }
         @for one in &view.seats { (seat(one, view.time_ms)) }

@@ -4,7 +4,7 @@
 
 use crate::account_names::Names;
 use crate::components::error_page::PageError;
-use crate::components::formatting::{clipped, looked_from};
+use crate::components::formatting::{clipped, oldest_block_note};
 use crate::components::layout;
 use crate::context::Explorer;
 use crate::error::ExplorerError;
@@ -16,6 +16,7 @@ use axum::http::StatusCode;
 use axum::response::{IntoResponse, Redirect, Response};
 use maud::html;
 use quorate_ledger::{LedgerError, Reader};
+use quorate_rpc::SEARCH_TIME_MAX;
 use quorate_types::codec::Text;
 use quorate_types::state::{StateKey, StateValue, asset_id};
 use quorate_types::validator::Validator;
@@ -40,12 +41,12 @@ pub(crate) async fn page(
     let sought = text.clone();
     let shared = explorer.clone();
     let mut found =
-        explorer.read(move |reader| find(reader, &shared.names, &sought, shared.config.search_time)).await?;
+        explorer.read(move |reader| find(reader, &shared.names, &sought, SEARCH_TIME_MAX)).await?;
     if let (None, Ok(Digest(hash))) = (&found, text.to_ascii_lowercase().parse()) {
         found = match uncommitted_transaction::status(&explorer, TransactionId(hash)).await {
             Ok(Some(_)) => Some(format!("transactions/{}", Digest(hash))),
             Err(error) if error.status() == StatusCode::SERVICE_UNAVAILABLE => return Err(error.into()),
-            _ => previous_chain::place(&explorer, hash).await,
+            _ => previous_chain::page_path(&explorer, hash).await,
         };
     }
     let is_id = text.to_ascii_lowercase().parse::<AccountId>().is_ok();
@@ -93,7 +94,7 @@ pub(crate) async fn page(
                 "or for whole words in a memo. Put a number in double quotes to search references and memos instead of blocks."
             }
             p.note { (transaction_list::ONLY_SUCCESSFUL) }
-            @if let Some(note) = looked_from(explorer.reader()) { p.badge.warn { "⚠ " (note) } }
+            @if let Some(note) = oldest_block_note(explorer.reader()) { p.badge.warn { "⚠ " (note) } }
         } @else {
             p { "These items match “" bdi { (shown) } "”." }
         }
@@ -201,7 +202,7 @@ fn by_hash(reader: &Reader, hash: Digest, time: Duration) -> Result<Option<Strin
             return Ok(Some(format!("holds/{id}")));
         }
     }
-    by_seat(reader, time, |seat| {
+    find_validator(reader, time, |seat| {
         [seat.identity, seat.consensus, seat.network].iter().any(|key| key.0 == hash.0)
     })
 }
@@ -236,27 +237,27 @@ fn by_name(
             }
         }
     }
-    by_seat(reader, time, |seat| seat.name.eq_ignore_ascii_case(text))
+    find_validator(reader, time, |seat| seat.name.eq_ignore_ascii_case(text))
 }
 
 /// Searches the validator sets from the newest back, until `time` is up. Returns the validators page for a
 /// current validator, and for a former one the page of the change that removed it or its keys.
-fn by_seat(
+fn find_validator(
     reader: &Reader,
     time: Duration,
     is_it: impl Fn(&Validator) -> bool,
 ) -> Result<Option<String>, ExplorerError> {
-    let began = Instant::now();
+    let started = Instant::now();
     let last = reader.tip().epoch;
     for epoch in (0..=last.0).rev().map(Epoch) {
         if reader.validators_of(epoch)?.is_some_and(|set| set.validators().iter().any(&is_it)) {
             return Ok(Some(if epoch == last {
                 "validators".to_owned()
             } else {
-                epochs::place(epoch.next())
+                epochs::page_path(epoch.next())
             }));
         }
-        if began.elapsed() > time {
+        if started.elapsed() > time {
             break;
         }
     }

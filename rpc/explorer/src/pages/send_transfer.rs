@@ -4,7 +4,6 @@
 
 use crate::components::error_page::{PageError, notice};
 use crate::components::layout;
-use crate::config::DemoAccount;
 use crate::context::Explorer;
 use crate::demo_orders::Order;
 use crate::demo_transfers;
@@ -15,6 +14,8 @@ use axum::extract::rejection::FormRejection;
 use axum::http::{Extensions, header};
 use axum::response::{IntoResponse, Redirect, Response};
 use maud::{Html, html};
+use quorate_access::{Allowed, DemoAccount, Scope};
+use quorate_rpc::ApiError;
 use quorate_types::TransactionId;
 use std::time::Duration;
 use tokio::time::{sleep, timeout};
@@ -25,7 +26,7 @@ const COMMIT_WAIT: Duration = Duration::from_secs(1);
 const CHECK_EVERY: Duration = Duration::from_millis(20);
 
 fn accounts(explorer: &Explorer) -> Result<&[DemoAccount], ExplorerError> {
-    match &*explorer.config.demo_accounts {
+    match &*explorer.demo_accounts {
         [] => Err(ExplorerError::UnknownPage("page /send: this node has no demo accounts".to_owned())),
         accounts => Ok(accounts),
     }
@@ -43,7 +44,8 @@ pub(crate) async fn send(
     request: Extensions,
     order: Result<Form<Order>, FormRejection>,
 ) -> Result<Response, PageError> {
-    explorer.backend.check_may_submit(&request)?;
+    let allowed = request.get::<Allowed>().copied().unwrap_or_default();
+    allowed.check(Scope::Submit).map_err(ApiError::from)?;
     accounts(&explorer)?;
     let mut order = order.map(|Form(order)| order).unwrap_or_default();
     Ok(match demo_transfers::send(&explorer, &order).await {
@@ -63,14 +65,14 @@ pub(crate) async fn send(
 }
 
 async fn committed(explorer: &Explorer, id: TransactionId) {
-    while explorer.backend.transaction(id).await.is_err() {
+    while explorer.api.committed_transaction(id).await.is_err() {
         sleep(CHECK_EVERY).await;
     }
 }
 
 /// Renders the form with the values of `order`.
 fn form(explorer: &Explorer, order: &Order, problem: &Html) -> Response {
-    let accounts = &explorer.config.demo_accounts;
+    let accounts = &*explorer.demo_accounts;
     let content = html! {
         h1 { "Send a transfer" }
         p.badge.warn { "⚠ For test networks only. Anyone who can open this page can spend from the demo accounts." }

@@ -3,7 +3,7 @@
 //! They list directories, show each file's versions and signers, and serve file downloads.
 
 use crate::components::error_page::PageError;
-use crate::components::formatting::{block_link, full, looked_from, moment, short, transaction_link};
+use crate::components::formatting::{block_link, full, moment, oldest_block_note, short, transaction_link};
 use crate::components::layout::{self, number, table, text};
 use crate::components::pager::Pager;
 use crate::context::Explorer;
@@ -19,6 +19,7 @@ use futures::{StreamExt, stream};
 use maud::{Html, html};
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use quorate_ledger::{Reader, StateAt};
+use quorate_rpc::SEARCH_TIME_MAX;
 use quorate_rpc_types::block::TransactionAnswer;
 use quorate_rpc_types::folder::{
     Bucket, CHUNK_BYTES, Child, Damage, Entries, FolderPath, InState, Inode, InodeNumber, Key, Kind, Name,
@@ -233,12 +234,13 @@ async fn history(
     let key = Key::Inode(inode).bytes();
     let wanted = format!("account = {folder} AND data = {}", hex::encode(&*key));
     let call = TxSearch { query: wanted, page: 1, per_page: VERSIONS, before };
-    let found = match explorer.backend.search(call, explorer.config.search_time).await {
-        Ok(found) => found,
-        Err(error) => {
-            return html! { h2 { "Version history" } p { "Cannot load the version history: " (error) } };
-        }
-    };
+    let found =
+        match explorer.api.clone().search_within(call, SEARCH_TIME_MAX).await.map_err(ExplorerError::from) {
+            Ok(found) => found,
+            Err(error) => {
+                return html! { h2 { "Version history" } p { "Cannot load the version history: " (error) } };
+            }
+        };
     let row = |one: &TransactionAnswer| {
         let put = one.transaction.instructions.iter().rev().find_map(|step| match &step.instruction {
             Instruction::PutData { namespace, key: put, value } if (*namespace, put) == (folder, &key) => {
@@ -259,7 +261,7 @@ async fn history(
     html! {
         h2 { "Version history" }
         (table("Versions, newest first", columns, found.transactions.iter().filter_map(row)))
-        @if let Some(note) = looked_from(explorer.reader()) { p.note { (note) } }
+        @if let Some(note) = oldest_block_note(explorer.reader()) { p.note { (note) } }
         @let next = found.next.map(|next| next.to_string());
         (Pager::by_time(&format!("/explorer/folders/{folder}"), &filters.clone().with("order", ""), next.as_deref(), true))
     }

@@ -13,7 +13,6 @@ use crate::components::forms::{asset_field, form, period_fields};
 use crate::components::labels::Labels;
 use crate::components::layout::{self, Column, fold, number, table, text};
 use crate::components::pager::Pager;
-use crate::config::ExplorerConfig;
 use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::extractors::{Segment, UrlQuery, parse_id};
@@ -44,7 +43,7 @@ pub(crate) async fn page(
     UrlQuery(mut filters): UrlQuery<Filters>,
 ) -> Result<Response, PageError> {
     let address: AccountId = parse_id("address", &address)?;
-    let account = explorer.backend.account(Account::new(address)).await?;
+    let account = explorer.api.account(Account::new(address)).await?;
     if filters.query_string().is_empty() {
         let recent = transaction_list::search(&explorer, &Filters::default().with("account", address)).await;
         let asset = usual_asset(&account.value, &recent.map(|page| page.items).unwrap_or_default());
@@ -60,7 +59,7 @@ pub(crate) async fn page(
         html! { (asset_field(&labels, &filters, assets.as_deref(), None)) (period_fields(&filters)) };
     let choice = html! {
         (form(&path, "Show statement", &fields))
-        (usual_periods(&explorer.config, &path, &filters, account.timestamp_ms))
+        (usual_periods(&explorer, &path, &filters, account.timestamp_ms))
     };
     let symbol = labels.unit(filters.parse("asset").ok().flatten().unwrap_or(AssetId::NATIVE)).symbol;
     let summary = html! {
@@ -72,15 +71,15 @@ pub(crate) async fn page(
 
 /// Links to the account statements for the month and the year of the latest block, and to the month before,
 /// unless the chain is too young for them.
-fn usual_periods(config: &ExplorerConfig, path: &str, filters: &Filters, now: TimestampMs) -> Html {
+fn usual_periods(explorer: &Explorer, path: &str, filters: &Filters, now: TimestampMs) -> Html {
     let leading = |time: TimestampMs, characters| time.utc().chars().take(characters).collect::<String>();
     let month = leading(now, 7);
     let start = month.parse().map_or(now, Time::start);
     let periods = [leading(TimestampMs(start.0.saturating_sub(1)), 7), month, leading(now, 4)];
     // After a disaster recovery, the node also rejects a period that only starts before the chain.
     let is_available = |period: Time| {
-        config.genesis_time
-            <= Some(if config.previous_chain.is_some() { period.start() } else { period.last() })
+        explorer.api.genesis_time
+            <= Some(if explorer.previous_chain.is_some() { period.start() } else { period.last() })
     };
     let periods = periods.iter().filter(|period| period.parse().is_ok_and(is_available));
     let asset = filters.only(&["asset"]);

@@ -35,7 +35,7 @@ pub(crate) async fn page(
     filters: &Filters,
 ) -> Result<Response, PageError> {
     let id = parse_id_or_hash(&id)?;
-    let (record, at) = match explorer.backend.transaction(id).await {
+    let (record, at) = match explorer.api.committed_transaction(id).await {
         Ok(found) => found,
         Err(error) => {
             let status = uncommitted_transaction::status(&explorer, id).await?.ok_or(error)?;
@@ -126,7 +126,8 @@ fn origin(
 ) -> Html {
     let transaction = &record.transaction;
     let body = record.transaction.body();
-    let is_carrier = |key: &PublicKey| steps.carried_for.is_some() && AccountId::from(*key) == body.account;
+    let is_carrier =
+        |key: &PublicKey| steps.payment_request_sponsor.is_some() && AccountId::from(*key) == body.account;
     let signers = transaction.signers().filter(|key| !is_carrier(key));
     let mut rows = vec![
         ("Transaction id", full(&transaction.id().to_string())),
@@ -139,7 +140,7 @@ fn origin(
         ("Signed by", html! { @for key in signers { div { (signing_key(key)) } } }),
         ("Size", html! { (transaction.bytes().len()) " bytes" }),
     ]);
-    if let Some(sponsor) = body.sponsor.filter(|_| steps.carried_for.is_none()) {
+    if let Some(sponsor) = body.sponsor.filter(|_| steps.payment_request_sponsor.is_none()) {
         rows.push(("Quota sponsor", labels.account(sponsor)));
     }
     rows.extend(contracts::transaction_facts(transaction));

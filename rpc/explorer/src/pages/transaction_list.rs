@@ -4,7 +4,7 @@
 //! entry pages embed the same lists as their history.
 
 use crate::components::error_page::{notice, with_form};
-use crate::components::formatting::looked_from;
+use crate::components::formatting::oldest_block_note;
 use crate::components::forms::{asset_field, form, missing_history, order_field, text_field};
 use crate::components::pager::Pager;
 use crate::components::transaction_table::{Summary, transactions};
@@ -18,6 +18,7 @@ use axum::extract::State;
 use axum::response::Response;
 use maud::{Html, html};
 use quorate_ledger::Reader;
+use quorate_rpc::{PAGE_TIME_MAX, SEARCH_TIME_MAX};
 use quorate_rpc_types::lists::{ListTransactions, Page};
 use quorate_rpc_types::movements::{Movement, TransactionRow};
 use quorate_rpc_types::search::TxSearch;
@@ -49,12 +50,9 @@ pub(crate) async fn page(State(explorer): State<Explorer>, UrlQuery(filters): Ur
         Some(_) if filters.has_any(&FILTERS) => Err(ExplorerError::BadParameters(
             "a query cannot be combined with the other filters. Use only one of the two forms".to_owned(),
         )),
-        Some(query) => query_results(&explorer, PATH, &filters, query, None).await,
+        Some(query) => query_results(&explorer, PATH, &filters, query).await,
         None => match search(&explorer, &filters).await {
             Ok(page) => Ok(results(&explorer, PATH, &filters, page, None).await),
-            Err(error @ ExplorerError::UnknownPage(_)) => {
-                history(&explorer, PATH, &filters, Err(error), "", None).await
-            }
             Err(error) => Err(error),
         },
     };
@@ -282,15 +280,13 @@ pub(crate) async fn query_results(
     path: &str,
     filters: &Filters,
     query: &str,
-    viewpoint: Option<AccountId>,
 ) -> Result<Html, ExplorerError> {
     let filters = filters.only(&["query", "before", PAGE, TRAIL]);
     let before = filters.parse("before")?;
     let call = TxSearch { query: query.to_owned(), page: 1, per_page: PER_PAGE, before };
     // A visitor who asks for a further page accepts a longer wait.
-    let time =
-        if before.is_some() { explorer.config.search_time } else { explorer.config.first_page_search_time };
-    let found = match explorer.backend.search(call, time).await {
+    let time = if before.is_some() { SEARCH_TIME_MAX } else { PAGE_TIME_MAX };
+    let found = match explorer.api.clone().search_within(call, time).await.map_err(ExplorerError::from) {
         Ok(found) => found,
         Err(error @ ExplorerError::BadParameters(_)) => return Err(error),
         // The node may lack the index. The rest of the page is still shown.
@@ -298,29 +294,24 @@ pub(crate) async fn query_results(
     };
     let summaries = found.transactions.iter().map(Summary::from).collect();
     let next = found.next.map(|next| next.to_string());
-    let list = list(explorer, path, &filters, summaries, next.as_deref(), viewpoint).await?;
+    let list = list(explorer, path, &filters, summaries, next.as_deref(), None).await?;
     Ok(html! {
-        @if let Some(note) = looked_from(explorer.reader()) { p.badge.warn { "⚠ " (note) } }
+        @if let Some(note) = oldest_block_note(explorer.reader()) { p.badge.warn { "⚠ " (note) } }
         (list)
     })
 }
 
-/// Shows the result of [`search`] as the history of an account or asset. If the backend has no lists, it shows the
-/// results of the equivalent `query` instead.
+/// Shows the result of [`search`] as the history of an account or asset.
 pub(crate) async fn history(
     explorer: &Explorer,
     path: &str,
     filters: &Filters,
     found: Result<Page<TransactionRow>, ExplorerError>,
-    query: &str,
     viewpoint: Option<AccountId>,
 ) -> Result<Html, ExplorerError> {
     match found {
         Ok(page) => Ok(results(explorer, path, filters, page, viewpoint).await),
         Err(error @ ExplorerError::BadParameters(_)) => Err(error),
-        Err(ExplorerError::UnknownPage(_)) if !filters.has_any(&FILTERS) => {
-            query_results(explorer, path, filters, query, viewpoint).await
-        }
         Err(error) => Ok(notice("Cannot load the transactions", &error)),
     }
 }

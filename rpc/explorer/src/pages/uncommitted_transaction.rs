@@ -11,7 +11,7 @@ use axum::response::{IntoResponse, Response};
 use maud::html;
 use quorate_rpc_types::block::TransactionView;
 use quorate_rpc_types::movements::Movement;
-use quorate_rpc_types::status::{TxState, TxStatusView};
+use quorate_rpc_types::status::{TxState, TxStatus, TxStatusView};
 use quorate_types::TransactionId;
 
 /// Returns the status of a transaction if the node knows its content.
@@ -19,7 +19,8 @@ pub(crate) async fn status(
     explorer: &Explorer,
     id: TransactionId,
 ) -> Result<Option<TxStatusView>, ExplorerError> {
-    Ok(explorer.backend.transaction_status(id).await?.filter(|status| status.transaction.is_some()))
+    let status = explorer.api.clone().tx_status(TxStatus { id, prove: false }).await?;
+    Ok(status.transaction.is_some().then_some(status))
 }
 
 pub(crate) fn page(explorer: &Explorer, id: TransactionId, status: &TxStatusView) -> Response {

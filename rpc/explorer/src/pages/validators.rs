@@ -2,7 +2,6 @@
 //!
 //! This live page shows the validator set, who signed recent blocks, validator set changes and double-signing evidence.
 
-use crate::backend::{BlockSigners, ValidatorSets, ValidatorStatus};
 use crate::components::charts::bars;
 use crate::components::error_page::PageError;
 use crate::components::formatting::{count, full, moment, short, validator};
@@ -16,6 +15,7 @@ use axum::extract::State;
 use axum::response::Response;
 use maud::{Html, html};
 use quorate_ledger::{Reader, Tip};
+use quorate_rpc::{BlockSigners, NodeStatus, ValidatorSets};
 use quorate_rpc_types::submit::EvidenceView;
 use quorate_types::proof::Pin;
 use quorate_types::state::{StateKey, StateValue};
@@ -33,20 +33,19 @@ pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Response, P
 }
 
 async fn parts(explorer: &Explorer) -> Result<Html, ExplorerError> {
-    let node = explorer.backend.validator_status();
-    let tip = &node.tip;
-    let seats = seats(explorer.reader(), &explorer.labels(), &node, explorer.config.genesis_time)?;
+    let (node, tip) = explorer.api.view.status_with_tip();
+    let members = members(explorer.reader(), &explorer.labels(), &node, &tip, explorer.api.genesis_time)?;
     let history = epochs::history(explorer, None).await?;
-    let evidence = explorer.backend.evidence().await?;
-    let blocks = explorer.backend.recent_signers();
+    let evidence = explorer.api.stored_evidence().await?;
+    let blocks = explorer.api.recent.all_blocks();
     let named = blocks.iter().map(|block| block.epoch).chain(evidence.iter().map(|one| one.epoch)).collect();
-    let sets = explorer.backend.validator_sets(named).await?;
+    let sets = explorer.api.validator_sets(named).await?;
     Ok(html! {
-        (part("epoch", &format!("Epoch {}", tip.epoch), &epoch(tip)))
-        (part("seats", "Validator set", &seats))
-        (part("signed", "Block signatures", &participation(tip, &blocks, &sets)))
+        (part("epoch", &format!("Epoch {}", tip.epoch), &epoch(&tip)))
+        (part("seats", "Validator set", &members))
+        (part("signed", "Block signatures", &participation(&tip, &blocks, &sets)))
         (part("epochs", "Validator set changes", &history))
-        (part("evidence", "Evidence of double signing", &convictions(&evidence, &sets)))
+        (part("evidence", "Evidence of double signing", &double_signing(&evidence, &sets)))
     })
 }
 
@@ -112,11 +111,12 @@ fn strip(blocks: &[bool], most: usize, each: usize) -> Html {
     html! { span.strip { (bars(&label, &values, each as u64)) (all) " of " (last.len()) } }
 }
 
-fn seats(
+fn members(
     reader: &Reader,
     labels: &Labels<'_>,
-    node: &ValidatorStatus,
-    began: Option<TimestampMs>,
+    node: &NodeStatus,
+    tip: &Tip,
+    genesis_time: Option<TimestampMs>,
 ) -> Result<Html, ExplorerError> {
     let columns = [
         number("Index"),
@@ -129,9 +129,9 @@ fn seats(
     let row = |(index, seat): (ValidatorIndex, &Validator)| {
         let since = match reader.get(&StateKey::Seat(seat.identity))? {
             Some(StateValue::Seat(entry)) if entry.changed_ms != TimestampMs::ZERO => Some(entry.changed_ms),
-            _ => began,
+            _ => genesis_time,
         };
-        let present = node.voting.get(usize::from(index.0)).is_some_and(|voting| *voting);
+        let present = node.validators.get(usize::from(index.0)).is_some_and(|validator| validator.present);
         Ok([
             html! { (index) },
             html! { (shown(&seat.name)) },
@@ -145,11 +145,11 @@ fn seats(
             },
         ])
     };
-    let rows: Result<Vec<_>, ExplorerError> = node.tip.validators.seats().map(row).collect();
+    let rows: Result<Vec<_>, ExplorerError> = tip.validators.seats().map(row).collect();
     Ok(table("Validators that vote on the next block", columns, rows?))
 }
 
-fn convictions(evidence: &[EvidenceView], sets: &ValidatorSets) -> Html {
+fn double_signing(evidence: &[EvidenceView], sets: &ValidatorSets) -> Html {
     if evidence.is_empty() {
         return html! { p { "This node has no evidence that any validator has signed conflicting messages." } };
     }

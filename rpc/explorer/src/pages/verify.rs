@@ -17,6 +17,7 @@ use axum::http::{HeaderName, header};
 use axum::response::{IntoResponse, Response};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use maud::{DOCTYPE, Html, html};
+use quorate_rpc::build_saved_proof;
 use quorate_rpc_types::statement::{StatementOf, split_time};
 use quorate_rpc_types::{ALLOW_OTHER_PAYMENTS, Call, SavedProof};
 use serde::Deserialize;
@@ -56,7 +57,8 @@ pub(crate) async fn proof(
     RawQuery(query): RawQuery,
 ) -> Result<Response, PageError> {
     let query = query.unwrap_or_default();
-    let saved = match explorer.backend.proof(&method, &query).await {
+    let saved = build_saved_proof(&explorer.api, &explorer.calls, &method, &query).await;
+    let saved = match saved.map_err(ExplorerError::from) {
         Ok(saved) => saved,
         Err(error) => return statement_parts(&query, &error).ok_or_else(|| error.into()),
     };

@@ -37,11 +37,11 @@ impl Scrub {
         if !self.pause().is_zero() {
             return Ok(());
         }
-        let began = Instant::now();
+        let started = Instant::now();
         let runs = store.runs();
         let unfinished = runs.iter().filter(|run| run.id.number >= self.run);
         let Some(run) = unfinished.min_by_key(|run| run.id.number) else {
-            (self.due, self.run, self.page) = (began.checked_add(self.interval), 0, 0);
+            (self.due, self.run, self.page) = (started.checked_add(self.interval), 0, 0);
             return Ok(());
         };
         let first = if run.id.number == self.run { self.page } else { 0 };
@@ -49,7 +49,7 @@ impl Scrub {
         let mut page = PageReader::default();
         store.note_damage((first..end).try_for_each(|number| run.load(number, &mut page)))?;
         (self.run, self.page) = if end < run.count() { (run.id.number, end) } else { (run.id.number + 1, 0) };
-        self.due = Some(Instant::now() + began.elapsed() * PAUSE_FACTOR);
+        self.due = Some(Instant::now() + started.elapsed() * PAUSE_FACTOR);
         Ok(())
     }
 }

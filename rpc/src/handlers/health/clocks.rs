@@ -9,17 +9,17 @@ use quorate_types::{TimestampMs, ValidatorIndex};
 /// `max_ahead_ms`.
 const CLOCK_APART_MS: u64 = 1_000;
 /// How long a validator's reported clock reading stays valid, in milliseconds.
-pub(super) const SAID_MS: u64 = 5_000;
+pub(super) const STATUS_FRESH_MS: u64 = 5_000;
 
 /// Returns how far each validator's clock is ahead, where the difference exceeds both `CLOCK_APART_MS` and
 /// the error of the measurement.
 fn clocks(node: &NodeStatus, now: TimestampMs) -> Vec<(ValidatorIndex, i64)> {
-    let said = node.peers.iter().filter_map(|peer| Some((peer.validator?, peer.said.as_ref()?)));
-    let said = said.filter(|(_, said)| now.0.saturating_sub(said.at_ms.0) <= SAID_MS);
-    let apart = said.filter(|(_, said)| {
-        said.clock_ahead_ms.unsigned_abs() > CLOCK_APART_MS.max(said.round_trip_us / 2_000)
+    let statuses = node.peers.iter().filter_map(|peer| Some((peer.validator?, peer.said.as_ref()?)));
+    let fresh = statuses.filter(|(_, status)| now.0.saturating_sub(status.at_ms.0) <= STATUS_FRESH_MS);
+    let apart = fresh.filter(|(_, status)| {
+        status.clock_ahead_ms.unsigned_abs() > CLOCK_APART_MS.max(status.round_trip_us / 2_000)
     });
-    apart.map(|(index, said)| (index, said.clock_ahead_ms)).collect()
+    apart.map(|(index, status)| (index, status.clock_ahead_ms)).collect()
 }
 
 /// Returns the offset between this node's clock and the others' if f + 1 validators confirm it, so that at

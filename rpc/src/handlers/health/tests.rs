@@ -1,6 +1,6 @@
 //! Tests of the health statuses and the wording of health reports.
 
-use super::clocks::SAID_MS;
+use super::clocks::STATUS_FRESH_MS;
 use super::*;
 use crate::view::{PeerInfo, Presence};
 use quorate_rpc_types::node::PeerSaid;
@@ -30,33 +30,33 @@ fn tip() -> Tip {
     }
 }
 
-fn judge(node: &NodeStatus, tip: &Tip, now: TimestampMs) -> Health {
-    Facts::new(node, &Diagnosis::default(), tip, now).judge()
+fn assess(node: &NodeStatus, tip: &Tip, now: TimestampMs) -> Health {
+    HealthInputs::new(node, &Diagnosis::default(), tip, now).assess()
 }
 
 /// Returns the health status and the whole text of the health report for a node with this status and
 /// diagnosis.
 fn diagnosed(node: &NodeStatus, diagnosis: &Diagnosis) -> (HealthStatus, String) {
-    let health = Facts::new(node, diagnosis, &tip(), NOW).judge();
+    let health = HealthInputs::new(node, diagnosis, &tip(), NOW).assess();
     (health.status, health.reason.into_iter().chain(health.notes).collect::<Vec<_>>().join(" "))
 }
 
-fn hearing(present: [bool; 4]) -> NodeStatus {
+fn with_reachable(present: [bool; 4]) -> NodeStatus {
     let heard = |present| Presence { present, last_heard: Some(TimestampMs(NOW.0 - 5_000)), elsewhere: None };
     NodeStatus { voting: true, validators: present.map(heard).to_vec(), ..NodeStatus::default() }
 }
 
 #[test]
 fn who_is_missing_and_what_is_needed() {
-    assert_eq!(judge(&hearing([true; 4]), &tip(), NOW).status, HealthStatus::Ok);
-    let one = judge(&hearing([true, true, false, true]), &tip(), NOW);
+    assert_eq!(assess(&with_reachable([true; 4]), &tip(), NOW).status, HealthStatus::Ok);
+    let one = assess(&with_reachable([true, true, false, true]), &tip(), NOW);
     assert_eq!((one.status, one.present, one.absent.len()), (HealthStatus::Degraded, 3, 1));
-    let two = judge(&hearing([true, false, false, true]), &tip(), NOW);
+    let two = assess(&with_reachable([true, false, false, true]), &tip(), NOW);
     assert_eq!((two.status, two.quorum), (HealthStatus::NoQuorum, 3));
     let reason = two.reason.unwrap();
-    let mut dialled = hearing([true, false, false, true]);
+    let mut dialled = with_reachable([true, false, false, true]);
     dialled.unreached.insert(ValidatorIndex(1), "10.0.0.7:1: Connection refused".to_owned());
-    let why = judge(&dialled, &tip(), NOW).reason.unwrap();
+    let why = assess(&dialled, &tip(), NOW).reason.unwrap();
     assert!(why.contains("(dialled 10.0.0.7:1: Connection refused), validator 2"), "{why}");
     for word in ["validator 1 (", "validator 2 (", "for 5 s", "3 are needed", "Start 1 of them"] {
         assert!(reason.contains(word), "{word}: {reason}");
@@ -65,7 +65,7 @@ fn who_is_missing_and_what_is_needed() {
 
 #[test]
 fn a_node_that_is_too_far_behind_to_be_ready_is_not_ok() {
-    let status = |highest| judge(&NodeStatus { highest, ..hearing([true; 4]) }, &tip(), NOW).status;
+    let status = |highest| assess(&NodeStatus { highest, ..with_reachable([true; 4]) }, &tip(), NOW).status;
     assert_eq!(status(Height(19)), HealthStatus::Ok);
     assert_eq!(status(Height(20)), HealthStatus::CatchingUp);
 }
@@ -74,7 +74,8 @@ fn a_node_that_is_too_far_behind_to_be_ready_is_not_ok() {
 fn a_disagreement_about_results_is_named_although_all_validators_vote() {
     let groups = vec![vec![ValidatorIndex(0), ValidatorIndex(2)], vec![ValidatorIndex(1), ValidatorIndex(3)]];
     let disagreement = Some(crate::Disagreement { height: Height(10), groups });
-    let (status, text) = diagnosed(&hearing([true; 4]), &Diagnosis { disagreement, ..Diagnosis::default() });
+    let (status, text) =
+        diagnosed(&with_reachable([true; 4]), &Diagnosis { disagreement, ..Diagnosis::default() });
     assert_eq!(status, HealthStatus::NoQuorum);
     let expected = "block 10. One result comes from validator 0 (validator-0) and validator 2 (validator-2), and another from validator 1";
     assert!(text.contains(expected), "{text}");
@@ -82,8 +83,8 @@ fn a_disagreement_about_results_is_named_although_all_validators_vote() {
 
 #[test]
 fn the_next_step_is_named_by_its_command() {
-    let notes = |node: &NodeStatus, tip: &Tip| judge(node, tip, NOW).notes.join(" ");
-    let mut node = NodeStatus { me: Some(ValidatorIndex(0)), ..hearing([true, true, false, true]) };
+    let notes = |node: &NodeStatus, tip: &Tip| assess(node, tip, NOW).notes.join(" ");
+    let mut node = NodeStatus { me: Some(ValidatorIndex(0)), ..with_reachable([true, true, false, true]) };
     let one = notes(&node, &tip());
     assert!(one.starts_with("Without validator-2, the chain stops if one more"), "{one}");
     for command in ["renew`", "approve CARD --for validator-2`", "join`", "approve --remove validator-2`"] {
@@ -102,16 +103,17 @@ fn the_next_step_is_named_by_its_command() {
 #[test]
 fn who_fetches_old_epochs_does_not_miss_their_validators() {
     let peers = clocks_ahead(&[0]).peers;
-    let node = NodeStatus { catching_up: true, me: Some(ValidatorIndex(0)), peers, ..hearing([false; 4]) };
-    let behind = judge(&node, &Tip { height: Height(1), ..tip() }, NOW);
+    let node =
+        NodeStatus { catching_up: true, me: Some(ValidatorIndex(0)), peers, ..with_reachable([false; 4]) };
+    let behind = assess(&node, &Tip { height: Height(1), ..tip() }, NOW);
     assert_eq!((behind.status, behind.notes.len()), (HealthStatus::CatchingUp, 0));
-    assert_eq!(judge(&node, &tip(), NOW).status, HealthStatus::NoQuorum, "nobody has more");
+    assert_eq!(assess(&node, &tip(), NOW).status, HealthStatus::NoQuorum, "nobody has more");
 }
 
 #[test]
 fn another_genesis_document_is_no_matter_of_the_network() {
-    let mut node = hearing([true, false, false, true]);
-    let reason = |node: &NodeStatus| judge(node, &tip(), NOW).reason.unwrap();
+    let mut node = with_reachable([true, false, false, true]);
+    let reason = |node: &NodeStatus| assess(node, &tip(), NOW).reason.unwrap();
     node.validators[2].elsewhere = Some(ChainId([7; 32]));
     // The silent validator would complete the quorum.
     assert!(reason(&node).contains("of chain 0707") && reason(&node).contains("Start 1 of them"));
@@ -122,7 +124,7 @@ fn another_genesis_document_is_no_matter_of_the_network() {
 /// Returns a node status in which the clocks of validators 1, 2 and so on are ahead by the given amounts.
 fn clocks_ahead(ahead: &[i64]) -> NodeStatus {
     let peer = |(index, ahead): (u16, &i64)| {
-        let said = PeerSaid {
+        let status = PeerSaid {
             at_ms: NOW,
             height: Height(9),
             version: "1".to_owned(),
@@ -130,36 +132,39 @@ fn clocks_ahead(ahead: &[i64]) -> NodeStatus {
             clock_ahead_ms: *ahead,
         };
         let network = PublicKey([1; 32]);
-        PeerInfo { network, validator: Some(ValidatorIndex(index)), said: Some(said) }
+        PeerInfo { network, validator: Some(ValidatorIndex(index)), said: Some(status) }
     };
-    NodeStatus { peers: (1..).zip(ahead).map(peer).collect(), ..hearing([true; 4]) }
+    NodeStatus { peers: (1..).zip(ahead).map(peer).collect(), ..with_reachable([true; 4]) }
 }
 
 #[test]
 fn one_clock_is_noted_and_f_plus_one_say_that_this_node_s_is_wrong() {
-    let judged = |ahead: &[i64]| judge(&clocks_ahead(ahead), &tip(), NOW);
-    assert!(judged(&[1_000, -1_000, 0]).notes.is_empty());
-    let one = judged(&[0, -4_000, 0]);
+    let assessed = |ahead: &[i64]| assess(&clocks_ahead(ahead), &tip(), NOW);
+    assert!(assessed(&[1_000, -1_000, 0]).notes.is_empty());
+    let one = assessed(&[0, -4_000, 0]);
     assert_eq!((one.status, one.notes.len()), (HealthStatus::Ok, 1));
     assert!(one.notes[0].contains("validator 2 (validator-2) is 4 s behind this"), "{:?}", one.notes);
-    let apart = judged(&[9_000, -4_000, 0]);
+    let apart = assessed(&[9_000, -4_000, 0]);
     assert_eq!((apart.status, apart.notes.len()), (HealthStatus::Ok, 2), "they do not agree");
     for (ahead, words) in [
         ([5_000, i64::MAX, 6_000], "6 s behind that of validator 3"),
         ([-5_000, i64::MAX, -6_000], "5 s ahead of that of validator 1"),
     ] {
-        let own = judged(&ahead);
+        let own = assessed(&ahead);
         assert_eq!((own.status, own.notes.len()), (HealthStatus::Degraded, 1));
         assert!(own.notes[0].contains(words), "{:?}", own.notes);
     }
     let mut old = clocks_ahead(&[5_000, 5_000, 5_000]);
-    old.peers.iter_mut().flat_map(|peer| &mut peer.said).for_each(|said| said.at_ms.0 -= SAID_MS + 1);
-    assert_eq!(judge(&old, &tip(), NOW).status, HealthStatus::Ok, "nobody has said so lately");
+    old.peers
+        .iter_mut()
+        .flat_map(|peer| &mut peer.said)
+        .for_each(|status| status.at_ms.0 -= STATUS_FRESH_MS + 1);
+    assert_eq!(assess(&old, &tip(), NOW).status, HealthStatus::Ok, "nobody has said so lately");
 }
 
 #[test]
 fn the_note_about_this_node_s_clock_gives_each_validator_s_offset() {
-    let health = judge(&clocks_ahead(&[40_000, 5_000, 5_000]), &tip(), NOW);
+    let health = assess(&clocks_ahead(&[40_000, 5_000, 5_000]), &tip(), NOW);
     assert_eq!(
         health.notes[0],
         "This node's clock is 5 s behind that of validator 2 (validator-2), validator 3 (validator-3), \
@@ -171,7 +176,7 @@ fn the_note_about_this_node_s_clock_gives_each_validator_s_offset() {
 fn transactions_that_wait_are_noted() {
     let stalled_since = Some(TimestampMs(NOW.0 - 3_000));
     let node = NodeStatus { stalled_since, ..clocks_ahead(&[0, -4_000]) };
-    let health = judge(&node, &tip(), NOW);
+    let health = assess(&node, &tip(), NOW);
     assert_eq!((health.status, health.notes.len()), (HealthStatus::Degraded, 2));
     assert!(health.notes[0].contains("waited for 3 s"), "{:?}", health.notes);
     assert_eq!(health.reason.as_ref(), health.notes.first());
@@ -180,7 +185,7 @@ fn transactions_that_wait_are_noted() {
 #[test]
 fn an_overload_is_noted_but_leaves_the_node_healthy() {
     let (status, text) =
-        diagnosed(&hearing([true; 4]), &Diagnosis { is_overloaded: true, ..Diagnosis::default() });
+        diagnosed(&with_reachable([true; 4]), &Diagnosis { is_overloaded: true, ..Diagnosis::default() });
     assert!(status == HealthStatus::Ok && text.contains("`pool_full`"), "{text}");
 }
 
@@ -188,23 +193,23 @@ fn an_overload_is_noted_but_leaves_the_node_healthy() {
 fn a_validator_that_is_connected_but_does_not_vote_is_named_with_the_cause() {
     let mut diagnosis = Diagnosis::default();
     diagnosis.not_voting.insert(ValidatorIndex(2), NotVoting::VoteLogLost);
-    let (status, text) = diagnosed(&hearing([true, true, false, true]), &diagnosis);
+    let (status, text) = diagnosed(&with_reachable([true, true, false, true]), &diagnosis);
     assert!(
         status == HealthStatus::Degraded && text.contains("(validator-2) is running but does not vote"),
         "{text}"
     );
-    let (status, text) = diagnosed(&hearing([true, false, false, true]), &diagnosis);
+    let (status, text) = diagnosed(&with_reachable([true, false, false, true]), &diagnosis);
     assert!(status == HealthStatus::NoQuorum && text.contains("resumes by itself"), "{text}");
     diagnosis.not_voting.insert(ValidatorIndex(1), NotVoting::VoteLogLost);
     diagnosis.is_starting = true;
-    let (status, text) = diagnosed(&hearing([true, false, false, true]), &diagnosis);
+    let (status, text) = diagnosed(&with_reachable([true, false, false, true]), &diagnosis);
     assert!(status == HealthStatus::NoQuorum && text.contains("waiting will not help"), "{text}");
 }
 
 #[test]
 fn one_foreign_key_does_not_hide_a_lost_quorum() {
     let diagnosis = Diagnosis { other_keys: [ValidatorIndex(3)].into(), ..Diagnosis::default() };
-    assert_eq!(diagnosed(&hearing([true, true, false, false]), &diagnosis).0, HealthStatus::NoQuorum);
+    assert_eq!(diagnosed(&with_reachable([true, true, false, false]), &diagnosis).0, HealthStatus::NoQuorum);
 }
 
 #[test]
@@ -213,14 +218,14 @@ fn removal_is_not_suggested_for_a_cause_that_may_pass() {
         [(NotVoting::CatchingUp, false), (NotVoting::WrongClock, false), (NotVoting::VoteLogLost, true)]
     {
         let diagnosis = Diagnosis { not_voting: [(ValidatorIndex(3), why)].into(), ..Diagnosis::default() };
-        let text = diagnosed(&hearing([true, true, true, false]), &diagnosis).1;
+        let text = diagnosed(&with_reachable([true, true, true, false]), &diagnosis).1;
         assert_eq!(text.contains("validator remove"), suggests, "{text}");
     }
 }
 
 #[test]
 fn a_node_that_cannot_see_the_chain_gives_its_own_cause_and_no_lost_quorum() {
-    let alone = hearing([true, false, false, false]);
+    let alone = with_reachable([true, false, false, false]);
     let rotated = Diagnosis { other_keys: [1, 2, 3].map(ValidatorIndex).into(), ..Diagnosis::default() };
     for (diagnosis, expected, words) in [
         (
@@ -262,11 +267,14 @@ fn faults_that_will_stop_the_chain_later_get_a_note() {
         (Diagnosis { stale_peers: stale, ..none() }, HealthStatus::Ok, "peer 0707"),
         (Diagnosis { memory: vec!["Raise it.".to_owned()], ..none() }, HealthStatus::Ok, "Raise it."),
     ] {
-        let (status, text) = diagnosed(&hearing([true; 4]), &diagnosis);
+        let (status, text) = diagnosed(&with_reachable([true; 4]), &diagnosis);
         assert!(status == expected && text.contains(words), "{status:?}: {text}");
     }
-    assert_eq!(diagnosed(&hearing([true; 4]), &Diagnosis { certificates: expiring(14), ..none() }).1, "");
-    let waiting = NodeStatus { catching_up: true, ..hearing([true; 4]) };
+    assert_eq!(
+        diagnosed(&with_reachable([true; 4]), &Diagnosis { certificates: expiring(14), ..none() }).1,
+        ""
+    );
+    let waiting = NodeStatus { catching_up: true, ..with_reachable([true; 4]) };
     let (_, text) = diagnosed(&waiting, &Diagnosis { unreached_trust: Some(Epoch(3)), ..none() });
     assert!(text.starts_with("The `trust` setting names epoch 3") && !text.contains("fetching"), "{text}");
 }
@@ -285,10 +293,10 @@ fn saturated_and_stalled_links_are_named_without_degrading_health() {
         links: vec![link(1, false, false), link(2, true, false), link(3, true, true)],
         ..Diagnosis::default()
     };
-    let (_, text) = diagnosed(&hearing([true, true, false, false]), &diagnosis);
+    let (_, text) = diagnosed(&with_reachable([true, true, false, false]), &diagnosis);
     assert!(text.contains("(validator-2) is connected, but"), "{text}");
     assert!(text.contains("(validator-3) has been unreachable"), "{text}");
-    let (status, text) = diagnosed(&hearing([true; 4]), &diagnosis);
+    let (status, text) = diagnosed(&with_reachable([true; 4]), &diagnosis);
     assert!(text.contains("link to validator 2 (validator-2) at 6.4 Mbit/s is saturated"), "{text}");
     assert!(
         text.contains("link to validator 3 (validator-3) is stalled") && !text.contains("validator 1"),
@@ -298,14 +306,16 @@ fn saturated_and_stalled_links_are_named_without_degrading_health() {
 
     let mut after_burst = link(2, true, false);
     after_burst.sent_bytes_per_second = 900;
-    let (_, text) =
-        diagnosed(&hearing([true; 4]), &Diagnosis { links: vec![after_burst], ..Diagnosis::default() });
+    let (_, text) = diagnosed(
+        &with_reachable([true; 4]),
+        &Diagnosis { links: vec![after_burst], ..Diagnosis::default() },
+    );
     assert!(text.contains("(validator-2) is saturated"), "{text}");
 }
 
 #[test]
 fn the_tolerance_follows_the_connections_between_the_validators() {
-    let all = hearing([true; 4]);
+    let all = with_reachable([true; 4]);
     let pair = vec![[ValidatorIndex(2), ValidatorIndex(3)]];
     let relayed = Diagnosis { relayed: pair.clone(), ..Diagnosis::default() };
     let critical_relays = vec![tip().validators.validators()[0].network];

@@ -4,11 +4,13 @@ use crate::http::client::{Answer, get, result};
 use crate::http::node::{
     CHAIN, LAST_OF_EPOCH, NAUGHTY, Node, alice, bob, body, key, payment, transfer, validators,
 };
+use quorate_rpc::PAGE_TIME_MAX;
 use quorate_rpc_client::SavedProof;
+use quorate_rpc_types::search::Cursor;
 use quorate_types::codec::Bytes;
 use quorate_types::instruction::Instruction;
 use quorate_types::proof::LightClient;
-use quorate_types::{Nonce, Transaction, TransactionBody};
+use quorate_types::{Height, Nonce, Transaction, TransactionBody};
 use serde_json::json;
 
 pub(crate) fn page(node: &Node, path: &str, status: u16) -> String {
@@ -267,4 +269,27 @@ fn a_proof_can_be_kept() {
     page(&node, "/explorer/proofs/status", 400);
     page(&node, "/explorer/proofs/nothing", 404);
     page(&node, &format!("/explorer/proofs/tx?id={nobody}"), 404);
+}
+
+#[test]
+fn the_first_page_of_a_list_stops_searching_early_and_links_to_the_rest() {
+    // Each transaction takes one millisecond, and the last tick only detects the deadline.
+    let examined = u64::try_from(PAGE_TIME_MAX.as_millis()).unwrap() - 1;
+    let node = Node::with_ticking_searches((0..examined + 100).map(|nonce| payment(nonce, 1)).collect());
+    let path = "/explorer/transactions?query=status%3D%27failed%27";
+    let stop = Cursor { height: Height(1), index: Some(100) };
+    let before = serde_urlencoded::to_string([("before", stop.to_string())]).unwrap();
+
+    let first = page(&node, path, 200);
+    assert!(first.contains("in the blocks searched so far."), "{first}");
+    assert!(
+        first.contains(&format!("{before}&amp;page=2&amp;query=status%3D%27failed%27\">Search older blocks")),
+        "{first}"
+    );
+
+    let second = page(&node, &format!("{path}&{before}"), 200);
+    assert!(
+        second.contains("<p>No transactions found.</p>"),
+        "later pages get the full search time: {second}"
+    );
 }

@@ -3,7 +3,7 @@
 use crate::http::client::{PATIENCE, call, get, post, post_json, raw, reason};
 use crate::http::events::Socket;
 use crate::http::node::{Node, payment};
-use quorate_rpc::{Token, Tokens};
+use quorate_access::{Token, Tokens};
 use quorate_rpc_client::{Access, Client};
 use serde_json::{Value, json};
 use std::io::{Read, Write};

@@ -3,7 +3,7 @@
 use crate::http::client::{get, post_json, raw, reason};
 use crate::http::events::{Socket, pay};
 use crate::http::node::{Node, payment};
-use quorate_rpc::{Token, Tokens};
+use quorate_access::{Token, Tokens};
 use serde_json::{Value, json};
 use std::time::Duration;
 use tungstenite::{Error, Message};
@@ -206,7 +206,7 @@ fn a_stream_passes_proxies_and_other_sites_may_come_back_to_it() {
 #[test]
 fn an_idle_connection_outlives_that_of_a_balancer() {
     assert!(
-        quorate_rpc::ServerConfig::new(([127, 0, 0, 1], 0).into()).head_timeout > Duration::from_secs(600)
+        quorate_access::ServerConfig::new(([127, 0, 0, 1], 0).into()).head_timeout > Duration::from_secs(600)
     );
 }
 

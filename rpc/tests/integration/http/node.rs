@@ -1,11 +1,14 @@
 //! A single-threaded test node behind a real API server.
 
+use crate::http::ticking_searches::TickingSearches;
+use quorate_access::ServerConfig;
+use quorate_access::sso::Sso;
 use quorate_chain::Admission;
 use quorate_history::{Follower, Options};
 use quorate_ledger::fixture::{block_by, commit, next_block};
 use quorate_ledger::{GenesisState, Ledger, LedgerOptions, Reader};
 use quorate_rpc::{
-    MoreMetrics, NodeStatus, NodeView, Presence, Question, Server, ServerConfig, Sources, Sso, Submission,
+    ExplorerPages, MoreMetrics, NodeStatus, NodeView, Presence, Question, Server, Sources, Submission,
 };
 use quorate_types::codec::{Bytes, Text};
 use quorate_types::crypto::SecretKey;
@@ -58,8 +61,23 @@ pub(crate) enum Conduct {
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Kind {
     Clients,
+    /// The public API with an explorer whose searches take one millisecond for each transaction.
+    TickingSearches,
     Operator,
-    Indexed { history: bool },
+    Indexed {
+        history: bool,
+    },
+}
+
+impl Kind {
+    async fn bind(self, config: ServerConfig, view: NodeView, sources: Sources) -> Server {
+        let explorer: Arc<dyn ExplorerPages> = match self {
+            Self::Operator => return Server::bind_admin(config, view).await.unwrap(),
+            Self::TickingSearches => Arc::new(TickingSearches::default()),
+            Self::Clients | Self::Indexed { .. } => Arc::new(quorate_explorer::Pages::default()),
+        };
+        Server::bind(config, view, sources, explorer).await.unwrap()
+    }
 }
 
 /// A test server with the node and ledger behind it. All of them stop when it is dropped.
@@ -159,6 +177,11 @@ impl Node {
         })
     }
 
+    /// Starts a node with this first block, whose explorer takes one millisecond to search each transaction.
+    pub(crate) fn with_ticking_searches(first: Vec<Transaction>) -> Self {
+        Self::serving(Kind::TickingSearches, |_| {}, |worker| worker.commit(first))
+    }
+
     /// Starts a node on a ledger that `past` has filled with blocks.
     pub(crate) fn after(past: impl FnOnce(&mut Ledger)) -> Self {
         let node = Self::serving(
@@ -247,14 +270,7 @@ impl Node {
             sources.history = Some(follower.history());
         }
         let runtime = Runtime::new().unwrap();
-        let server = runtime.block_on(async {
-            if kind == Kind::Operator {
-                Server::bind_admin(config, view).await
-            } else {
-                Server::bind(config, view, sources).await
-            }
-        });
-        let server = server.unwrap();
+        let server = runtime.block_on(kind.bind(config, view, sources));
         let address = server.local_addr();
         let (stop, stopped) = oneshot::channel();
         let server = runtime.spawn(server.run(async move {

@@ -3,7 +3,7 @@
 use crate::http::client::PATIENCE;
 use crate::http::node::Node;
 use crate::http::tls::{Authority, authority, sign, write};
-use quorate_rpc::TlsFiles;
+use quorate_access::TlsFiles;
 use rcgen::{
     BasicConstraints, CertificateParams, CertificateRevocationListParams, CrlDistributionPoint,
     CrlIssuingDistributionPoint, DnType, IsCa, KeyIdMethod, KeyPair, RevokedCertParams, SerialNumber,

@@ -4,7 +4,7 @@ use crate::http::client::{Answer, PATIENCE};
 use crate::http::identity_provider::{Provider, SigningKey, with};
 use crate::http::node::{NAUGHTY, Node, alice, carol};
 use base64::prelude::{BASE64_STANDARD, BASE64_URL_SAFE_NO_PAD, Engine};
-use quorate_rpc::Sso;
+use quorate_access::sso::Sso;
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 use std::collections::BTreeMap;

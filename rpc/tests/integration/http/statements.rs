@@ -3,8 +3,8 @@
 
 use crate::http::client::get;
 use crate::http::node::{Node, alice, bob, payment};
+use quorate_access::{ServerConfig, Tokens};
 use quorate_ledger::fixture::{commit, next_block};
-use quorate_rpc::{ServerConfig, Tokens};
 use quorate_rpc_client::{Client, ClientError};
 use quorate_rpc_types::statement::{PROVEN_TRANSACTIONS_MAX, split_time};
 use serde_json::{Value, json};

@@ -2,7 +2,7 @@
 
 use crate::http::client::PATIENCE;
 use crate::http::node::Node;
-use quorate_rpc::TlsFiles;
+use quorate_access::TlsFiles;
 use quorate_rpc_client::{Access, Client, ClientError};
 use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, DnType, IsCa, KeyPair};
 use std::path::Path;

@@ -1,7 +1,7 @@
 //! Tests of the right to metrics, and of tokens that expire.
 
 use crate::http::node::Node;
-use quorate_rpc::{Rights, Token, Tokens};
+use quorate_access::{Rights, Token, Tokens};
 use std::time::{Duration, SystemTime};
 
 /// Starts a node with tokens whose secrets are their names.

@@ -1,11 +1,12 @@
 //! A ledger with an EVM, a history index and an API server. Tests commit its blocks themselves.
 
 use crate::native_api_v3::scripted_traces::ScriptedTraces;
+use quorate_access::ServerConfig;
 use quorate_evm::EvmExecutor;
 use quorate_history::{Follower, Options};
 use quorate_ledger::fixture::{commit, next_block};
 use quorate_ledger::{GenesisState, Ledger, LedgerOptions};
-use quorate_rpc::{MoreMetrics, NodeStatus, NodeView, Server, ServerConfig, Sources};
+use quorate_rpc::{MoreMetrics, NodeStatus, NodeView, Server, Sources};
 use quorate_rpc_client::Client;
 use quorate_rpc_types::SavedProof;
 use quorate_types::codec::{Bytes, List};
@@ -134,7 +135,9 @@ impl Chain {
         let mut sources = Sources { history: Some(index.history()), ..Sources::default() };
         sources.traces = Some(Box::new(scripted.clone()));
         let config = ServerConfig::new((Ipv4Addr::LOCALHOST, 0).into());
-        let server = runtime.block_on(Server::bind(config, view, sources)).unwrap();
+        let server = runtime
+            .block_on(Server::bind(config, view, sources, Arc::new(quorate_explorer::Pages::default())))
+            .unwrap();
         let url = format!("http://{}", server.local_addr());
         runtime.spawn(server.run(std::future::pending()));
         let client = Client::new(&url).unwrap();

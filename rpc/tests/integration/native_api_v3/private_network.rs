@@ -4,11 +4,12 @@
 
 use crate::native_api_v3::chain::{id, key};
 use crate::native_api_v3::scripted_reports::ScriptedReports;
+use quorate_access::ServerConfig;
 use quorate_genesis::{Genesis, GenesisAccount, Inheritance, Predecessor};
 use quorate_history::{Follower, Options};
 use quorate_ledger::fixture::{commit, next_block};
 use quorate_ledger::{GenesisState, Ledger, LedgerOptions, Reader, Upkeep, UpkeepOptions, journal};
-use quorate_rpc::{MoreMetrics, NodeStatus, NodeView, Server, ServerConfig, Sources};
+use quorate_rpc::{MoreMetrics, NodeStatus, NodeView, Server, Sources};
 use quorate_rpc_client::Client;
 use quorate_types::codec::{Bytes, List, Text};
 use quorate_types::parameters::Parameters;
@@ -168,7 +169,9 @@ impl Network {
         let vault = vault.map(|vault| Box::new(vault) as _);
         let sources = Sources { history: Some(index.history()), vault, ..Sources::default() };
         let config = ServerConfig::new((Ipv4Addr::LOCALHOST, 0).into());
-        let server = runtime.block_on(Server::bind(config, view, sources)).unwrap();
+        let server = runtime
+            .block_on(Server::bind(config, view, sources, Arc::new(quorate_explorer::Pages::default())))
+            .unwrap();
         self.url = format!("http://{}", server.local_addr());
         self.client = Client::new(&self.url).unwrap();
         runtime.spawn(server.run(std::future::pending()));

@@ -1,7 +1,8 @@
 //! A mock private data vault that has only the results of its last poll of the other members' vaults. Any
 //! request to it fails the page that sends it.
 
-use quorate_rpc::{Collections, VaultAccess, VaultAnswer};
+use quorate_access::Collections;
+use quorate_rpc::{VaultAccess, VaultAnswer};
 use quorate_rpc_types::private::{
     CollectionStatus, PrivateErase, PrivateEraseView, PrivateExport, PrivateExportView, PrivateGet,
     PrivateImport, PrivateImportView, PrivateList, PrivateListView, PrivatePut, PrivatePutView,

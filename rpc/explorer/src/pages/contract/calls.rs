@@ -5,8 +5,8 @@ use crate::components::decoded::abi_notes;
 use crate::components::error_page::notice;
 use crate::components::labels::Labels;
 use crate::context::Explorer;
-use crate::contract_data::history::{logs_of, runs_contract, target};
-use crate::contract_data::publications::Finder;
+use crate::contract_data::history::{logs_of, runs_contract};
+use crate::contract_data::publications::PublicationFinder;
 use crate::error::ExplorerError;
 use crate::filters::Filters;
 use crate::token_transfers::Transfer;
@@ -34,7 +34,7 @@ pub(crate) async fn with_calls(
     if !steps.iter().any(runs_contract) {
         return Ok(body(&explorer.labels(), &record));
     }
-    let finder = Finder::new(explorer, filters.parse("publisher")?);
+    let finder = PublicationFinder::new(explorer, filters.parse("publisher")?);
     let id = record.transaction.id();
     let trace = if filters.get("calls").is_some() || is_cheap(explorer, &record).await {
         Some(explorer.call_large(&TraceTx::new(id)).await)
@@ -44,11 +44,13 @@ pub(crate) async fn with_calls(
     let frames = trace.iter().flatten().flat_map(|trace| &trace.steps).flat_map(|step| &step.frames);
     let callees = frames.take(FRAMES_MAX).filter_map(|frame| frame.to);
     let emitters = logs_of(&record.receipt).map(|log| log.address);
-    let addresses = steps.iter().filter_map(target).chain(emitters).chain(callees).collect();
+    let called = steps.iter().filter_map(|step| step.instruction.called_address());
+    let addresses = called.chain(emitters).chain(callees).collect();
     let tokens = logs_of(&record.receipt).filter_map(Transfer::of).map(|transfer| transfer.token).collect();
     let mut decoder = finder.decoder(addresses, tokens).await;
     if let ReceiptStatus::Failed { instruction, .. } = record.receipt.status {
-        decoder.failed_callee = steps.get(usize::from(instruction)).and_then(target);
+        decoder.failed_callee =
+            steps.get(usize::from(instruction)).and_then(|step| step.instruction.called_address());
     }
     let is_premature = is_premature(explorer, &record).await?;
 
@@ -79,7 +81,8 @@ pub(crate) async fn with_calls(
 /// Returns whether the transaction called the address of a system contract that the chain installed only later.
 async fn is_premature(explorer: &Explorer, record: &TransactionRecord) -> Result<bool, ExplorerError> {
     let is_system = |address| explorer.labels().system_name(address).is_some();
-    if !record.transaction.body().instructions.iter().filter_map(target).any(is_system) {
+    let steps = &record.transaction.body().instructions;
+    if !steps.iter().filter_map(|step| step.instruction.called_address()).any(is_system) {
         return Ok(false);
     }
     let height = record.height;
@@ -89,7 +92,7 @@ async fn is_premature(explorer: &Explorer, record: &TransactionRecord) -> Result
 /// Returns whether the transaction and those before it in its block are quick to execute again.
 async fn is_cheap(explorer: &Explorer, record: &TransactionRecord) -> bool {
     // Without the block, the trace fails at once and names the reason.
-    let Ok(block) = explorer.backend.block(At::Height(record.height)).await else { return true };
+    let Ok(block) = explorer.api.committed_block(At::Height(record.height)).await else { return true };
     let receipts = block.receipts.iter().take(record.index as usize + 1);
     let gas = receipts.flat_map(|receipt| receipt.events.iter()).map(|event| match event {
         Event::ContractRan { gas_used, .. } | Event::ContractFailed { gas_used, .. } => *gas_used,

@@ -9,7 +9,7 @@ use crate::components::labels::Labels;
 use crate::components::layout::{number, table, text};
 use crate::components::tokens::amount;
 use crate::context::Explorer;
-use crate::contract_data::publications::Finder;
+use crate::contract_data::publications::PublicationFinder;
 use crate::contract_data::tokens::{Holders, holders};
 use crate::error::ExplorerError;
 use crate::extractors::{Segment, UrlQuery};
@@ -36,7 +36,7 @@ pub(crate) async fn page(
 async fn list(explorer: &Explorer, token: Address) -> Result<Html, ExplorerError> {
     let found = holders(explorer, token).await?;
     let tokens = if found.transfers > 0 { vec![token] } else { Vec::new() };
-    let decoder = Finder::new(explorer, None).decoder(Vec::new(), tokens).await;
+    let decoder = PublicationFinder::new(explorer, None).decoder(Vec::new(), tokens).await;
     let render = move |labels: &Labels<'_>| {
         html! {
             (missing_history(found.first_block))

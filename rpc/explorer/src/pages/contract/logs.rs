@@ -11,7 +11,7 @@ use crate::components::pager::{Pager, time_order_links};
 use crate::components::tokens;
 use crate::context::Explorer;
 use crate::contract_data::history::{Receipts, logs_of, transactions_of};
-use crate::contract_data::publications::Finder;
+use crate::contract_data::publications::PublicationFinder;
 use crate::error::ExplorerError;
 use crate::extractors::{Segment, UrlQuery};
 use crate::filters::Filters;
@@ -66,7 +66,7 @@ async fn list(
     filters: &Filters,
     only_transfers: bool,
 ) -> Result<Html, ExplorerError> {
-    let finder = Finder::new(explorer, filters.parse("publisher")?);
+    let finder = PublicationFinder::new(explorer, filters.parse("publisher")?);
     let mut call = transactions_of(address, filters.order()?, filters.cursor());
     call.topic = only_transfers.then_some(TRANSFER_TOPIC);
     let is_listed =

@@ -11,7 +11,7 @@ use crate::components::pager::time_order_links;
 use crate::context::Explorer;
 use crate::contract_data::code::{Contract, Proxy};
 use crate::contract_data::history::{Creation, Origin, creation, transactions_of};
-use crate::contract_data::publications::{Finder, Found};
+use crate::contract_data::publications::{Found, PublicationFinder};
 use crate::error::ExplorerError;
 use crate::extractors::{Segment, UrlQuery};
 use crate::filters::Filters;
@@ -59,10 +59,10 @@ pub(crate) async fn page(
 }
 
 async fn summary(explorer: &Explorer, contract: Contract, filters: &Filters) -> Result<Html, ExplorerError> {
-    let answer = explorer.backend.account(Account::new(contract.address.account())).await?;
+    let answer = explorer.api.account(Account::new(contract.address.account())).await?;
     let tokens = token_balances::preview(explorer, contract.address.account()).await;
     let created = creation(explorer, contract.address).await.ok().flatten();
-    let found = Finder::new(explorer, filters.parse("publisher")?).find_source(&contract).await;
+    let found = PublicationFinder::new(explorer, filters.parse("publisher")?).find_source(&contract).await;
     let source = filters.only(&["publisher"]).url(&format!("{}/source", contract_path(contract.address)));
     let render = move |labels: &Labels<'_>| {
         let status = answer.value.status;

@@ -12,7 +12,7 @@ use crate::components::labels::Labels;
 use crate::components::layout::{facts, table, text};
 use crate::context::Explorer;
 use crate::contract_data::code::{Contract, Proxy};
-use crate::contract_data::publications::{Finder, Found, Published};
+use crate::contract_data::publications::{Found, PublicationFinder, Published};
 use crate::error::ExplorerError;
 use crate::extractors::{Segment, UrlQuery};
 use crate::filters::Filters;
@@ -51,7 +51,7 @@ async fn body(explorer: &Explorer, contract: Contract, filters: Filters) -> Resu
         });
     }
     let chosen: Option<AccountId> = filters.parse("publisher")?;
-    let found = Finder::new(explorer, chosen).find_source(&contract).await?;
+    let found = PublicationFinder::new(explorer, chosen).find_source(&contract).await?;
     let names = explorer.names.clone();
     let render = move |reader: &Reader| {
         let labels = Labels::new(reader, &names);

@@ -25,7 +25,6 @@ use quorate_types::private::{Member, RecordEntry, Terms};
 use quorate_types::state::{PrivateReader, StateError};
 use quorate_types::text::shown;
 use quorate_types::{CollectionId, Commitment, Height, TimestampMs};
-use std::sync::Arc;
 
 /// A private data collection and one page of its records, as of one block.
 struct Collection {
@@ -58,7 +57,7 @@ pub(crate) async fn page(
             "before: this collection has no such record. Remove the parameter to see the newest records";
         return Err(ExplorerError::BadParameters(problem.to_owned()).into());
     }
-    let backend = Arc::clone(&explorer.backend);
+    let api = explorer.api.clone();
     let render = move |labels: &Labels<'_>| {
         html! {
             h1 { "Collection · " bdi { (shown(&found.terms.name)) } }
@@ -66,7 +65,7 @@ pub(crate) async fn page(
             h2 { "Members" }
             (members(labels, &found.terms))
             h2 { "Vaults" }
-            (reports(&*backend, labels, id, &found.terms))
+            (reports(api.sources.vault.as_deref(), labels, id, &found.terms))
             h2 { "Records" }
             (records(labels, &found, &filters))
         }

@@ -4,30 +4,36 @@
 //! Visitors need no token for private data. The page therefore leaves out pending records, signed erasures that are not
 //! committed, and the texts of the vault's errors.
 
-use crate::backend::Backend;
 use crate::components::formatting::short;
 use crate::components::labels::Labels;
 use crate::components::layout::{number, table, text};
 use crate::components::private_data::member;
 use maud::{Html, html};
+use quorate_rpc::VaultAccess;
 use quorate_rpc_types::private::MemberVault;
 use quorate_types::CollectionId;
 use quorate_types::private::Terms;
 
 /// Shows the status reports of the private data vaults of a collection's members, or explains why this node
 /// has none.
-pub(super) fn reports(backend: &dyn Backend, labels: &Labels<'_>, id: CollectionId, terms: &Terms) -> Html {
+pub(super) fn reports(
+    vault: Option<&dyn VaultAccess>,
+    labels: &Labels<'_>,
+    id: CollectionId,
+    terms: &Terms,
+) -> Html {
     let elsewhere =
         "Only members' vaults exchange reports, so open this page on a member's node to see them.";
-    let Some(own) = backend.vault_organisation() else {
+    let Some(vault) = vault else {
         return html! { p { "This node runs no vault. " (elsewhere) } };
     };
+    let own = vault.organisation();
     if terms.member(own).is_none() {
         return html! {
             p { "This node's vault belongs to " (member(labels, own)) ", which is not a member. " (elsewhere) }
         };
     }
-    let Some(status) = backend.vault_status(id).filter(|status| status.version == terms.version) else {
+    let Some(status) = vault.last_status(id).filter(|status| status.version == terms.version) else {
         return html! {
             p { "This node's vault has no reports for the current terms yet. Reload the page in a few seconds." }
         };
