@@ -25,7 +25,7 @@ PROGRAMS = {
 
 @dataclass(frozen=True)
 class Bug:
-    """A change to one line of `rpc/sdk/logic/src/`, with the tests that it must break."""
+    """A change to one line of `rpc/sdk/rust/src/delivery/`, with the tests that it must break."""
 
     file: str
     right: str
@@ -48,15 +48,15 @@ BUGS = {
         "a_change_gets_the_next_nonce",
     ),
     "a reported nonce conflict is retried without a proof": Bug(
-        "delivery.rs",
+        "attempts.rs",
         "Ok(None) => return Ok(None),",
         "Ok(None) => return Ok(None), "
-        "_ if self.conflict.is_some() => break (Fate::Overtaken, T::Error::not_committed(String::new())),",
+        "_ if self.conflict.is_some() => break (UndeliveredReason::Overtaken, T::Error::not_committed(String::new())),",
         "a_false_rejection_does_not_pay_twice",
         "a_false_rejection_does_not_write_twice",
     ),
     "another transaction's receipt counts as the payment's": Bug(
-        "verdict.rs",
+        "status.rs",
         "if is_same_payment(winner, transaction)",
         "if is_same_payment(winner, winner)",
         "an_overtaken_payment_is_signed_again",
@@ -82,7 +82,7 @@ def check(tree: Path, clients: list[str]) -> None:
             expect("ok", tree, client, bug.test(client))
     for name, bug in BUGS.items():
         print(f"With the bug that {name}", flush=True)
-        path = tree / "rpc/sdk/logic/src" / bug.file
+        path = tree / "rpc/sdk/rust/src/delivery" / bug.file
         source = path.read_text()
         if source.count(bug.right) != 1:
             sys.exit(f"{bug.file} must contain `{bug.right}` exactly once. Update the bug in {__file__}")

@@ -7,7 +7,6 @@ use quorate_rpc_types::node::{Health, HealthOf, Status, StatusOf};
 use quorate_rpc_types::state::{Account, AccountView};
 use quorate_rpc_types::submit::SubmittedView;
 use quorate_rpc_types::{Call, RpcError, VALUES_MAX, fits};
-use quorate_sdk_logic::check_token_url;
 use quorate_system::resolver::CachingResolver;
 use quorate_types::{AccountId, Height, Transaction, TransactionId};
 use serde::Deserialize;
@@ -15,6 +14,7 @@ use serde::de::DeserializeOwned;
 use serde_json::value::RawValue;
 use serde_json::{Value, json};
 use std::io::{BufReader, Read};
+use std::sync::Arc;
 use std::time::Duration;
 use ureq::http::Response;
 use ureq::unversioned::transport::DefaultConnector;
@@ -68,6 +68,11 @@ fn parse_url(text: &str) -> Option<String> {
         && url.fragment().is_none();
     let is_node = matches!(url.scheme(), "http" | "https") && url.has_host() && plain;
     is_node.then(|| url.as_str().trim_end_matches('/').to_owned() + "/")
+}
+
+/// Returns the message for [`ClientError::ExposedToken`] if the network could read a token for `url`.
+fn check_token_url(url: &str, allow_http_token: bool) -> Result<(), String> {
+    quorate_sdk::check_token_url(url, allow_http_token).map_err(|error| error.to_string())
 }
 
 impl Client {
@@ -217,7 +222,7 @@ impl Client {
         answer: Result<Response<Body>, ureq::Error>,
     ) -> Result<(u16, Vec<u8>), ClientError> {
         let unreachable =
-            |source| ClientError::Unreachable { url: self.url.clone(), source: Box::new(source) };
+            |source| ClientError::Unreachable { url: self.url.clone(), source: Arc::new(source) };
         let mut response = answer.map_err(unreachable)?;
         let status = response.status().as_u16();
         let body = response.body_mut().with_config().limit(ANSWER_BYTES_MAX).read_to_vec();

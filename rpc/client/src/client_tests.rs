@@ -2,7 +2,6 @@ use super::*;
 use quorate_rpc_types::block::Outcome;
 use std::io::{BufRead, BufReader, Write};
 use std::net::{TcpListener, TcpStream};
-use std::sync::Arc;
 use std::sync::Barrier;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread::JoinHandle;

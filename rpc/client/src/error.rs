@@ -1,13 +1,15 @@
 //! The client's error type.
 
 use quorate_rpc_types::{RpcError, Unproven};
-use quorate_sdk_logic::{Failure, may_be_done};
+use quorate_sdk::delivery::{Failure, may_be_done};
+use quorate_sdk::{ForkFound, InvalidResponse, TrustFileError};
 use quorate_types::proof::ProofError;
 use quorate_types::text::shown;
 use std::io::ErrorKind;
+use std::sync::Arc;
 
 /// An error from a request to a node, or from verifying its response.
-#[derive(Debug, thiserror::Error)]
+#[derive(Clone, Debug, thiserror::Error)]
 pub enum ClientError {
     /// The node's URL is not a valid `http` or `https` URL.
     #[error(
@@ -23,7 +25,7 @@ pub enum ClientError {
         /// The URL of the node.
         url: String,
         /// The underlying network or TLS error.
-        source: Box<ureq::Error>,
+        source: Arc<ureq::Error>,
     },
     /// The server's response is not a valid API response. The server may be a proxy, another program or an incompatible
     /// Quorate version.
@@ -61,6 +63,9 @@ pub enum ClientError {
         /// A description of the problem, and of the remedy if there is one.
         what: String,
     },
+    /// The SDK has reported an error whose cause is none of the above.
+    #[error(transparent)]
+    Sdk(quorate_sdk::Error),
 }
 
 /// Fragments of rustls's certificate errors, each with the explanation to show to the user.
@@ -115,6 +120,7 @@ impl ClientError {
             // A proxy returns these statuses while the node behind it is down.
             Self::NotANode { status: 502..=504, .. } => true,
             Self::Rpc(error) => error.retry_after().is_some(),
+            Self::Sdk(error) => error.is_temporary(),
             Self::Url(_)
             | Self::ExposedToken(_)
             | Self::NotANode { .. }
@@ -140,6 +146,9 @@ impl ClientError {
             // A response that cannot be decoded may be that of a successful call.
             Self::NotANode { status, .. } => matches!(status, 200..=299 | 500..=599),
             Self::Rpc(error) => may_be_done(error),
+            Self::Sdk(error) => {
+                !error.is_retry_safe() || error.kind() == quorate_sdk::ErrorKind::OutcomeUnknown
+            }
             Self::Url(_)
             | Self::ExposedToken(_)
             | Self::Proof(_)
@@ -198,6 +207,33 @@ impl From<Unproven> for ClientError {
             Unproven::Rpc(error) => Self::Rpc(error),
             Unproven::Proof(error) => Self::Proof(error),
             Unproven::Saved(what) => Self::Saved(what),
+        }
+    }
+}
+
+impl From<TrustFileError> for ClientError {
+    fn from(error: TrustFileError) -> Self {
+        Self::TrustFile { path: error.path, what: error.problem }
+    }
+}
+
+/// Returns the error of the node, the connection, the proof or the trust file that has caused the SDK's error.
+impl From<quorate_sdk::Error> for ClientError {
+    fn from(error: quorate_sdk::Error) -> Self {
+        if let Some(rpc) = error.node_error() {
+            Self::Rpc(rpc.clone())
+        } else if let Some(own) = error.cause::<Self>() {
+            own.clone()
+        } else if let Some(InvalidResponse { url, status, problem }) = error.cause() {
+            Self::NotANode { url: url.clone(), status: *status, what: problem.clone() }
+        } else if let Some(proof) = error.cause::<ProofError>() {
+            Self::Proof(proof.clone())
+        } else if let Some(ForkFound { fork, .. }) = error.cause() {
+            Self::Proof(ProofError::Fork(fork.clone()))
+        } else if let Some(file) = error.cause::<TrustFileError>() {
+            file.clone().into()
+        } else {
+            Self::Sdk(error)
         }
     }
 }

@@ -1,8 +1,12 @@
-//! A blocking client for the API of a Quorate node.
+//! A blocking client for the API of a Quorate node. It needs no async runtime.
+//!
+//! The crate sends HTTP requests. It leaves verification, trust files, nonces and retries to `quorate-sdk`, which it runs on the
+//! calling thread.
 //!
 //! - [`Client`] reads the chain and submits transactions. It trusts the node.
 //! - [`VerifyingClient`] verifies each response against a proof, so it does not have to trust the node.
 //! - [`Events`] streams transactions or blocks as they are committed.
+//! - [`sdk_client`] gives access to the rest of the SDK over the same connections.
 //! - [`types`] has the request and response types of all API methods, for use with [`Client::ask`].
 //!
 //! Transactions, keys and ids are in the crate `quorate-types`. The crate `quorate-genesis` loads genesis documents and
@@ -95,21 +99,21 @@
 mod access;
 mod bulk;
 mod client;
-mod delivery;
 mod error;
 mod events;
-mod header_chain;
-mod light_client;
-mod proof_files;
+mod host;
+mod sdk_calls;
 mod trust_file;
+mod verifying_client;
 
 pub use access::Access;
 pub use bulk::{BlockOutcomes, Many, Refused};
 pub use client::{ANSWER_BYTES_MAX, Client, TIMEOUT};
 pub use error::ClientError;
 pub use events::Events;
-pub use light_client::VerifyingClient;
+pub use host::sdk_client;
 pub use quorate_rpc_types as types;
 pub use quorate_rpc_types::proven::{Verified, check_block, check_state};
 pub use quorate_rpc_types::{RpcError, Saved, SavedFork, SavedProof, Unproven};
 pub use trust_file::TrustFile;
+pub use verifying_client::VerifyingClient;

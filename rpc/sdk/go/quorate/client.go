@@ -24,8 +24,9 @@ type Config struct {
 	Nodes    []Node      // Further nodes, which have their own credentials.
 	Ethereum *Node       // A node's Ethereum API, which only [Account.EthereumRequest] needs.
 
-	Trust      Trust // The genesis document against which responses are verified.
-	TrustNodes bool  // Allows a client without a genesis document, which verifies nothing.
+	Trust      Trust  // The genesis document against which responses are verified.
+	TrustFile  string // The path of the file in which the client remembers the verified validator sets between runs.
+	TrustNodes bool   // Allows a client without a genesis document, which verifies nothing.
 
 	Timeout        time.Duration // The time for which a call tries to learn a transaction's outcome. The default is 60 s.
 	RequestTimeout time.Duration // The time limit of one request. The default is 10 s.
@@ -40,6 +41,7 @@ type Config struct {
 	AllowUncheckedPayees bool // Allows a payment to an address at which nobody may be able to spend.
 	AllowWeakerKeys      bool // Allows a change of an account's keys after which fewer of its present keys suffice.
 	AllowStale           bool // Allows the latest state of a node that is catching up or reaches no quorum.
+	AllowRetiredKeys     bool // Allows a block of an ended epoch without downloading the headers up to the epoch's end.
 	AllowHTTPToken       bool // Allows a token for an http URL that is not on loopback, although the network can read it.
 }
 
@@ -63,6 +65,7 @@ func NewClient(config Config) (*Client, error) {
 		nodes = append(nodes, *config.Ethereum)
 		arguments["ethereum"] = config.Ethereum.URL
 	}
+	arguments["trust_file"] = optional(config.TrustFile)
 	arguments["timeout_ms"] = optional(config.Timeout.Milliseconds())
 	arguments["request_timeout_ms"] = optional(config.RequestTimeout.Milliseconds())
 	arguments["consent"] = cmp.Or(config.Consent, os.Getenv("QUORATE_CONSENT"))
@@ -71,6 +74,7 @@ func NewClient(config Config) (*Client, error) {
 	arguments["allow_unchecked_payees"] = config.AllowUncheckedPayees
 	arguments["allow_weaker_keys"] = config.AllowWeakerKeys
 	arguments["allow_stale"] = config.AllowStale
+	arguments["allow_retired_keys"] = config.AllowRetiredKeys
 	arguments["allow_http_token"] = config.AllowHTTPToken
 	var tokenURLs []string
 	for _, node := range nodes {

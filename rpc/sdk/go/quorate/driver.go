@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"log/slog"
+	"os"
 	"slices"
 	"time"
 
@@ -145,6 +146,14 @@ func (d *driver) perform(ctx context.Context, c *call, effect core.Frame) (objec
 		signatures, err := c.signers[index].signAll(ctx, effect.Sign.Messages)
 		c.signerError = err
 		return object{"signatures": signatures}, nil, err
+	case effect.ReadFile != "":
+		content, err := readFile(effect.ReadFile, effect.BytesMax)
+		if errors.Is(err, os.ErrNotExist) {
+			return object{"missing": true}, nil, nil
+		}
+		return object{}, content, err
+	case effect.WriteFile != "":
+		return object{}, nil, writeFile(effect.WriteFile, string(effect.Body), os.Rename)
 	}
 	select {
 	case <-time.After(time.Duration(effect.SleepMs) * time.Millisecond):

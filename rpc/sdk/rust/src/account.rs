@@ -1,6 +1,7 @@
 //! An account that signs and sends transactions, and that fills the nonce gaps which would block them.
 
 use crate::client::Client;
+use crate::delivery::{Nonces, Status, Transport};
 use crate::error::{Error, ErrorKind};
 use crate::host::Signer;
 use crate::receipt::Receipt;
@@ -10,7 +11,6 @@ use quorate_rpc_types::idempotency::{
 };
 use quorate_rpc_types::status::{MISSING_NONCES_MAX, PendingNonce, PendingNonceView};
 use quorate_rpc_types::submit::BroadcastTxSync;
-use quorate_sdk_logic::{Nonces, Status, Transport};
 use quorate_types::codec::List;
 use quorate_types::crypto::{Domain, signed_bytes};
 use quorate_types::instruction::INSTRUCTIONS_MAX;

@@ -5,15 +5,15 @@
 
 use crate::account::{Account, Plan, SendOptions};
 use crate::client::Client;
-use crate::delivery::{Sent, origin_of};
+use crate::delivery::{Delivery, Status, Wait, is_nonce_conflict, may_be_done, status};
 use crate::error::{Error, ErrorKind};
 use crate::host::Request;
 use crate::receipt::Receipt;
+use crate::sending::{Sent, origin_of};
 use quorate_rpc_types::block::{BlockResults, CommittedView, TransactionAnswer};
 use quorate_rpc_types::contract_calls::GasEstimate;
 use quorate_rpc_types::state::{DATA_KEYS_MAX, DataMany};
 use quorate_rpc_types::{At, RpcError};
-use quorate_sdk_logic::{Delivery, Status, Wait, is_nonce_conflict, may_be_done, status};
 use quorate_types::codec::{List, encode};
 use quorate_types::{Height, Step, TimestampMs, Transaction, TransactionId};
 use serde::Deserialize;

@@ -1,18 +1,20 @@
 //! The client, its settings, and the state that its clones share.
 
 use crate::consent_policy::Consent;
-use crate::error::{Error, ErrorKind};
+use crate::delivery::Nonces;
+use crate::error::Error;
 use crate::host::Host;
 use crate::lock::lock;
 use crate::recent_accounts::RecentAccounts;
 use crate::trust::Trust;
+use crate::trust_file::TrustFile;
+use crate::urls::check_url;
 use quorate_genesis::Genesis;
 use quorate_rpc_types::node::StatusOf;
-use quorate_sdk_logic::Nonces;
 use quorate_types::proof::{LightClient, Pin};
 use quorate_types::{AccountId, ChainId, Height};
 use std::collections::{HashMap, HashSet};
-use std::sync::atomic::{AtomicU16, AtomicU64, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU16, AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
 
@@ -28,12 +30,14 @@ pub struct Settings {
     /// The text of the genesis document. With it, the client verifies state, blocks and receipts against
     /// their proofs. Without it, it trusts the nodes.
     pub genesis: Option<String>,
-    /// Verified validator sets to start from, such as those of a trust file. They take the place of `genesis`.
+    /// Verified validator sets to start from. They take the place of `genesis`, and of the sets in `trust_file`.
     pub light_client: Option<LightClient>,
     /// The protocol version that the genesis document behind `light_client` names, or 0. No node can prove it before the first block.
     pub genesis_rules: u16,
     /// A recent validator set from a source that you trust, which protects against stolen keys of earlier epochs.
     pub trusted_checkpoint: Option<Pin>,
+    /// The file in which the client remembers the verified validator sets between runs.
+    pub trust_file: Option<TrustFile>,
     /// The time for which a call tries to determine the outcome of a transaction. The default is 60 seconds.
     pub timeout: Duration,
     /// The time limit of one request, apart from the time that the node is asked to wait. The default is 10 seconds.
@@ -42,6 +46,9 @@ pub struct Settings {
     pub consent: Consent,
     /// The function that receives warnings.
     pub on_warning: Option<fn(&str)>,
+    /// The function that receives the number of remaining headers, before each request for the headers that link an old block
+    /// to the end of its epoch.
+    pub on_headers_left: Option<fn(u64)>,
     /// Whether [`Client::check_holds`] demands no margin before the deadline of a hash-locked hold.
     pub allow_short_deadlines: bool,
     /// Whether [`Client::check_claims`] accepts a hold from which forced transfers have taken a part.
@@ -52,6 +59,9 @@ pub struct Settings {
     pub allow_weaker_keys: bool,
     /// Whether the client accepts the latest state of a node that is catching up or reaches no quorum.
     pub allow_stale: bool,
+    /// Whether the client accepts a block of an ended epoch on its signatures alone, although those keys may have been stolen
+    /// since. By default, it downloads the headers from that block to the end of the epoch, with one request for each 100.
+    pub allow_retired_keys: bool,
 }
 
 impl Settings {
@@ -66,15 +76,18 @@ impl Settings {
             light_client: None,
             genesis_rules: 0,
             trusted_checkpoint: None,
+            trust_file: None,
             timeout,
             request_timeout,
             consent: Consent::Explicit,
             on_warning: None,
+            on_headers_left: None,
             allow_short_deadlines: false,
             allow_seized_holds: false,
             allow_unchecked_payees: false,
             allow_weaker_keys: false,
             allow_stale: false,
+            allow_retired_keys: false,
         }
     }
 }
@@ -90,11 +103,13 @@ pub(crate) struct Shared {
     pub(crate) request_timeout: Duration,
     pub(crate) consent: Consent,
     pub(crate) on_warning: Option<fn(&str)>,
+    pub(crate) on_headers_left: Option<fn(u64)>,
     pub(crate) allow_short_deadlines: bool,
     pub(crate) allow_seized_holds: bool,
     pub(crate) allow_unchecked_payees: bool,
     pub(crate) allow_weaker_keys: bool,
     pub(crate) allow_stale: bool,
+    pub(crate) allow_retired_keys: bool,
     /// The payees whose addresses are known not to be mistyped.
     pub(crate) sound_payees: RecentAccounts,
     /// The accounts whose next signature needs no further check of consent.
@@ -105,6 +120,10 @@ pub(crate) struct Shared {
     pub(crate) preferred: AtomicUsize,
     /// The light client, if responses are verified.
     pub(crate) trust: Option<Mutex<Trust>>,
+    pub(crate) trusted_checkpoint: Option<Pin>,
+    pub(crate) trust_file: Option<TrustFile>,
+    /// Whether the light client has yet to take over the validator sets of the trust file.
+    pub(crate) is_trust_file_unread: AtomicBool,
     pub(crate) nonces: Mutex<HashMap<AccountId, Arc<Nonces>>>,
     /// The highest protocol version that a node has reported, or 0. The version never falls.
     pub(crate) version: AtomicU16,
@@ -118,26 +137,6 @@ impl std::fmt::Debug for Client {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_struct("Client").field("urls", &self.0.urls).finish_non_exhaustive()
     }
-}
-
-fn check_url(url: &str) -> Result<(), Error> {
-    let rest = url.strip_prefix("http://").or_else(|| url.strip_prefix("https://")).unwrap_or_default();
-    if rest.is_empty()
-        || rest.starts_with('/')
-        || rest.contains(|c: char| c.is_whitespace() || "@?#".contains(c))
-    {
-        return Err(Error::invalid("a node's URL must have the form http://HOST:PORT or https://HOST:PORT"));
-    }
-    Ok(())
-}
-
-/// Checks that a [`Host`] may send a token to this URL, which needs TLS, loopback or `allow_http_token`.
-///
-/// # Errors
-/// Fails if the URL is invalid, or if the network could read the token.
-pub fn check_token_url(url: &str, allow_http_token: bool) -> Result<(), Error> {
-    check_url(url)?;
-    quorate_sdk_logic::check_token_url(url, allow_http_token).map_err(Error::invalid)
 }
 
 impl Client {
@@ -158,13 +157,16 @@ impl Client {
             .map_err(|error| Error::invalid(format_args!("the genesis document is invalid: {error}")))?;
         let unchecked = Mutex::new((0..urls.len()).filter(|_| genesis.is_some()).collect());
         let version = genesis.as_ref().map_or(settings.genesis_rules, Genesis::rules);
+        let is_trust_file_unread = settings.trust_file.is_some() && settings.light_client.is_none();
         let light = settings.light_client.or_else(|| genesis.map(|genesis| genesis.to_light_client()));
         let light = match (light, trusted_checkpoint) {
             (Some(light), Some(checkpoint)) => Some(light.pinned(checkpoint).map_err(Error::invalid)?),
-            (None, Some(_)) => {
-                return Err(Error::invalid("a trusted checkpoint needs the genesis document too"));
+            (None, _) if trusted_checkpoint.is_some() || settings.trust_file.is_some() => {
+                return Err(Error::invalid(
+                    "a trusted checkpoint or a trust file needs the genesis document too",
+                ));
             }
-            (light, None) => light,
+            (light, _) => light,
         };
         Ok(Self(Arc::new(Shared {
             host: Box::new(host),
@@ -173,17 +175,22 @@ impl Client {
             request_timeout,
             consent,
             on_warning,
+            on_headers_left: settings.on_headers_left,
             allow_short_deadlines: settings.allow_short_deadlines,
             allow_seized_holds: settings.allow_seized_holds,
             allow_unchecked_payees: settings.allow_unchecked_payees,
             allow_weaker_keys: settings.allow_weaker_keys,
             allow_stale: settings.allow_stale,
+            allow_retired_keys: settings.allow_retired_keys,
             sound_payees: RecentAccounts::default(),
             consent_checked: RecentAccounts::default(),
             unchecked,
             preferred: AtomicUsize::new(0),
             chain: light.as_ref().map_or_else(OnceLock::new, |light| light.chain().into()),
             trust: light.map(|light| Mutex::new(Trust::new(light))),
+            trusted_checkpoint,
+            trust_file: settings.trust_file,
+            is_trust_file_unread: is_trust_file_unread.into(),
             nonces: Mutex::default(),
             version: AtomicU16::new(version),
             seen: AtomicU64::new(0),
@@ -235,9 +242,6 @@ impl Client {
     }
 
     pub(crate) fn unavailable(&self, node: usize, cause: impl std::fmt::Display) -> Error {
-        Error::new(
-            ErrorKind::Unavailable,
-            format_args!("no valid response from the node at {}: {cause}", self.0.urls[node]),
-        )
+        Error::no_response(&self.0.urls[node], cause.to_string().into())
     }
 }

@@ -1,13 +1,14 @@
 //! The SDK's error type, which states whether it is safe to repeat a call.
 
+use crate::causes::{ForkFound, RequestError, TrustFileError};
+use crate::delivery::{Failure, Undelivered, UndeliveredReason, is_node_specific, is_wrong_url, may_be_done};
 use crate::receipt::Receipt;
-use quorate_rpc_types::RpcError;
 use quorate_rpc_types::block::ReceiptView;
 use quorate_rpc_types::contract_calls::{revert_data, revert_details};
 use quorate_rpc_types::contracts::ContractReadView;
 use quorate_rpc_types::operations::{explain_service_failure, explain_system_failure};
 use quorate_rpc_types::status::TxStatusView;
-use quorate_sdk_logic::{Failure, Fate, Undelivered, is_of_node, is_wrong_url, may_be_done};
+use quorate_rpc_types::{RpcError, SavedFork};
 use quorate_types::codec::DecodeError;
 use quorate_types::contracts::{CODE_BYTES_MAX, CREATE2_FACTORY};
 use quorate_types::ids::ParseIdError;
@@ -17,6 +18,7 @@ use quorate_types::text::shown;
 use quorate_types::{Instruction, OrganisationId, Step, Transaction};
 use serde::{Deserialize, Serialize};
 use std::fmt::Display;
+use std::sync::Arc;
 use std::time::Duration;
 
 /// The kind of an [`Error`].
@@ -35,7 +37,8 @@ pub enum ErrorKind {
     /// A node rejected the request, or the transaction failed in the simulation for its gas estimate.
     /// [`Error::reason`] gives the cause.
     Rejected,
-    /// A response or a proof file could not be verified, or a response does not match its request.
+    /// A response or a proof file could not be verified, or a response does not match its request. With the reason
+    /// `fork`, the field `evidence` in the data of [`Error::rpc`] is a file for `quorate proof verify`.
     Unverified,
     /// The transaction was committed, but a step failed, so none took effect. [`Error::receipt`] gives the cause.
     Failed,
@@ -60,6 +63,7 @@ pub struct Error(Box<Details>);
 struct Details {
     kind: ErrorKind,
     message: String,
+    cause: Option<Arc<dyn std::error::Error + Send + Sync>>,
     rpc: Option<RpcError>,
     transaction: Option<Transaction>,
     receipt: Option<Receipt>,
@@ -80,6 +84,7 @@ impl Error {
         Self(Box::new(Details {
             kind,
             message,
+            cause: None,
             rpc: None,
             transaction: None,
             receipt: None,
@@ -98,6 +103,29 @@ impl Error {
 
     pub(crate) fn unverified(cause: impl Display) -> Self {
         Self::new(ErrorKind::Unverified, format_args!("cannot verify the node's response: {cause}"))
+    }
+
+    /// Creates the error for a request to the node at `url` that has got no valid response.
+    pub(crate) fn no_response(url: &str, RequestError { cause, may_have_arrived }: RequestError) -> Self {
+        let message = format!("no valid response from the node at {url}: {cause}");
+        let mut error = Self::new(ErrorKind::Unavailable, message);
+        error.0.cause = Some(cause);
+        error.0.was_sent = may_have_arrived;
+        error
+    }
+
+    /// Creates the error for a fork. Its data has the evidence, which thereby reaches the SDKs of all languages.
+    pub(crate) fn fork(found: ForkFound) -> Self {
+        let evidence = SavedFork::new((*found.fork).clone(), &found.trusted).ok();
+        let data = serde_json::json!({ "reason": "fork", "evidence": evidence });
+        let mut error = Self::unverified(&found);
+        error.0.rpc = Some(RpcError { code: 0, message: found.to_string(), data });
+        error.caused_by(found)
+    }
+
+    fn caused_by(mut self, cause: impl std::error::Error + Send + Sync + 'static) -> Self {
+        self.0.cause = Some(Arc::new(cause));
+        self
     }
 
     pub(crate) fn failed(steps: &[Step], receipt: Receipt) -> Self {
@@ -209,18 +237,22 @@ impl Error {
         is_idempotent: bool,
         end: Undelivered<Self>,
     ) -> Self {
-        let mut error = match end.fate {
+        let mut error = match end.reason {
             // Nothing proves that the node has not relayed the transaction anyway.
-            Fate::Rejected => Self(Box::new(Details { is_retry_safe: is_idempotent, ..*end.cause.0 })),
-            Fate::Overtaken | Fate::Expired => Self::new(ErrorKind::NeverCommitted, end.cause),
+            UndeliveredReason::Rejected => {
+                Self(Box::new(Details { is_retry_safe: is_idempotent, ..*end.cause.0 }))
+            }
+            UndeliveredReason::Overtaken | UndeliveredReason::Expired => {
+                Self::new(ErrorKind::NeverCommitted, end.cause)
+            }
             // The replacement may have made the payment. A node's conflict is left out, because it would hide that.
-            Fate::Replaced => {
+            UndeliveredReason::Replaced => {
                 let details = *Self::refused("replaced", end.cause.to_string()).0;
                 let details =
                     Details { kind: ErrorKind::NeverCommitted, is_retry_safe: is_idempotent, ..details };
                 return Self(Box::new(details)).about(transaction);
             }
-            Fate::Unknown => Self::outcome_unknown(transaction, is_idempotent, end.cause),
+            UndeliveredReason::Unknown => Self::outcome_unknown(transaction, is_idempotent, end.cause),
         };
         error.0.conflict = end.conflict;
         error.about(transaction)
@@ -231,11 +263,6 @@ impl Error {
         let mut error = Self::new(ErrorKind::AlreadyExecuted, &status.message);
         error.0.status = Some(Box::new(status));
         error
-    }
-
-    pub(crate) fn sent(mut self, was_sent: bool) -> Self {
-        self.0.was_sent = was_sent;
-        self
     }
 
     fn about(mut self, transaction: &Transaction) -> Self {
@@ -275,6 +302,13 @@ impl Error {
         self.0.rpc.as_ref().map(RpcError::reason)
     }
 
+    /// Returns the cause of the error if it is a `T`. The possible types are [`ProofError`], [`ForkFound`], [`TrustFileError`],
+    /// [`InvalidResponse`](crate::InvalidResponse) and that of the host's [`RequestError`].
+    #[must_use]
+    pub fn cause<T: std::error::Error + 'static>(&self) -> Option<&T> {
+        self.0.cause.as_deref()?.downcast_ref()
+    }
+
     /// Returns the error that the node sent, with its details.
     #[must_use]
     pub fn rpc(&self) -> Option<&RpcError> {
@@ -286,7 +320,7 @@ impl Error {
     #[must_use]
     pub fn node_error(&self) -> Option<&RpcError> {
         let own = self.rpc().filter(|rpc| rpc.code != 0);
-        own.or_else(|| self.last_failure()?.rpc()).or(self.0.conflict.as_ref())
+        own.or_else(|| self.last_failure()?.node_error()).or(self.0.conflict.as_ref())
     }
 
     /// Returns the result of the last attempt to deliver a transaction whose outcome is unknown.
@@ -338,9 +372,9 @@ impl Error {
     }
 
     /// Checks whether another node might give a different result.
-    pub(crate) fn is_of_node(&self) -> bool {
+    pub(crate) fn is_node_specific(&self) -> bool {
         matches!(self.kind(), ErrorKind::Unavailable | ErrorKind::Unverified)
-            || self.rpc().is_some_and(is_of_node)
+            || self.rpc().is_some_and(is_node_specific)
     }
 }
 
@@ -402,7 +436,15 @@ impl From<RpcError> for Error {
 
 impl From<ProofError> for Error {
     fn from(error: ProofError) -> Self {
-        Self::unverified(error)
+        Self::unverified(&error).caused_by(error)
+    }
+}
+
+impl From<TrustFileError> for Error {
+    fn from(error: TrustFileError) -> Self {
+        // After a conflict, another node may supply validator sets that agree with the file.
+        let kind = if error.is_conflict { ErrorKind::Unverified } else { ErrorKind::InvalidInput };
+        Self::new(kind, &error).caused_by(error)
     }
 }
 

@@ -1,13 +1,13 @@
 //! Streams committed transactions or blocks, and resumes from a stored position on any node.
 
 use crate::client::Client;
+use crate::delivery::PAUSE;
 use crate::error::{Error, ErrorKind};
 use crate::failover::Attempts;
 use quorate_rpc_types::block::{BlockCall, HeaderAt, Tx};
 use quorate_rpc_types::query_language::Filter;
 use quorate_rpc_types::search::{Cursor, EventsView, Notice, PollEvents};
 use quorate_rpc_types::{At, Call};
-use quorate_sdk_logic::PAUSE;
 use quorate_types::Height;
 use quorate_types::proof::Content;
 use serde_json::json;

@@ -1,16 +1,18 @@
 //! Sends JSON-RPC requests, and moves on to the next node when one fails.
 
+use crate::causes::{InvalidResponse, RequestError};
 use crate::client::Client;
+use crate::delivery::PAUSE;
 use crate::error::{Error, ErrorKind};
 use crate::holds::claiming_steps;
-use crate::host::{Request, Response};
+use crate::host::{BoxFuture, Request, Response};
 use crate::lock::lock;
 use quorate_rpc_types::node::StatusOf;
 use quorate_rpc_types::statement::StatementOf;
 use quorate_rpc_types::{Call, RpcError, fits};
-use quorate_sdk_logic::PAUSE;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
+use serde_json::value::RawValue;
 use serde_json::{Value, json};
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -80,6 +82,22 @@ impl Client {
         }
     }
 
+    /// Calls a method on one node, as [`Self::call_node`] does. The decoder is the one that is compiled with the call's type.
+    pub(crate) async fn ask_node<C: Call>(&self, node: usize, call: &C) -> Result<C::Answer, Error> {
+        let result = self.raw_result(node, C::METHOD, json!(call)).await?;
+        C::decode_answer(result.get().as_bytes())
+            .map_err(|error| self.invalid_response(node, 200, &error.to_string()))
+    }
+
+    fn raw_result(
+        &self,
+        node: usize,
+        method: &'static str,
+        params: Value,
+    ) -> BoxFuture<'_, Result<Box<RawValue>, Error>> {
+        Box::pin(async move { self.call_node(node, method, &params).await })
+    }
+
     /// Calls a method on one node. With a genesis document, it first checks once that the node reports that chain.
     /// This detects a wrong URL, but not a dishonest node.
     pub(crate) async fn call_node<T: DeserializeOwned>(
@@ -93,6 +111,8 @@ impl Client {
                 "a client does not send {method}, because its nodes may belong to other organisations. Use client.vault"
             )));
         }
+        // An unusable trust file must be noticed before a transaction is submitted.
+        self.open_trust_file().await?;
         // A token that may only submit cannot read the status, and a node rejects a transaction of another chain.
         let needs_check = lock(&self.0.unchecked).contains(&node) && !method.starts_with("broadcast_");
         if needs_check {
@@ -124,15 +144,16 @@ impl Client {
             }
             Ok(_) => Err(Error::wrong_chain(&self.0.urls[node])),
             Err(error) if is_refusal(&response, &error) => Ok(()),
-            Err(error) if error.is_of_node() => Err(error),
+            Err(error) if error.is_node_specific() => Err(error),
             // The caller's own request was not sent, so another node may still answer it.
             Err(error) => Err(self.unavailable(node, format_args!("its status failed: {error}"))),
         }
     }
 
     fn decode_result<T: DeserializeOwned>(&self, node: usize, response: &Response) -> Result<T, Error> {
-        result_of(self.decode(node, response)?)
-            .unwrap_or_else(|| Err(self.unavailable(node, "it sent neither a result nor an error")))
+        result_of(self.decode(node, response)?).unwrap_or_else(|| {
+            Err(self.invalid_response(node, response.status, "it has neither a result nor an error"))
+        })
     }
 
     /// Sends a JSON-RPC request to one node.
@@ -150,21 +171,23 @@ impl Client {
 
     pub(crate) async fn post(&self, request: Request) -> Result<Response, Error> {
         let node = request.node;
-        self.0
-            .host
-            .request(request)
-            .await
-            .map_err(|cause| self.unavailable(node, cause).sent(self.0.host.was_sent()))
+        self.0.host.request(request).await.map_err(|error| Error::no_response(&self.0.urls[node], error))
     }
 
     pub(crate) fn decode<T: DeserializeOwned>(&self, node: usize, response: &Response) -> Result<T, Error> {
         let status = response.status;
         if !fits(&response.body) {
-            return Err(self.unavailable(node, "the response has too many JSON values"));
+            return Err(self.invalid_response(node, status, "it has too many JSON values"));
         }
-        serde_json::from_slice(&response.body).map_err(|error| {
-            self.unavailable(node, format_args!("HTTP {status} without a valid API response ({error})"))
-        })
+        serde_json::from_slice(&response.body)
+            .map_err(|error| self.invalid_response(node, status, &error.to_string()))
+    }
+
+    /// Creates the error for an HTTP response that is not the API's response to the request.
+    pub(crate) fn invalid_response(&self, node: usize, status: u16, problem: &str) -> Error {
+        let url = &self.0.urls[node];
+        let cause = InvalidResponse { url: url.clone(), status, problem: problem.to_owned() };
+        Error::no_response(url, RequestError::new(cause, true))
     }
 
     pub(crate) fn preferred_node(&self) -> usize {
@@ -200,7 +223,7 @@ impl<'a> Attempts<'a> {
 
     /// Records a failure and prepares the next attempt. Returns an error if there is to be none.
     pub(crate) async fn failed(&mut self, error: Error) -> Result<(), Error> {
-        if !error.is_of_node() {
+        if !error.is_node_specific() {
             return Err(error);
         }
         let client = self.client;

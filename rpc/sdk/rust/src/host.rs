@@ -1,13 +1,14 @@
 //! The traits through which the SDK reaches the network, the clock and keys.
 
+use crate::causes::RequestError;
 use crate::error::{Error, ErrorKind};
 use quorate_keys::AccountSecret;
 use quorate_rpc_types::key_signature::{plain_signature, witness_of};
 use quorate_types::crypto::{KeyKind, SecretKey, SignatureCheck, strict};
-use quorate_types::proof::Proof;
 use quorate_types::transaction::KeyWitness;
 use quorate_types::{PublicKey, Signature};
 use std::pin::Pin;
+use std::task::{Context, Poll, Waker};
 use std::time::Duration;
 
 /// The maximum size of a response that a [`Host`] reads, in bytes (64 MiB).
@@ -63,7 +64,7 @@ impl Response {
 /// The environment in which a client runs.
 pub trait Host: Send + Sync + 'static {
     /// Sends a request without following redirects. An error means that no complete response arrived.
-    fn request(&self, request: Request) -> BoxFuture<'_, Result<Response, String>>;
+    fn request(&self, request: Request) -> BoxFuture<'_, Result<Response, RequestError>>;
 
     /// Completes after the given time.
     fn sleep(&self, time: Duration) -> BoxFuture<'_, ()>;
@@ -83,20 +84,20 @@ pub trait Host: Send + Sync + 'static {
         strict
     }
 
-    /// Applies the host's own checks to a proof from a node, before the client verifies it.
-    fn check_proof(&self, _node: usize, _proof: &Proof) -> Result<(), Error> {
-        Ok(())
-    }
-
     /// Checks whether one call may have several requests under way, and drop those that it no longer needs.
     fn is_concurrent(&self) -> bool {
         false
     }
+}
 
-    /// Checks whether the request that has just failed may have reached the node. Only a host that runs one request at
-    /// a time can rule that out, for example after a refused connection.
-    fn was_sent(&self) -> bool {
-        true
+/// Runs a future whose I/O blocks the thread, so that it never has to wait for a runtime.
+pub fn block_on<F: Future>(future: F) -> F::Output {
+    let mut future = Box::pin(future);
+    loop {
+        if let Poll::Ready(output) = future.as_mut().poll(&mut Context::from_waker(Waker::noop())) {
+            return output;
+        }
+        std::thread::yield_now();
     }
 }
 

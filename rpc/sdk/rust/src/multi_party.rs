@@ -2,11 +2,11 @@
 
 use crate::account::{Account, SendOptions};
 use crate::client::Client;
-use crate::delivery::Sending;
 use crate::error::{Error, ErrorKind};
 use crate::holds::check_claim_is_alone;
 use crate::host::Signer;
 use crate::receipt::Receipt;
+use crate::sending::Sending;
 use quorate_rpc_types::description::{Description, assets_of};
 use quorate_rpc_types::transaction_file::TransactionFile;
 

@@ -1,15 +1,15 @@
 //! Reads the state and committed blocks. A verified value is derived from the proof alone.
 
 use crate::client::Client;
+use crate::delivery::require_proof;
 use crate::error::{Error, ErrorKind};
-use quorate_rpc_types::block::{BlockCall, Light};
+use quorate_rpc_types::block::BlockCall;
 use quorate_rpc_types::node::HealthStatus;
 use quorate_rpc_types::proven::Verified;
 use quorate_rpc_types::state::{StateAnswer, StateCall};
-use quorate_rpc_types::{At, RpcError, SAVED_BYTES_MAX, SavedProof, Unproven};
-use quorate_sdk_logic::required;
-use quorate_types::TimestampMs;
-use quorate_types::proof::Proof;
+use quorate_rpc_types::{At, RpcError};
+use quorate_types::proof::{Proof, ProofError};
+use quorate_types::{Header, TimestampMs};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use std::sync::atomic::Ordering;
@@ -22,7 +22,7 @@ struct Proven {
 }
 
 /// Returns a node's report that an item does not exist, and passes any other error on.
-fn absence(error: Error) -> Result<RpcError, Error> {
+pub(crate) fn absence(error: Error) -> Result<RpcError, Error> {
     error.rpc().filter(|_| error.kind() == ErrorKind::NotFound).cloned().ok_or(error)
 }
 
@@ -113,7 +113,7 @@ impl Client {
         call: &C,
         params: &Value,
     ) -> Result<(Verified<Option<C::Value>>, Option<HealthStatus>), Error> {
-        let Some(known) = self.light_client() else {
+        let Some(known) = self.light_client().await? else {
             let (found, stale) = match self.call_node::<StateAnswer<C::Value>>(node, C::METHOD, params).await
             {
                 Ok(StateAnswer { value, height, timestamp_ms, stale, .. }) => {
@@ -134,21 +134,30 @@ impl Client {
                 absence(error).map(|absence| Proven { proof: absence.proof(), stale: absence.stale() })?
             }
         };
-        let proof = required(proof)?;
-        self.verify(node, &proof).await?;
+        let proof = require_proof(proof)?;
+        self.verify(node, &proof, Some(&*known).filter(|_| call.options().height == At::Latest)).await?;
         self.check_form(call, &proof)?;
-        if call.options().height == At::Latest {
-            known.check_latest(&proof.block)?;
-        }
-        let header = &proof.block.header;
-        let age = self.0.host.unix_ms().saturating_sub(header.timestamp_ms.0);
+        Ok((self.replay_state(call, &proof)?, stale))
+    }
+
+    /// Derives the result of a state query from a verified proof, and checks that the block is as recent as the query demands.
+    pub(crate) fn replay_state<C: StateCall>(
+        &self,
+        call: &C,
+        proof: &Proof,
+    ) -> Result<Verified<Option<C::Value>>, ProofError> {
+        let Header { height, timestamp_ms, .. } = proof.block.header;
+        // The age is measured with the local clock, because the node's value is not proven.
+        let age = self.0.host.unix_ms().saturating_sub(timestamp_ms.0);
         if let Some(max) = call.options().max_age_ms.filter(|max| age > *max) {
-            return Err(Error::unverified(format_args!(
-                "its block is {age} ms old, but max_age_ms allows only {max} ms"
+            return Err(ProofError::Other(format!(
+                "a block that is {age} ms old, but max_age_ms allows only {max} ms"
             )));
         }
-        let value = call.replay(&proof)?;
-        Ok((Verified { value, height: header.height, timestamp_ms: header.timestamp_ms }, stale))
+        if call.options().min_height.is_some_and(|wanted| height < wanted) {
+            return Err(ProofError::Other("a height below the requested min_height".to_owned()));
+        }
+        Ok(Verified { value: call.replay(proof)?, height, timestamp_ms })
     }
 
     /// Reads a block, a header, a transaction or receipts. The response is verified if the client has a genesis document.
@@ -166,9 +175,7 @@ impl Client {
         node: usize,
         call: &C,
     ) -> Result<Verified<C::Value>, Error> {
-        let known = self.light_client().filter(|_| call.wants_latest());
         let proof = self.verified_proof(node, call).await?;
-        known.map_or(Ok(()), |known| known.check_latest(&proof.block))?;
         let header = &proof.block.header;
         Ok(Verified { value: call.replay(&proof)?, height: header.height, timestamp_ms: header.timestamp_ms })
     }
@@ -179,55 +186,9 @@ impl Client {
         node: usize,
         call: &C,
     ) -> Result<Box<Proof>, Error> {
-        let proof = required(self.call_node::<Proven>(node, C::METHOD, &json!(call)).await?.proof)?;
-        self.verify(node, &proof).await?;
+        let known = self.light_client().await?.filter(|_| call.wants_latest());
+        let proof = require_proof(self.call_node::<Proven>(node, C::METHOD, &json!(call)).await?.proof)?;
+        self.verify(node, &proof, known.as_deref()).await?;
         Ok(proof)
-    }
-
-    /// Calls a method with a proof, and collects everything that `quorate proof verify` needs to check it offline.
-    ///
-    /// For a receipt, use the method `tx` with the parameter `id`. The proof is verified if the client has a genesis
-    /// document.
-    ///
-    /// # Errors
-    /// Fails if no node gives a valid response. The proof of a statement also fails if it reveals payments between other
-    /// accounts, unless the parameter `allow_other_payments` is `true`.
-    pub async fn proof(&self, method: &str, params: Value) -> Result<SavedProof, Error> {
-        if !params.is_object() {
-            return Err(Error::invalid("the parameters must be an object"));
-        }
-        let request = SavedProof::request(method, &params);
-        let saved = self.on_any_node(|node| self.proof_at_node(node, method, &request)).await?;
-        saved.check_other_payments(&params).map_err(Error::invalid)?;
-        Ok(saved)
-    }
-
-    async fn proof_at_node(&self, node: usize, method: &str, params: &Value) -> Result<SavedProof, Error> {
-        let answer = match self.call_node::<Value>(node, method, params).await {
-            Ok(result) => Ok(result),
-            Err(error) => Err(error.rpc().filter(|rpc| rpc.proof().is_some()).cloned().ok_or(error)?),
-        };
-        let mut saved = SavedProof::new(method, params.clone(), answer);
-        let mut bytes = 0;
-        if !self.0.allow_stale {
-            saved.check_current()?;
-        }
-        while let Some(from) = saved.lacks_end_of() {
-            let page: <Light as quorate_rpc_types::Call>::Answer =
-                self.call_node(node, "light", &json!(Light { from })).await?;
-            bytes += json!(page.ends).to_string().len();
-            if page.ends.is_empty() || bytes > SAVED_BYTES_MAX {
-                return Err(Error::unverified(
-                    "the validator set changes that it needs are missing or too large",
-                ));
-            }
-            saved.add_ends(page.ends);
-        }
-        match self.light_client().map(|light| saved.verify(quorate_types::proof::LightClient::clone(&light)))
-        {
-            Some(Err(Unproven::Proof(error))) => Err(error.into()),
-            Some(Err(error)) => Err(Error::unverified(error)),
-            _ => Ok(saved),
-        }
     }
 }

@@ -4,9 +4,9 @@
 //! holds it, and later ones that the sender has yet to cancel.
 
 use crate::account::{Account, SendOptions};
-use crate::delivery::{Sending, Sent};
 use crate::error::{Error, ErrorKind};
 use crate::receipt::Receipt;
+use crate::sending::{Sending, Sent};
 use quorate_types::transaction::replacement_marker;
 use quorate_types::{Nonce, Step, TimestampMs};
 

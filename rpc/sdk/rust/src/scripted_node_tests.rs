@@ -1,6 +1,6 @@
 //! Tests the client against a node whose responses the test chooses.
 
-use crate::{BoxFuture, Client, ErrorKind, Host, Request, Response, Settings};
+use crate::{BoxFuture, Client, ErrorKind, Host, Request, RequestError, Response, Settings};
 use quorate_rpc_types::lists::ListBlocks;
 use quorate_types::codec::List;
 use quorate_types::{AccountId, ChainId, Height, Nonce, TransactionBody};
@@ -12,7 +12,7 @@ use std::time::Duration;
 struct Node(fn(&Value, Duration) -> Value);
 
 impl Host for Node {
-    fn request(&self, request: Request) -> BoxFuture<'_, Result<Response, String>> {
+    fn request(&self, request: Request) -> BoxFuture<'_, Result<Response, RequestError>> {
         let call: Value = serde_json::from_slice(&request.body).unwrap();
         let body = self.0(&call["params"], request.timeout).to_string().into_bytes();
         Box::pin(async { Ok(Response::new(200, body)) })

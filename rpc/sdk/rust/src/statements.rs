@@ -76,7 +76,7 @@ impl Client {
         (call.cursor, call.limit, call.prove) = (None, None, false);
         // The caller gets only the account's own lines, and no proof file.
         call.allow_other_payments = self.is_verifying();
-        if let Some(light) = self.light_client() {
+        if let Some(light) = self.light_client().await? {
             let (saved, mut rest) = self.statement_part(json!(call)).await?;
             let mut whole = WholeStatement::read_verified(&saved, light.epoch())?;
             while let Some(period) = rest {

@@ -1,6 +1,7 @@
 //! Queries the status of a transaction, and checks every final status against its proof.
 
 use crate::client::Client;
+use crate::delivery::{Status, is_final, proven_transaction, require_proof, status, status_from_proof};
 use crate::error::{Error, ErrorKind};
 use crate::failover::Attempts;
 use quorate_rpc_types::Call;
@@ -8,7 +9,6 @@ use quorate_rpc_types::block::Outcome;
 use quorate_rpc_types::idempotency::{CANCELLED, IdempotencyKey, keyed_payments};
 use quorate_rpc_types::state::Data;
 use quorate_rpc_types::status::{PaymentStatus, StatusReason, TxState, TxStatus, TxStatusView};
-use quorate_sdk_logic::{Status, is_final, judge, proven_transaction, required, status};
 use quorate_types::proof::{Proof, ProofError};
 use quorate_types::{AccountId, Digest, Transaction, TransactionId};
 use serde_json::json;
@@ -53,12 +53,12 @@ impl Client {
         if !is_final(&view) {
             return Ok(view);
         }
-        let proof = required(view.proof)?;
+        let proof = require_proof(view.proof)?;
         let given = view.tx.and_then(|digits| Transaction::from_bytes(&hex::decode(digits).ok()?).ok());
         let transaction =
             given.or_else(|| Some(proven_transaction(&proof)?.0.clone())).filter(|one| one.id() == id);
         let transaction = transaction.ok_or_else(|| Error::unverified("it is about another transaction"))?;
-        judge(&mut self.route(None), node, &transaction, &proof).await.map(Into::into)
+        status_from_proof(&mut self.route(None), node, &transaction, &proof).await.map(Into::into)
     }
 
     /// Reports the status of a signed transaction, as [`Self::status`] does. This also works if no node remembers it.
@@ -129,8 +129,9 @@ impl Client {
         }
         let unrelated = || Error::unverified("it does not prove a payment with this idempotency key");
         // A block before the trusted checkpoint cannot be verified, but the key's entry in the current state can.
+        let light = self.light_client().await?;
         let precedes_checkpoint = |proof: &Proof| {
-            self.light_client().is_some_and(|light| {
+            light.as_ref().is_some_and(|light| {
                 proof.block.header.epoch < light.epoch()
                     && matches!(light.verify(&proof.block), Err(ProofError::BeforePin { .. }))
             })
@@ -138,7 +139,7 @@ impl Client {
         let Some(proof) = view.proof.filter(|proof| !precedes_checkpoint(proof)) else {
             return self.recorded_payment(sender, key, true).await?.map(Ok).ok_or_else(unrelated);
         };
-        self.verify(node, &proof).await?;
+        self.verify(node, &proof, None).await?;
         let (transaction, answer) = proven_transaction(&proof).ok_or_else(unrelated)?;
         let is_success = answer.committed.receipt.status == Outcome::Success;
         let mut payments = keyed_payments(transaction.body()).into_iter();

@@ -25,6 +25,8 @@ export interface ClientOptions {
   genesis?: GenesisSource;
   /** A recent validator set (`EPOCH:HASH`) from a source that you trust, which protects against stolen keys of earlier epochs. */
   trustedCheckpoint?: string;
+  /** The path of the file in which the client remembers the verified validator sets between runs. It needs Node.js. */
+  trustFile?: string;
   /** The URL of a node's Ethereum API, which only `Account.provider` needs. */
   ethereum?: string | NodeOptions;
   /** The API token for the nodes that are given only by their URL. */
@@ -57,6 +59,8 @@ export interface ClientOptions {
   allowWeakerKeys?: boolean;
   /** Allows the latest state of a node that is catching up or reaches no quorum. */
   allowStale?: boolean;
+  /** Accepts a block of an ended epoch on its signatures alone, without downloading the headers up to the epoch's end. */
+  allowRetiredKeys?: boolean;
   /** Allows a token for an http URL that is not on loopback, although the network can read it. */
   allowHttpToken?: boolean;
 }
@@ -97,8 +101,9 @@ export class Client {
   /** Creates a client of the nodes with these URLs. It uses the first one until that fails. */
   constructor(nodes: string | (string | NodeOptions)[], options: ClientOptions = {}) {
     checkNames(options, [
-      "genesis", "trustedCheckpoint", "ethereum", "token", "tls", "timeoutMs", "requestTimeoutMs", "consent",
-      "allowShortDeadlines", "allowSeizedHolds", "allowUncheckedPayees", "allowWeakerKeys", "allowStale", "allowHttpToken",
+      "genesis", "trustedCheckpoint", "trustFile", "ethereum", "token", "tls", "timeoutMs", "requestTimeoutMs", "consent",
+      "allowShortDeadlines", "allowSeizedHolds", "allowUncheckedPayees", "allowWeakerKeys", "allowStale", "allowRetiredKeys",
+      "allowHttpToken",
     ]);
     const complete = (node: string | NodeOptions): NodeOptions => (typeof node === "string" ? { url: node, token: options.token, tls: options.tls } : node);
     const known = [nodes].flat().map(complete);
@@ -109,6 +114,7 @@ export class Client {
       ethereum: ethereum[0]?.url,
       genesis: options.genesis === undefined ? undefined : genesisHex(options.genesis),
       trusted_checkpoint: options.trustedCheckpoint,
+      trust_file: options.trustFile,
       timeout_ms: options.timeoutMs,
       request_timeout_ms: options.requestTimeoutMs,
       consent: options.consent || globalThis.process?.env?.QUORATE_CONSENT,
@@ -117,6 +123,7 @@ export class Client {
       allow_unchecked_payees: options.allowUncheckedPayees,
       allow_weaker_keys: options.allowWeakerKeys,
       allow_stale: options.allowStale,
+      allow_retired_keys: options.allowRetiredKeys,
       allow_http_token: options.allowHttpToken,
       token_urls: [...known, ...ethereum].filter((node) => node?.token).map((node) => node.url),
     });

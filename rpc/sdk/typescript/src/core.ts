@@ -17,6 +17,9 @@ export interface Frame {
   http?: HttpRequest;
   sleep_ms?: number;
   sign?: { key: string; messages: string[] };
+  read_file?: string;
+  bytes_max?: number;
+  write_file?: string;
   warnings?: string[];
   body: Uint8Array;
 }

@@ -1,7 +1,7 @@
-/** Performs the core's effects: HTTP requests, pauses and signatures. */
+/** Performs the core's effects: HTTP requests, pauses, signatures and access to the trust file. */
 import { fromHex } from "./bytes.js";
 import { type Core, type Frame, resultOf } from "./core.js";
-import { type NodeOptions, type HttpProxy, platform } from "./platform.js";
+import { type NodeOptions, type HttpProxy, files, platform } from "./platform.js";
 import { keySignature } from "./signatures.js";
 import type { Signer } from "./signers.js";
 
@@ -44,7 +44,8 @@ export class Driver {
     return resultOf(frame);
   }
 
-  private async perform({ http, sign, sleep_ms, body }: Frame, signers: Signer[], signal?: AbortSignal): Promise<[object, Uint8Array?]> {
+  private async perform(frame: Frame, signers: Signer[], signal?: AbortSignal): Promise<[object, Uint8Array?]> {
+    const { http, sign, read_file, bytes_max = 0, write_file, sleep_ms, body } = frame;
     if (http) {
       const { url, token, tls } = this.nodes[http.node];
       const headers = { "content-type": http.content_type, ...(token ? { authorization: `Bearer ${token.trim()}` } : {}) };
@@ -55,6 +56,11 @@ export class Driver {
     if (sign) {
       const signatures = await signers.find((signer) => signer.publicKey === sign.key)?.signMany(sign.messages.map(fromHex));
       return [{ signatures: signatures?.map((signature) => keySignature(sign.key, signature)) }];
+    }
+    if (read_file) return files().isNew(read_file) ? [{ missing: true }] : [{}, files().read(read_file, bytes_max)];
+    if (write_file) {
+      files().replace(write_file, body);
+      return [{}];
     }
     await new Promise((resolve) => setTimeout(resolve, sleep_ms));
     return [{}];

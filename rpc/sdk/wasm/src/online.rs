@@ -3,7 +3,9 @@
 use crate::accounts::{account, signers};
 use crate::contract_proofs::file_text;
 use crate::offline::{file_json, steps, transaction_file};
-use crate::tasks::{EffectHost, EffectSigner, Outcome, argument, bytes, error_json, text_file, warn};
+use crate::tasks::{
+    EffectFile, EffectHost, EffectSigner, Outcome, argument, bytes, error_json, text_file, warn,
+};
 use crate::trust::checkpoint;
 use crate::{contract_proofs, contracts, events, private, requests};
 use quorate_sdk::api::account_names::AccountName;
@@ -21,7 +23,8 @@ use quorate_sdk::api::system_state::{AssetControls, HoldOf, HoldsOf, Membership,
 use quorate_sdk::api::{At, Call};
 use quorate_sdk::types::{Height, Instruction, Step, Transaction};
 use quorate_sdk::{
-    Asset, Client, Error, ErrorKind, Host, Receipt, SendOptions, Settings, check_token_url, sign_file,
+    Asset, Client, Error, ErrorKind, Host, Receipt, SendOptions, Settings, TrustFile, check_token_url,
+    sign_file,
 };
 use serde_json::{Value, json};
 use std::cell::RefCell;
@@ -157,6 +160,11 @@ fn connect(arguments: &Value) -> Outcome {
     settings.genesis =
         (!arguments["genesis"].is_null()).then(|| text_file(arguments, "genesis")).transpose()?;
     settings.trusted_checkpoint = checkpoint(arguments)?;
+    let trust_file = argument::<Option<String>>(arguments, "trust_file")?;
+    if trust_file.as_deref() == Some("") {
+        return Err(Error::invalid("the path of the trust file is empty"));
+    }
+    settings.trust_file = trust_file.map(|path| TrustFile::with_storage(EffectFile(path)));
     settings.consent = argument::<Option<String>>(arguments, "consent")?.unwrap_or_default().parse()?;
     settings.on_warning = Some(warn);
     for (name, setting) in [
@@ -165,6 +173,7 @@ fn connect(arguments: &Value) -> Outcome {
         ("allow_unchecked_payees", &mut settings.allow_unchecked_payees),
         ("allow_weaker_keys", &mut settings.allow_weaker_keys),
         ("allow_stale", &mut settings.allow_stale),
+        ("allow_retired_keys", &mut settings.allow_retired_keys),
     ] {
         *setting = argument::<Option<bool>>(arguments, name)?.unwrap_or_default();
     }

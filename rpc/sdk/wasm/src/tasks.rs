@@ -2,17 +2,20 @@
 //! performs.
 
 use crate::stakes::Stake;
+use quorate_sdk::api::SAVED_BYTES_MAX;
 use quorate_sdk::api::building::KeySignature;
 use quorate_sdk::api::key_signature::plain_signature;
 use quorate_sdk::types::crypto::{KeyKind, SignatureCheck};
 use quorate_sdk::types::transaction::KeyWitness;
 use quorate_sdk::types::{PublicKey, Signature};
-use quorate_sdk::{BoxFuture, Error, ErrorKind, Host, Request, Response, Signer};
+use quorate_sdk::{BoxFuture, Error, ErrorKind, Host, Request, RequestError, Response, Signer, TrustStorage};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::future::poll_fn;
+use std::io;
+use std::path::Path;
 use std::pin::Pin;
 use std::task::{Context, Poll, Waker};
 use std::time::Duration;
@@ -41,6 +44,8 @@ struct EffectResult {
     status: u16,
     #[serde(default)]
     signatures: Vec<Value>,
+    #[serde(default)]
+    missing: bool,
     failure: Option<String>,
     #[serde(skip)]
     body: Vec<u8>,
@@ -50,8 +55,7 @@ thread_local! {
     static TASKS: RefCell<BTreeMap<u64, (Task, Option<Stake>)>> = const { RefCell::new(BTreeMap::new()) };
     /// The stake of the running task, until the host has been told.
     static STAKE: RefCell<Option<Stake>> = const { RefCell::new(None) };
-    /// The encoded message with which the running task asks the host language for an HTTP request, a pause or
-    /// a signature.
+    /// The encoded message with which the running task asks the host language for an effect.
     static EFFECT: Cell<Vec<u8>> = const { Cell::new(Vec::new()) };
     /// The result with which the running task is resumed.
     static RESULT: Cell<Option<EffectResult>> = const { Cell::new(None) };
@@ -144,7 +148,7 @@ fn millis(time: Duration) -> u64 {
     u64::try_from(time.as_millis()).unwrap_or(u64::MAX)
 }
 
-/// Hands an effect (an HTTP request, a pause or a request for signatures) to the host language, and completes
+/// Hands an effect (an HTTP request, a pause, a file access or a request for signatures) to the host language, and completes
 /// when the host resumes the task.
 async fn perform(header: Value, body: Vec<u8>) -> EffectResult {
     EFFECT.set([&encode_header(header)[..], b"\n", &body].concat());
@@ -173,9 +177,9 @@ pub(crate) async fn post(
 pub(crate) struct EffectHost;
 
 impl Host for EffectHost {
-    fn request(&self, request: Request) -> BoxFuture<'_, Result<Response, String>> {
+    fn request(&self, request: Request) -> BoxFuture<'_, Result<Response, RequestError>> {
         let Request { node, path, content_type, body, timeout, .. } = request;
-        Box::pin(post(node, path, content_type, body, timeout))
+        Box::pin(async move { Ok(post(node, path, content_type, body, timeout).await?) })
     }
 
     fn sleep(&self, time: Duration) -> BoxFuture<'_, ()> {
@@ -197,6 +201,33 @@ impl Host for EffectHost {
 
     fn signature_check(&self) -> SignatureCheck {
         crate::key_tables::strict
+    }
+}
+
+/// A trust file that the host language reads and writes. It has no lock, because the languages have none in common.
+#[derive(Debug)]
+pub(crate) struct EffectFile(pub(crate) String);
+
+impl TrustStorage for EffectFile {
+    fn path(&self) -> &Path {
+        Path::new(&self.0)
+    }
+
+    fn read(&self) -> BoxFuture<'_, io::Result<Option<String>>> {
+        Box::pin(async move {
+            match perform(json!({ "read_file": self.0, "bytes_max": SAVED_BYTES_MAX }), Vec::new()).await {
+                EffectResult { failure: Some(cause), .. } => Err(io::Error::other(cause)),
+                EffectResult { missing: true, .. } => Ok(None),
+                EffectResult { body, .. } => String::from_utf8(body).map(Some).map_err(io::Error::other),
+            }
+        })
+    }
+
+    fn replace<'a>(&'a self, _old: Option<&'a str>, new: &'a str) -> BoxFuture<'a, io::Result<bool>> {
+        Box::pin(async move {
+            let result = perform(json!({ "write_file": self.0 }), new.into()).await;
+            result.failure.map_or(Ok(true), |cause| Err(io::Error::other(cause)))
+        })
     }
 }
 

@@ -1,4 +1,4 @@
-//! Delivers a relay's transactions by the rules of `quorate-sdk-logic`, and verifies their outcomes.
+//! Delivers a relay's transactions by the rules of the SDK, and verifies their outcomes.
 //!
 //! Every change has conditions, so none takes effect twice even if no node can prove what became of it.
 
@@ -9,8 +9,9 @@ use quorate_rpc_client::ClientError;
 use quorate_rpc_types::Call;
 use quorate_rpc_types::block::TransactionAnswer;
 use quorate_rpc_types::submit::BroadcastTxCommit;
-use quorate_sdk_logic::{
-    Delivery, Fate, Origin, Status, Transport, Wait, block_on, is_nonce_conflict, status,
+use quorate_sdk::block_on;
+use quorate_sdk::delivery::{
+    Delivery, Origin, Status, Transport, UndeliveredReason, Wait, is_nonce_conflict, status,
 };
 use quorate_types::Transaction;
 use quorate_types::codec::encode;
@@ -42,13 +43,13 @@ impl Nodes {
             Ok(answer) => return Ok(answer),
             Err(end) => end,
         };
-        match (end.fate, end.cause.reason()) {
-            (Fate::Overtaken, _) => Ok(None),
-            (Fate::Rejected, Some("unauthorised" | "no_role" | "unknown_account")) => {
+        match (end.reason, end.cause.reason()) {
+            (UndeliveredReason::Overtaken, _) => Ok(None),
+            (UndeliveredReason::Rejected, Some("unauthorised" | "no_role" | "unknown_account")) => {
                 Err(FileError::NotWriter)
             }
-            (Fate::Rejected, Some("account_frozen")) => Err(FileError::Frozen),
-            (Fate::Rejected, _) => {
+            (UndeliveredReason::Rejected, Some("account_frozen")) => Err(FileError::Frozen),
+            (UndeliveredReason::Rejected, _) => {
                 route.failures.insert(route.last, self.all[route.last].describe(&end.cause));
                 Err(failed_everywhere(route.failures.into_values()))
             }

@@ -2,9 +2,10 @@
 //! keys have replaced it.
 
 use super::nodes::{Node, Nodes};
-use super::sender::{nonces_from, unsendable};
+use super::sender::unsendable;
 use crate::error::{FileError, Result};
 use crate::folder::Folder;
+use quorate_sdk::delivery::Nonces;
 use quorate_types::codec::List;
 use quorate_types::crypto::SecretKey;
 use quorate_types::proof::LightClient;
@@ -70,7 +71,7 @@ impl Nodes {
         let failed = |why: &dyn std::fmt::Display| FileError::Node(format!("{otherwise}: {why}"));
         while Instant::now() < deadline {
             let found = self.once(|node| node.client.account(account)).map_err(|error| failed(&error))?;
-            let nonce = nonces_from(found.nonce).reserve().nonce;
+            let nonce = Nonces::starting_at(found.nonce).reserve().nonce;
             let body = TransactionBody::new(self.chain(), account, nonce, instructions.to_vec());
             let transaction =
                 body.and_then(|body| Transaction::sign(body, self.chain(), &[key])).map_err(unsendable)?;

@@ -4,7 +4,7 @@
 use crate::error::{FileError, Result};
 use crate::lock;
 use quorate_rpc_client::{Access, Client, ClientError, VerifyingClient};
-use quorate_sdk_logic::Failure;
+use quorate_sdk::delivery::Failure;
 use quorate_types::proof::{LightClient, ProofError};
 use quorate_types::{ChainId, TransactionId};
 use std::sync::atomic::{AtomicUsize, Ordering};

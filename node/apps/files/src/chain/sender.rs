@@ -7,8 +7,7 @@ use crate::lock;
 use crate::store::{Change, Step};
 use quorate_rpc_client::ClientError;
 use quorate_rpc_types::folder::{Key, digest};
-use quorate_rpc_types::status::PendingNonceView;
-use quorate_sdk_logic::Nonces;
+use quorate_sdk::delivery::Nonces;
 use quorate_types::codec::{DecodeError, List};
 use quorate_types::crypto::SecretKey;
 use quorate_types::receipt::ExecutionError;
@@ -52,14 +51,6 @@ impl Sender {
         let is_shared = lock(&self.others_seen).is_some_and(|at| at.elapsed() < GIVE_WAY_FOR);
         if is_shared { WINDOW_SHARED } else { WINDOW_ALONE }
     }
-}
-
-/// Returns the nonces of an account whose committed nonce is known. The relay counts no pending transactions of others,
-/// because it could not fill the gap if one of them were dropped.
-pub(super) fn nonces_from(committed: Nonce) -> Arc<Nonces> {
-    let nonces = Arc::<Nonces>::default();
-    nonces.observe(&PendingNonceView::new(committed, &[], None, Height::ZERO), Duration::ZERO);
-    nonces
 }
 
 pub(super) fn unsendable(error: DecodeError) -> FileError {
@@ -197,7 +188,8 @@ impl Chain {
             return Ok(known);
         }
         let (account, nonce) = self.nodes.ask(|node| self.account_to_send(node, keys))?;
-        Ok((account, nonces_from(nonce)))
+        // Pending transactions of others do not count, because the relay could not fill the gap if one were dropped.
+        Ok((account, Nonces::starting_at(nonce)))
     }
 
     /// Chooses the sending account and returns its next nonce. It prefers a writer's own account, because all

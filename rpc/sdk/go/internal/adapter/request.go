@@ -40,6 +40,7 @@ type connection struct {
 	Genesis, Consent     string
 	Token                quorate.Secret
 	TrustedCheckpoint    string `json:"trusted_checkpoint"`
+	TrustFile            string `json:"trust_file"`
 	CAFile               string `json:"ca_file"`
 	TimeoutMs            int64  `json:"timeout_ms"`
 	RequestTimeoutMs     int64  `json:"request_timeout_ms"`
@@ -47,6 +48,7 @@ type connection struct {
 	AllowUncheckedPayees bool   `json:"allow_unchecked_payees"`
 	AllowWeakerKeys      bool   `json:"allow_weaker_keys"`
 	AllowStale           bool   `json:"allow_stale"`
+	AllowRetiredKeys     bool   `json:"allow_retired_keys"`
 	AllowHTTPToken       bool   `json:"allow_http_token"`
 }
 
@@ -76,6 +78,8 @@ func (c connection) config() quorate.Config {
 		AllowUncheckedPayees: c.AllowUncheckedPayees,
 		AllowWeakerKeys:      c.AllowWeakerKeys,
 		AllowStale:           c.AllowStale,
+		AllowRetiredKeys:     c.AllowRetiredKeys,
+		TrustFile:            c.TrustFile,
 		AllowHTTPToken:       c.AllowHTTPToken,
 	}
 	if c.CAFile != "" {

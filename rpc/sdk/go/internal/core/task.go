@@ -21,7 +21,10 @@ var ErrArgument = errors.New("invalid argument")
 type Frame struct {
 	Done, Error json.RawMessage
 	HTTP        *Request
-	SleepMs     int64 `json:"sleep_ms"`
+	SleepMs     int64  `json:"sleep_ms"`
+	ReadFile    string `json:"read_file"`
+	BytesMax    int    `json:"bytes_max"`
+	WriteFile   string `json:"write_file"`
 	Sign        *struct {
 		Key      string
 		Messages []string // The messages to sign, in hexadecimal.

@@ -9,7 +9,7 @@ lazy import asyncio
 lazy import aiohttp
 
 from ._core import Core, Task, failure
-from ._driver import signer_of
+from ._driver import access_file, signer_of
 from ._http import RESPONSE_BYTES, Node, proxy_for
 from ._signatures import key_signature
 from ._signers import Signer
@@ -61,6 +61,8 @@ class AsyncDriver:
                 return {"signatures": [key_signature(signer.public_key, one) for one in await signer.sign_many_async(messages)]}, b""
             except Exception as error:  # noqa: BLE001 (only the core knows whether earlier transactions are under way)
                 return failure(error), b""
+        if "sleep_ms" not in effect:
+            return access_file(effect, body)
         await asyncio.sleep(effect["sleep_ms"] / 1000)
         return {}, b""
 

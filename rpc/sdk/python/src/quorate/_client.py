@@ -38,6 +38,7 @@ class Client:
         *,
         genesis: PathLike | bytes | None = None,
         trusted_checkpoint: str | None = None,
+        trust_file: PathLike | None = None,
         ethereum: str | Node | None = None,
         token: str | None = None,
         tls: ssl.SSLContext | None = None,
@@ -49,13 +50,15 @@ class Client:
         allow_unchecked_payees: bool = False,
         allow_weaker_keys: bool = False,
         allow_stale: bool = False,
+        allow_retired_keys: bool = False,
         allow_http_token: bool = False,
     ) -> None:
         """Creates a client, which connects on its first request.
 
         With `genesis`, which is the path or the bytes of the genesis document, the client verifies responses. Without it, it
         trusts the nodes. `trusted_checkpoint` is a recent validator set (`EPOCH:HASH`) from a source that you trust, which
-        protects against stolen keys of earlier epochs.
+        protects against stolen keys of earlier epochs. In `trust_file`, the client remembers the verified validator sets between runs.
+        It links a block of an ended epoch to that epoch's last block by downloading headers, unless you set `allow_retired_keys`.
 
         `token` and `tls` apply to the nodes that are given only by their URL. `ethereum` is the URL of a node's Ethereum API,
         which only the providers for web3.py need. A token for an `http` URL that is not on loopback raises `InvalidInput`,
@@ -89,6 +92,7 @@ class Client:
             ethereum=None if ethereum is None else known[-1].url,
             genesis=None if genesis is None else genesis_hex(genesis),
             trusted_checkpoint=trusted_checkpoint,
+            trust_file=trust_file and os.path.abspath(trust_file),
             timeout_ms=round(timeout * 1000),
             request_timeout_ms=round(request_timeout * 1000),
             consent=consent or os.environ.get("QUORATE_CONSENT"),
@@ -97,6 +101,7 @@ class Client:
             allow_unchecked_payees=allow_unchecked_payees,
             allow_weaker_keys=allow_weaker_keys,
             allow_stale=allow_stale,
+            allow_retired_keys=allow_retired_keys,
             allow_http_token=allow_http_token,
             token_urls=[node.url for node in known if node.token],
         )

@@ -1,9 +1,11 @@
 """Performs the core's effects with blocking I/O."""
 
+import os
 import time
 from collections.abc import Sequence
 from typing import Any
 
+from . import _files
 from ._core import Core, failure
 from ._http import Connections, Node, proxy_for
 from ._signatures import key_signature
@@ -14,6 +16,19 @@ from .errors import InvalidInput
 def signer_of(request: dict[str, Any], signers: Sequence[Signer]) -> tuple[Signer, list[bytes]]:
     """Returns the signer and the messages of a `sign` effect."""
     return next(one for one in signers if one.public_key == request["key"]), list(map(bytes.fromhex, request["messages"]))
+
+
+def access_file(effect: dict[str, Any], body: bytes) -> tuple[dict[str, Any], bytes]:
+    """Performs a `read_file` or `write_file` effect."""
+    try:
+        if "write_file" in effect:
+            _files.replace(effect["write_file"], body)
+            return {}, b""
+        if not os.path.lexists(effect["read_file"]):
+            return {"missing": True}, b""
+        return {}, _files.read(effect["read_file"], effect["bytes_max"])
+    except InvalidInput as error:
+        return failure(error), b""
 
 
 class Driver:
@@ -54,6 +69,8 @@ class Driver:
                 return {"signatures": [key_signature(signer.public_key, one) for one in signer.sign_many(messages)]}, b""
             except Exception as error:  # noqa: BLE001 (only the core knows whether earlier transactions are under way)
                 return failure(error), b""
+        if "sleep_ms" not in effect:
+            return access_file(effect, body)
         time.sleep(effect["sleep_ms"] / 1000)
         return {}, b""
 

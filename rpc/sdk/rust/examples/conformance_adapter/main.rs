@@ -24,6 +24,7 @@ fn connect(request: &Request) -> Result<Client, Error> {
             "trusted_checkpoint" => {
                 builder.trusted_checkpoint(request.text(name)?.parse().map_err(Error::invalid)?)
             }
+            "trust_file" => builder.trust_file(request.text(name)?),
             "token" => builder.token(&request.text(name)?),
             "ca_file" => builder.tls_ca(request.load(name)?.into_bytes()),
             "timeout_ms" => builder.timeout(Duration::from_millis(request.get(name)?)),
@@ -34,6 +35,7 @@ fn connect(request: &Request) -> Result<Client, Error> {
             "allow_weaker_keys" => builder.allow_weaker_keys(),
             "allow_http_token" => builder.allow_http_token(),
             "allow_stale" => builder.allow_stale(),
+            "allow_retired_keys" => builder.allow_retired_keys(),
             _ => builder,
         };
     }

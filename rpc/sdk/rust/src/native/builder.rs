@@ -1,9 +1,11 @@
 //! Configures a client that runs on Tokio.
 
 use super::http::{Tls, TokioHost};
-use crate::client::{Client, Settings, check_token_url};
+use crate::client::{Client, Settings};
 use crate::consent_policy::Consent;
 use crate::error::Error;
+use crate::trust_file::TrustFile;
+use crate::urls::check_token_url;
 use quorate_input::FileKind;
 use quorate_types::proof::Pin;
 use std::fs::File;
@@ -58,6 +60,13 @@ impl ClientBuilder {
         self
     }
 
+    /// Remembers the verified validator sets in this file, so that stolen keys of earlier epochs cannot deceive the client
+    /// after a restart. The first call creates the file. Commands can share it with `--trust FILE`.
+    pub fn trust_file(mut self, path: impl Into<PathBuf>) -> Self {
+        self.settings.trust_file = Some(TrustFile::new(path));
+        self
+    }
+
     /// Sets the time for which a call tries to learn the outcome of a transaction.
     pub const fn timeout(mut self, timeout: Duration) -> Self {
         self.settings.timeout = timeout;
@@ -104,6 +113,12 @@ impl ClientBuilder {
     /// Accepts the latest state of a node that is catching up or reaches no quorum.
     pub const fn allow_stale(mut self) -> Self {
         self.settings.allow_stale = true;
+        self
+    }
+
+    /// Accepts a block of an ended epoch on its signatures alone, without downloading the headers up to the epoch's end.
+    pub const fn allow_retired_keys(mut self) -> Self {
+        self.settings.allow_retired_keys = true;
         self
     }
 

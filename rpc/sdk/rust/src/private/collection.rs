@@ -3,6 +3,7 @@
 use super::records::Records;
 use super::vault::Vault;
 use crate::account::{Account, SendOptions};
+use crate::delivery::Failure;
 use crate::error::{Error, ErrorKind};
 use crate::receipt::Receipt;
 use quorate_rpc_types::Call;
@@ -10,7 +11,6 @@ use quorate_rpc_types::private::{
     CollectionStatus, Fields, PrivateErase, PrivateEraseView, PrivateGet, PrivateList, PrivatePut,
     PrivatePutView, PrivateRecord, PrivateStatus,
 };
-use quorate_sdk_logic::Failure;
 use quorate_types::private::commitment;
 use quorate_types::{AccountId, CollectionId, Commitment, Height, Instruction, Step, TimestampMs};
 use serde_json::json;

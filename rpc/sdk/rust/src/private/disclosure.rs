@@ -40,7 +40,7 @@ impl Collection {
         if !saved.disclosure().is_some_and(|disclosure| call.is_answered_by(disclosure)) {
             return Err(self.vault.mismatch("a disclosure of other fields than the requested ones"));
         }
-        if let Some(light) = self.vault.client.light_client() {
+        if let Some(light) = self.vault.client.light_client().await? {
             verify_disclosure(&saved, LightClient::clone(&light), self.id())?;
         }
         Ok(saved)

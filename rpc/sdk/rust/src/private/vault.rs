@@ -2,12 +2,12 @@
 //! organisation's vault.
 
 use crate::client::Client;
+use crate::delivery::PAUSE;
 use crate::error::{Error, ErrorKind};
 use crate::failover::{LONGEST_PAUSE, result_of};
 use crate::host::Response;
 use quorate_rpc_types::Call;
 use quorate_rpc_types::private::{PrivateStatus, PrivateStatusView, is_confidential_url};
-use quorate_sdk_logic::PAUSE;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 

@@ -6,9 +6,9 @@
 use super::file::sign_all;
 use super::terms::REQUEST_PAYMENTS_MAX;
 use crate::account::{Account, SendOptions};
-use crate::delivery::Sending;
 use crate::error::{Error, ErrorKind};
 use crate::host::Signer;
+use crate::sending::Sending;
 use quorate_rpc_types::address::visible;
 use quorate_rpc_types::idempotency::unique_marker;
 use quorate_rpc_types::key_signature::plain_signature;

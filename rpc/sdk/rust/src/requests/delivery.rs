@@ -2,9 +2,9 @@
 
 use crate::batch::{BATCH_BYTES, BATCH_TRANSACTIONS, Offered};
 use crate::client::Client;
+use crate::delivery::{Delivery, Origin, Wait, status};
 use crate::error::Error;
 use quorate_rpc_types::state::Account;
-use quorate_sdk_logic::{Delivery, Origin, Wait, status};
 use quorate_types::Transaction;
 use std::time::Duration;
 

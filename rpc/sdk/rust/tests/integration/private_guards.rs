@@ -7,7 +7,7 @@ use quorate_sdk::types::codec::{List, Text};
 use quorate_sdk::types::crypto::SecretKey;
 use quorate_sdk::types::private::{Member, Terms, VaultAddress, VaultDescriptor};
 use quorate_sdk::types::{ChainId, CollectionId, Commitment, Instruction, OrganisationId, TimestampMs};
-use quorate_sdk::{BoxFuture, Client, ErrorKind, Host, Request, Response, Settings, steps};
+use quorate_sdk::{BoxFuture, Client, ErrorKind, Host, Request, RequestError, Response, Settings, steps};
 use std::time::Duration;
 
 const CHAIN: ChainId = ChainId([9; 32]);
@@ -16,7 +16,7 @@ const CHAIN: ChainId = ChainId([9; 32]);
 struct Offline;
 
 impl Host for Offline {
-    fn request(&self, _: Request) -> BoxFuture<'_, Result<Response, String>> {
+    fn request(&self, _: Request) -> BoxFuture<'_, Result<Response, RequestError>> {
         Box::pin(async { Err("offline".into()) })
     }
 

@@ -1,5 +1,6 @@
 package org.quorate;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.*;
 import java.util.stream.Stream;
@@ -19,6 +20,11 @@ public final class ClientBuilder {
     public ClientBuilder genesis(Genesis genesis) {
         settings.putAll(genesis.json().toMap());
         return this;
+    }
+
+    /** Sets the file in which the client remembers the verified validator sets between runs. The first call creates it. */
+    public ClientBuilder trustFile(Path path) {
+        return set("trust_file", path.toString());
     }
 
     /** Adds a node that needs an API token or TLS settings. */
@@ -74,6 +80,11 @@ public final class ClientBuilder {
     /** Allows the latest state of a node that is catching up or reaches no quorum. */
     public ClientBuilder allowStale(boolean allow) {
         return set("allow_stale", allow);
+    }
+
+    /** Allows a block of an ended epoch on its signatures alone, without downloading the headers up to the epoch's end. */
+    public ClientBuilder allowRetiredKeys(boolean allow) {
+        return set("allow_retired_keys", allow);
     }
 
     /** Allows a token for an http URL that is not on loopback, although the network can read it. */

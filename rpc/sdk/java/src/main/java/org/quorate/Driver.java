@@ -2,11 +2,12 @@ package org.quorate;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
+import java.nio.file.*;
 import java.util.*;
 import java.util.concurrent.*;
 import java.util.stream.Stream;
 
-/** Runs operations of the core, and performs their requests, pauses and signatures on the calling thread. */
+/** Runs operations of the core, and performs their requests, pauses, signatures and file accesses on the calling thread. */
 final class Driver {
     private final Core core;
     private final List<Connections> nodes;
@@ -55,10 +56,30 @@ final class Driver {
             }
         } else if (effect.has("sign")) {
             task.resume(sign(effect.get("sign", JsonObject.class), signers));
+        } else if (effect.has("read_file") || effect.has("write_file")) {
+            accessFile(task);
         } else {
             closed.await(effect.get("sleep_ms", Long.class), TimeUnit.MILLISECONDS);
             task.resume(Json.of());
         }
+    }
+
+    private static void accessFile(Core.Task task) {
+        JsonObject effect = task.header;
+        JsonObject result = Json.of();
+        byte[] content = {};
+        try {
+            if (effect.has("write_file")) {
+                Storage.write(Path.of(effect.string("write_file")), task.body, true);
+            } else if (Files.notExists(Path.of(effect.string("read_file")))) {
+                result = Json.of("missing", true);
+            } else {
+                content = Storage.read(Path.of(effect.string("read_file")), effect.get("bytes_max", Long.class).intValue());
+            }
+        } catch (QuorateException e) {
+            result = failure(e);
+        }
+        task.resume(result, content);
     }
 
     private static JsonObject sign(JsonObject request, Signer[] signers) {

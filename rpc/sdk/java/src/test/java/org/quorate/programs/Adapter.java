@@ -95,6 +95,7 @@ final class Adapter {
             builder.node(new Node(url, option("token").orElse(null), option("ca_file").isPresent() ? tls() : null));
         }
         option("genesis").ifPresent(given -> builder.genesis(genesis()));
+        option("trust_file").ifPresent(given -> builder.trustFile(path("trust_file")));
         option("consent").ifPresent(builder::consent);
         request.find("timeout_ms", Long.class).map(Duration::ofMillis).ifPresent(builder::timeout);
         request.find("request_timeout_ms", Long.class).map(Duration::ofMillis).ifPresent(builder::requestTimeout);
@@ -102,6 +103,7 @@ final class Adapter {
         request.find("allow_unchecked_payees", Boolean.class).ifPresent(builder::allowUncheckedPayees);
         request.find("allow_weaker_keys", Boolean.class).ifPresent(builder::allowWeakerKeys);
         request.find("allow_stale", Boolean.class).ifPresent(builder::allowStale);
+        request.find("allow_retired_keys", Boolean.class).ifPresent(builder::allowRetiredKeys);
         request.find("allow_http_token", Boolean.class).ifPresent(builder::allowHttpToken);
         Optional<Client> previous = Optional.ofNullable(client);
         client = builder.build();

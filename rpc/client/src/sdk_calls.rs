@@ -1,18 +1,18 @@
-//! Signs transactions and delivers them to one trusted node, by the rules of `quorate-sdk-logic`.
+//! The methods of [`Client`] that the SDK carries out: the choice of nonces, deliveries and proof files.
 
 use crate::client::Client;
 use crate::error::ClientError;
-use quorate_rpc_types::Call;
+use crate::host::sdk_client;
+use quorate_rpc_types::SavedProof;
 use quorate_rpc_types::block::CommittedView;
 use quorate_rpc_types::state::Account;
-use quorate_rpc_types::status::PendingNonceView;
-use quorate_sdk_logic::{Delivery, Failure, Fate, Nonces, Origin, Transport, Wait, block_on};
+use quorate_sdk::delivery::{Delivery, Failure, Nonces, Origin, UndeliveredReason, Wait};
+use quorate_sdk::{ErrorKind, Settings, block_on};
 use quorate_types::codec::DecodeError;
 use quorate_types::crypto::SecretKey;
-use quorate_types::proof::Proof;
 use quorate_types::{AccountId, ChainId, Instruction, Transaction, TransactionBody};
-use std::sync::Arc;
-use std::time::{Duration, Instant};
+use serde_json::Value;
+use std::time::Duration;
 
 impl Client {
     /// Returns a function that signs consecutive transactions of the account whose address is the public key of `key`.
@@ -28,10 +28,7 @@ impl Client {
         key: &'a SecretKey,
     ) -> Result<impl Fn(Vec<Instruction>) -> Result<Transaction, DecodeError> + use<'a>, ClientError> {
         let address = AccountId::from(key.public());
-        let account = self.ask(&Account::new(address))?;
-        let nonces = Arc::<Nonces>::default();
-        let committed = PendingNonceView::new(account.value.nonce, &[], None, account.height);
-        nonces.observe(&committed, Duration::ZERO);
+        let nonces = Nonces::starting_at(self.ask(&Account::new(address))?.value.nonce);
         Ok(move |steps: Vec<Instruction>| -> Result<Transaction, DecodeError> {
             let reserved = nonces.reserve();
             let body = TransactionBody::new(chain, address, reserved.nonce, steps)?;
@@ -53,44 +50,37 @@ impl Client {
         patience: Duration,
     ) -> Result<Option<CommittedView>, ClientError> {
         let delivery = Delivery::new(Origin::Fixed, if wait { Wait::AtNode } else { Wait::No }, patience);
-        match block_on(delivery.run(&mut Direct { client: self, started: Instant::now() }, transaction)) {
-            Ok(answer) => Ok(answer.map(|answer| answer.committed)),
-            Err(end) if end.fate == Fate::Rejected || end.cause.may_be_done() => Err(end.cause),
-            Err(end) => Err(ClientError::not_committed(end.cause.to_string())),
-        }
-    }
-}
-
-struct Direct<'a> {
-    client: &'a Client,
-    started: Instant,
-}
-
-impl Transport for Direct<'_> {
-    type Error = ClientError;
-
-    fn nodes(&self) -> (usize, usize) {
-        (0, 1)
+        let undelivered = match block_on(self.sdk()?.deliver(delivery, transaction)) {
+            Ok(answer) => return Ok(answer.map(|answer| answer.committed)),
+            Err(undelivered) => undelivered,
+        };
+        let cause = ClientError::from(undelivered.cause);
+        let is_accurate = undelivered.reason == UndeliveredReason::Rejected || cause.may_be_done();
+        Err(if is_accurate { cause } else { ClientError::not_committed(cause.to_string()) })
     }
 
-    async fn call<C: Call + Send>(&mut self, _: usize, call: C) -> Result<C::Answer, ClientError> {
-        self.client.ask(&call)
+    /// Calls a method with `prove` set, and collects everything that is needed to verify the response offline.
+    ///
+    /// The result is not verified yet. Serialise it as JSON to save it, and check it with [`SavedProof::verify`].
+    ///
+    /// # Errors
+    /// Fails in the same cases as [`Client::call`], except that a `not_found` error with a proof of absence is a valid
+    /// result. Also fails if the proof would be too large, or if the node cannot supply the transaction that wrote a
+    /// requested file. A statement that reveals payments between other accounts needs the parameter `allow_other_payments`.
+    pub fn save_proof(&self, method: &str, params: Value) -> Result<SavedProof, ClientError> {
+        block_on(self.sdk()?.first_node().proof(method, &params)).map_err(|error| match error.into() {
+            ClientError::Sdk(error) if error.kind() == ErrorKind::InvalidInput => {
+                ClientError::Saved(error.to_string())
+            }
+            error => error,
+        })
     }
 
-    fn is_verifying(&self) -> bool {
-        false
-    }
-
-    async fn verify(&mut self, _: usize, _: &Proof) -> Result<(), ClientError> {
-        Ok(())
-    }
-
-    async fn sleep(&mut self, time: Duration) {
-        std::thread::sleep(time);
-    }
-
-    fn elapsed(&self) -> Duration {
-        self.started.elapsed()
+    /// Returns an SDK client that trusts this node, even if its state is stale.
+    fn sdk(&self) -> Result<quorate_sdk::Client, ClientError> {
+        let mut settings = Settings::new(Vec::new());
+        settings.allow_stale = true;
+        sdk_client(vec![self.clone()], settings)
     }
 }
 
@@ -99,6 +89,7 @@ mod tests {
     use super::*;
     use quorate_scripted_node::{FIRST_NONCE, Script, ScriptedNode, genesis, payer};
     use quorate_types::{Height, Nonce};
+    use serde_json::json;
 
     fn deliver(script: Script, nonce: u64) -> Result<Option<CommittedView>, ClientError> {
         let chain = genesis().to_light_client().chain();
@@ -127,6 +118,22 @@ mod tests {
         client.deliver(&first, true, Duration::ZERO).unwrap();
         assert_eq!(next_nonce(), second.body().nonce);
         assert!(!node.take_calls().iter().any(|method| method == "pending_nonce"));
+    }
+
+    #[test]
+    fn an_error_of_the_sdk_keeps_its_cause() {
+        let gone = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
+        let error =
+            Client::new(&format!("http://{gone}")).unwrap().save_proof("header", json!({})).unwrap_err();
+        assert!(matches!(error, ClientError::Unreachable { .. }) && !error.may_be_done(), "{error}");
+
+        let node = Client::new(&ScriptedNode::start(Script::Honest).url).unwrap();
+        let mut settings = Settings::new(Vec::new());
+        settings.genesis = Some(genesis().to_json().unwrap());
+        let empty = tempfile::NamedTempFile::new().unwrap();
+        settings.trust_file = Some(quorate_sdk::TrustFile::new(empty.path()));
+        let error = block_on(sdk_client(vec![node], settings).unwrap().light_client()).unwrap_err();
+        assert!(matches!(ClientError::from(error), ClientError::TrustFile { .. }));
     }
 
     #[test]

@@ -1,6 +1,6 @@
-//! Gives the verdict on a transaction. A node's claim that it is committed, or never will be, needs a proof.
+//! Determines a transaction's status. A node's claim that it is committed, or never will be, needs a proof.
 
-use crate::transport::Transport;
+use super::transport::Transport;
 use quorate_rpc_types::block::TransactionAnswer;
 use quorate_rpc_types::idempotency::is_same_payment;
 use quorate_rpc_types::state::{Account, StateCall};
@@ -31,18 +31,18 @@ impl From<Status> for TxStatusView {
 
 /// Checks whether a node claims that a transaction is committed, or never will be.
 #[must_use]
-pub const fn is_final(view: &TxStatusView) -> bool {
+pub(crate) const fn is_final(view: &TxStatusView) -> bool {
     matches!(view.status, TxState::Committed | TxState::Never)
 }
 
 /// Returns the proof in a response, and fails if there is none.
-pub fn required(proof: Option<Box<Proof>>) -> Result<Box<Proof>, ProofError> {
+pub(crate) fn require_proof(proof: Option<Box<Proof>>) -> Result<Box<Proof>, ProofError> {
     proof.ok_or_else(|| ProofError::Other("nothing, because the response contains no proof".into()))
 }
 
 /// Returns the transaction that a proof contains, with its receipt.
 #[must_use]
-pub fn proven_transaction(proof: &Proof) -> Option<(&Transaction, Box<TransactionAnswer>)> {
+pub(crate) fn proven_transaction(proof: &Proof) -> Option<(&Transaction, Box<TransactionAnswer>)> {
     let Content::Transaction(one) = &proof.content else { return None };
     let transaction = &one.transaction.0;
     let index = one.transaction_path.index;
@@ -51,7 +51,7 @@ pub fn proven_transaction(proof: &Proof) -> Option<(&Transaction, Box<Transactio
 }
 
 /// Verifies a proof from `node`, and derives a transaction's status from it. Fails if the proof shows no status.
-pub async fn judge<T: Transport>(
+pub(crate) async fn status_from_proof<T: Transport>(
     transport: &mut T,
     node: usize,
     transaction: &Transaction,
@@ -94,7 +94,7 @@ pub async fn status<T: Transport>(
     let call = SignedTxStatus { tx: hex::encode(transaction.bytes()), wait_ms, prove: true };
     let view = transport.call(node, call).await?;
     if is_final(&view) || view.reason == StatusReason::SameContent {
-        judge(transport, node, transaction, &*required(view.proof)?).await
+        status_from_proof(transport, node, transaction, &*require_proof(view.proof)?).await
     } else {
         Ok(Status::Open(Box::new(view)))
     }

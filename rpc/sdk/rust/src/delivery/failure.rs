@@ -4,12 +4,13 @@ use quorate_rpc_types::RpcError;
 use quorate_types::proof::ProofError;
 
 /// The reasons of API errors that describe one node's condition.
-const NODE_REASONS: [&str; 20] = [
+const NODE_REASONS: [&str; 21] = [
     "behind",
     "busy",
     "commit_timeout",
     "disk_low",
     "forbidden",
+    "fork",
     "host_refused",
     "internal",
     "not_found",
@@ -47,13 +48,13 @@ pub trait Failure: From<ProofError> + Send {
 
 /// Checks whether another node might give a different result.
 #[must_use]
-pub fn is_of_node(error: &RpcError) -> bool {
+pub(crate) fn is_node_specific(error: &RpcError) -> bool {
     NODE_REASONS.contains(&error.reason()) || is_wrong_url(error)
 }
 
 /// Checks whether the URL leads to something other than the native API of the client's chain.
 #[must_use]
-pub fn is_wrong_url(error: &RpcError) -> bool {
+pub(crate) fn is_wrong_url(error: &RpcError) -> bool {
     match error.reason() {
         "wrong_chain" | "method_not_allowed" => true,
         // A node gives the same reason for a method that it lacks.

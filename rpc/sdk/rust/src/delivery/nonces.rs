@@ -1,8 +1,8 @@
 //! Hands out the nonces of one account to concurrent calls.
 //!
-//! A wrong guess here costs only time. Whether a payment may be signed again is decided in `delivery.rs`, by proofs.
+//! A wrong guess here costs only time. Whether a payment may be signed again is decided in `attempts.rs`, by proofs.
 
-use crate::delivery::{Delivered, Fate};
+use super::attempts::{Delivered, UndeliveredReason};
 use quorate_rpc_types::status::PendingNonceView;
 use quorate_types::Nonce;
 use std::collections::BTreeSet;
@@ -31,6 +31,13 @@ struct State {
 }
 
 impl Nonces {
+    /// Creates the nonces of an account that count from its committed nonce, whatever transactions are pending.
+    #[must_use]
+    pub fn starting_at(committed: Nonce) -> Arc<Self> {
+        let state = State { next: committed, active_at: Some(Duration::ZERO), ..State::default() };
+        Arc::new(Self(Mutex::new(state)))
+    }
+
     fn state(&self) -> MutexGuard<'_, State> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -93,12 +100,12 @@ pub struct Reserved {
 impl Reserved {
     /// Records the result of delivering the transaction with this nonce.
     pub fn settle<E>(self, delivered: &Delivered<E>, now: Duration) {
-        match delivered.as_ref().map_err(|undelivered| undelivered.fate) {
+        match delivered.as_ref().map_err(|undelivered| undelivered.reason) {
             Ok(None) => self.submitted(),
             Ok(Some(_)) => self.committed(Some(now)),
-            Err(Fate::Overtaken | Fate::Replaced) => self.committed(None),
-            Err(Fate::Unknown) => self.nonces.state().active_at = None,
-            Err(Fate::Rejected | Fate::Expired) => {}
+            Err(UndeliveredReason::Overtaken | UndeliveredReason::Replaced) => self.committed(None),
+            Err(UndeliveredReason::Unknown) => self.nonces.state().active_at = None,
+            Err(UndeliveredReason::Rejected | UndeliveredReason::Expired) => {}
         }
     }
 

@@ -1,11 +1,11 @@
 //! Submits one signed transaction until its outcome is known.
 //!
-//! Repeating the same bytes is always safe. A caller may sign a payment again only after [`Fate::Overtaken`], which rests
+//! Repeating the same bytes is always safe. A caller may sign a payment again only after [`UndeliveredReason::Overtaken`], which rests
 //! on a proof. A lost response therefore cannot make it pay twice. Nor can a dishonest node, if the client verifies proofs.
 
-use crate::failure::{Failure, has_reason, is_nonce_conflict, is_of_node};
-use crate::transport::Transport;
-use crate::verdict::{Status, status};
+use super::failure::{Failure, has_reason, is_node_specific, is_nonce_conflict};
+use super::status::{Status, status};
+use super::transport::Transport;
 use quorate_rpc_types::RpcError;
 use quorate_rpc_types::block::{CommittedView, TransactionAnswer};
 use quorate_rpc_types::status::{StatusReason, TxState, TxStatusView};
@@ -14,7 +14,7 @@ use quorate_types::{TimestampMs, Transaction};
 use std::time::Duration;
 
 /// The pause after all nodes have failed, unless a node's error specifies another delay.
-pub const PAUSE: Duration = Duration::from_millis(250);
+pub(crate) const PAUSE: Duration = Duration::from_millis(250);
 /// The time for which one node waits for a final status, before the transaction is sent to the next one.
 const PATIENCE: Duration = Duration::from_secs(1);
 
@@ -42,7 +42,7 @@ pub enum Wait {
 
 /// The reason why a delivery ended without a commit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Fate {
+pub enum UndeliveredReason {
     /// No node claims to have accepted the transaction.
     Rejected,
     /// The nonce is used, and it is safe to sign the transaction again with another.
@@ -59,7 +59,7 @@ pub enum Fate {
 #[derive(Debug)]
 pub struct Undelivered<E> {
     /// The reason why the delivery ended, which determines whether the transaction may be signed again.
-    pub fate: Fate,
+    pub reason: UndeliveredReason,
     /// The result of the last attempt.
     pub cause: E,
     /// The last nonce conflict that a node has reported.
@@ -121,7 +121,7 @@ impl Delivery {
     }
 
     /// Sets the wall clock's time before the transaction was signed. Without it, every replacement that takes the
-    /// transaction's nonce ends the delivery with [`Fate::Replaced`].
+    /// transaction's nonce ends the delivery with [`UndeliveredReason::Replaced`].
     #[must_use]
     pub fn signed_at(self, signed_at: TimestampMs) -> Self {
         Self { signed_at, ..self }
@@ -138,7 +138,7 @@ impl Delivery {
         let mut attempts = 0_usize;
         let mut refusals = 0;
         let mut without_history = 0;
-        let (fate, cause) = loop {
+        let (reason, cause) = loop {
             attempts += 1;
             let began = transport.elapsed();
             let result = self.attempt(transport, node, transaction, deadline.saturating_sub(began)).await;
@@ -151,8 +151,8 @@ impl Delivery {
                 }
                 Ok(Some(Status::Never(view) | Status::Open(view))) => {
                     without_history += usize::from(view.reason == StatusReason::NoHistory);
-                    if let Some(fate) = self.fate_of(&view, without_history > nodes) {
-                        break (fate, T::Error::not_committed(view.message));
+                    if let Some(reason) = self.final_reason(&view, without_history > nodes) {
+                        break (reason, T::Error::not_committed(view.message));
                     }
                     if view.stuck_nonce.is_some() {
                         transport.fill_gaps(node, transaction.body().nonce).await;
@@ -162,48 +162,54 @@ impl Delivery {
                 }
                 Err(error) => {
                     refusals = if error.is_temporary() { 0 } else { refusals + 1 };
-                    let is_of_node = error.rpc().is_none_or(is_of_node);
-                    let is_hopeless = if is_of_node { refusals >= nodes } else { !error.is_temporary() };
+                    let is_node_specific = error.rpc().is_none_or(is_node_specific);
+                    let is_hopeless =
+                        if is_node_specific { refusals >= nodes } else { !error.is_temporary() };
                     let wait = error.rpc().and_then(RpcError::retry_after).unwrap_or(PAUSE);
-                    if is_of_node {
+                    if is_node_specific {
                         transport.leave(node, &error);
                         node = (node + 1) % nodes;
                     }
                     let is_reported = self.fail_fast && !has_reason(&error, "pool_full");
                     if !self.may_exist && (is_reported || is_hopeless || wait >= deadline.saturating_sub(now))
                     {
-                        break (Fate::Rejected, error);
+                        break (UndeliveredReason::Rejected, error);
                     }
                     if self.fail_fast && has_reason(&error, "commit_timeout") {
-                        break (Fate::Unknown, error);
+                        break (UndeliveredReason::Unknown, error);
                     }
-                    let is_round_over = !is_of_node || attempts.is_multiple_of(nodes);
+                    let is_round_over = !is_node_specific || attempts.is_multiple_of(nodes);
                     (error, if is_round_over { wait } else { Duration::ZERO })
                 }
             };
             let pause = pause.saturating_sub(now.saturating_sub(began));
             if self.may_exist && pause >= deadline.saturating_sub(now) {
-                break (Fate::Unknown, last);
+                break (UndeliveredReason::Unknown, last);
             }
             if !pause.is_zero() {
                 transport.sleep(pause).await;
             }
         };
-        Err(Undelivered { fate, cause, conflict: self.conflict })
+        Err(Undelivered { reason, cause, conflict: self.conflict })
     }
 
-    /// Returns the fate that a status settles. `is_untraceable` says that no node can tell who has used the nonce.
-    fn fate_of(&self, view: &TxStatusView, is_untraceable: bool) -> Option<Fate> {
-        let overtaken_if = |is_safe| Some(if is_safe { Fate::Overtaken } else { Fate::Unknown });
+    /// Returns the reason to end the delivery, if the status gives one. `is_untraceable` says that no node can tell who has used the nonce.
+    fn final_reason(&self, view: &TxStatusView, is_untraceable: bool) -> Option<UndeliveredReason> {
+        let overtaken_if =
+            |is_safe| Some(if is_safe { UndeliveredReason::Overtaken } else { UndeliveredReason::Unknown });
         match (view.status, view.reason) {
-            (TxState::Never, StatusReason::Expired) => Some(Fate::Expired),
+            (TxState::Never, StatusReason::Expired) => Some(UndeliveredReason::Expired),
             (TxState::Never, StatusReason::Replaced) => {
                 // The transaction may just have got a nonce that was cancelled before. A node can lie about a rejection,
                 // and a clock can be wrong, so both must show that.
                 let is_earlier = view.replaced_at_ms.is_some_and(|time| time < self.signed_at);
-                Some(if is_earlier && !self.may_be_accepted { Fate::Overtaken } else { Fate::Replaced })
+                Some(if is_earlier && !self.may_be_accepted {
+                    UndeliveredReason::Overtaken
+                } else {
+                    UndeliveredReason::Replaced
+                })
             }
-            (TxState::Never, _) => Some(Fate::Overtaken),
+            (TxState::Never, _) => Some(UndeliveredReason::Overtaken),
             // The winner has none of the caller's signatures, so another process has made an equal payment.
             (_, StatusReason::SameContent) => overtaken_if(self.origin != Origin::Fixed),
             _ if is_untraceable => overtaken_if(self.origin == Origin::Guarded),
@@ -244,7 +250,7 @@ impl Delivery {
             }
             Err(error) => {
                 self.may_exist |= error.may_have_arrived();
-                if error.rpc().is_none_or(is_of_node) {
+                if error.rpc().is_none_or(is_node_specific) {
                     return Err(error);
                 }
                 // An earlier copy may be committed, for example one that replaced the keys and that a proxy has resent.

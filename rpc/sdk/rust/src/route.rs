@@ -1,12 +1,12 @@
-//! Connects the shared rules of `quorate-sdk-logic` to a client's nodes.
+//! Connects the rules of the module `delivery` to a client's nodes.
 
 use crate::account::Account;
 use crate::client::Client;
+use crate::delivery::{Delivered, Delivery, Transport};
 use crate::error::Error;
 use quorate_rpc_types::Call;
-use quorate_sdk_logic::Transport;
-use quorate_types::Nonce;
 use quorate_types::proof::Proof;
+use quorate_types::{Nonce, Transaction};
 use serde_json::json;
 use std::time::Duration;
 
@@ -18,6 +18,11 @@ pub(crate) struct Route {
 }
 
 impl Client {
+    /// Runs a delivery on the client's nodes, without any check of the transaction. Applications use [`Self::send_signed`].
+    pub async fn deliver(&self, delivery: Delivery, transaction: &Transaction) -> Delivered<Error> {
+        delivery.run(&mut self.route(None), transaction).await
+    }
+
     pub(crate) fn route(&self, account: Option<&Account>) -> Route {
         Route { client: self.clone(), account: account.cloned() }
     }
@@ -40,7 +45,7 @@ impl Transport for Route {
     }
 
     async fn verify(&mut self, node: usize, proof: &Proof) -> Result<(), Error> {
-        self.client.verify(node, proof).await
+        self.client.verify(node, proof, None).await
     }
 
     async fn sleep(&mut self, time: Duration) {

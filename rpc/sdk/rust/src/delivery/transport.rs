@@ -1,11 +1,10 @@
 //! The trait through which the shared rules reach the nodes and the clock.
 
-use crate::failure::Failure;
+use super::failure::Failure;
 use quorate_rpc_types::Call;
 use quorate_types::Nonce;
 use quorate_types::proof::Proof;
 use std::future::ready;
-use std::task::{Context, Poll, Waker};
 use std::time::Duration;
 
 /// A client's access to its nodes, which are numbered from 0. It sends each request once.
@@ -46,16 +45,5 @@ pub trait Transport: Send {
     /// Uses up the sender's stuck nonces below `below`, if the client can.
     fn fill_gaps(&mut self, _node: usize, _below: Nonce) -> impl Future<Output = ()> + Send {
         ready(())
-    }
-}
-
-/// Runs a future whose I/O blocks the thread, so that it never has to wait for a runtime.
-pub fn block_on<F: Future>(future: F) -> F::Output {
-    let mut future = Box::pin(future);
-    loop {
-        if let Poll::Ready(output) = future.as_mut().poll(&mut Context::from_waker(Waker::noop())) {
-            return output;
-        }
-        std::thread::yield_now();
     }
 }

@@ -2,11 +2,11 @@
 
 use crate::account::{Account, Plan};
 use crate::client::Client;
+use crate::delivery::{Delivered, Delivery, Origin, Reserved, UndeliveredReason, Wait};
 use crate::error::{Error, ErrorKind};
 use crate::receipt::Receipt;
 use quorate_rpc_types::block::ReceiptView;
 use quorate_rpc_types::idempotency::IdempotencyKey;
-use quorate_sdk_logic::{Delivered, Delivery, Fate, Origin, Reserved, Wait};
 use quorate_types::{Nonce, TimestampMs, Transaction, TransactionBody, TransactionId};
 use std::time::Duration;
 
@@ -125,7 +125,7 @@ impl Account {
         let client = &self.client;
         let delivered = delivery.run(&mut client.route(Some(self)), transaction).await;
         reserved.settle(&delivered, client.0.host.elapsed());
-        if delivered.as_ref().is_err_and(|undelivered| undelivered.fate == Fate::Overtaken) {
+        if delivered.as_ref().is_err_and(|undelivered| undelivered.reason == UndeliveredReason::Overtaken) {
             return Ok(None);
         }
         client
@@ -145,9 +145,16 @@ impl Account {
         let client = &self.client;
         let transaction = &self.empty_transaction(nonce).await?;
         let delivery = Delivery::new(Origin::Guarded, Wait::InTurn, client.0.timeout);
-        match delivery.run(&mut client.route(None), transaction).await {
+        match client.deliver(delivery, transaction).await {
             Ok(_) => Ok(true),
-            Err(undelivered) if matches!(undelivered.fate, Fate::Overtaken | Fate::Replaced) => Ok(false),
+            Err(undelivered)
+                if matches!(
+                    undelivered.reason,
+                    UndeliveredReason::Overtaken | UndeliveredReason::Replaced
+                ) =>
+            {
+                Ok(false)
+            }
             Err(undelivered) => Err(Error::undelivered(transaction, true, undelivered)),
         }
     }
@@ -170,8 +177,7 @@ impl Client {
         is_idempotent: bool,
     ) -> Result<Sent, Error> {
         self.check_holds(transaction.body()).await?;
-        let delivered =
-            sending.delivery(Origin::Fixed, self.0.timeout).run(&mut self.route(None), transaction).await;
+        let delivered = self.deliver(sending.delivery(Origin::Fixed, self.0.timeout), transaction).await;
         self.finish(transaction, delivered, is_idempotent).await
     }
 

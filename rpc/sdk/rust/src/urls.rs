@@ -1,0 +1,48 @@
+//! Checks the URLs of nodes, and decides to which of them a client may send a token.
+
+use crate::error::Error;
+use quorate_rpc_types::private::is_confidential_url;
+
+/// Checks that a URL has the scheme `http` or `https` and a host, but no credentials, query or fragment.
+pub(crate) fn check_url(url: &str) -> Result<(), Error> {
+    let rest = url.strip_prefix("http://").or_else(|| url.strip_prefix("https://")).unwrap_or_default();
+    if rest.is_empty()
+        || rest.starts_with('/')
+        || rest.contains(|c: char| c.is_whitespace() || "@?#".contains(c))
+    {
+        return Err(Error::invalid("a node's URL must have the form http://HOST:PORT or https://HOST:PORT"));
+    }
+    Ok(())
+}
+
+/// Checks that a [`Host`](crate::Host) may send a token to this URL, which needs TLS, loopback or `allow_http_token`.
+///
+/// # Errors
+/// Fails if the URL is invalid, or if the network could read the token. The message names at most the URL's host, because the
+/// rest may contain the token.
+pub fn check_token_url(url: &str, allow_http_token: bool) -> Result<(), Error> {
+    check_url(url)?;
+    if allow_http_token || is_confidential_url(url) {
+        return Ok(());
+    }
+    let host = url.split('/').nth(2).unwrap_or_default();
+    Err(Error::invalid(format_args!(
+        "cannot send a token to {host}, because plain HTTP would expose it to the network. Use an https:// URL. On a network \
+         that you trust, pass --allow-http-token to a command, or set a client's option allow_http_token"
+    )))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_refusal_names_the_host_and_no_secret() {
+        let refusal = |url| check_token_url(url, false).unwrap_err().to_string();
+        assert!(refusal("http://node:1/secret").contains("to node:1,"));
+        assert!(check_token_url("http://node:1/secret", true).is_ok());
+        for url in ["http://ann:secret@node:1/", "http://node:1?secret", "http://node:1/secret"] {
+            assert!(!refusal(url).contains("secret"), "{url}");
+        }
+    }
+}
