@@ -54,12 +54,12 @@ fn serve(status: &'static str, body: String) -> (String, JoinHandle<Value>) {
 #[test]
 fn a_call_goes_out_by_name_and_its_result_comes_back() {
     let id = TransactionId([7; 32]);
-    let said = json!({ "id": id, "account": id, "nonce": 0, "valid_until": 0, "sponsor": null,
+    let transaction = json!({ "id": id, "account": id, "nonce": 0, "valid_until": 0, "sponsor": null,
         "instructions": [], "signers": [] });
     let receipt =
         json!({ "status": "failed", "error": "insufficient_balance", "instruction": 0, "events": [] });
     let result = json!({ "id": id, "height": 9, "index": 1, "receipt": receipt, "timestamp_ms": 5,
-        "transaction": said });
+        "transaction": transaction });
     let (url, served) = serve("200 OK", json!({ "jsonrpc": "2.0", "id": 1, "result": result }).to_string());
     let info = Client::new(&url).unwrap().tx(id).unwrap();
     assert_eq!((info.committed.height, info.committed.receipt.status), (Height(9), Outcome::Failed));

@@ -32,10 +32,10 @@ impl RpcError {
     #[must_use]
     pub fn retry_after(&self) -> Option<Duration> {
         let number = |name: &str| self.data.get(name).and_then(Value::as_u64);
-        let said = number("retry_after").map(Duration::from_secs);
-        let said = said.or_else(|| number("retry_after_ms").map(Duration::from_millis));
+        let delay = number("retry_after").map(Duration::from_secs);
+        let delay = delay.or_else(|| number("retry_after_ms").map(Duration::from_millis));
         // Some temporary errors carry no retry delay, so use a default.
-        said.or_else(|| match self.reason() {
+        delay.or_else(|| match self.reason() {
             "commit_timeout" if self.data["known"] == "never" => None,
             "stopping" | "timeout" | "commit_timeout" | "disk_low" => Some(Duration::from_secs(1)),
             _ => None,

@@ -3,7 +3,7 @@
 
 use crate::error::Unproven;
 use crate::json;
-use crate::saved::{SavedProof, parse, unsound};
+use crate::saved::{SavedProof, malformed_file, parse};
 use quorate_types::proof::{Fork, Forked, LightClient, Pin, ProofError};
 use quorate_types::text::shown;
 use serde::{Deserialize, Serialize};
@@ -103,6 +103,6 @@ impl Saved {
             Some(_) => json::read(&json).map(Self::Fork),
             None => json::read(&json).map(Self::Proof),
         };
-        read.map_err(unsound)
+        read.map_err(malformed_file)
     }
 }

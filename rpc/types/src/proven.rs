@@ -89,16 +89,16 @@ pub fn check_state<C: StateCall>(
     answer: Result<C::Answer, RpcError>,
     trusted: &LightClient,
 ) -> Result<Verified<Option<C::Value>>, Unproven> {
-    let (said, proof) = match answer {
+    let (claimed, proof) = match answer {
         Ok(StateAnswer { value, height, timestamp_ms, proof, .. }) => {
             (Some((value, height, timestamp_ms)), proof.ok_or_else(nothing)?)
         }
         Err(error) => (None, error.proof().ok_or(error)?),
     };
     let proven = prove_state(call, &proof, trusted)?;
-    let same = match (&said, &proven.value) {
-        (Some((said, height, time)), Some(value)) => {
-            said == value && (*height, *time) == (proven.height, proven.timestamp_ms)
+    let same = match (&claimed, &proven.value) {
+        (Some((claimed, height, time)), Some(value)) => {
+            claimed == value && (*height, *time) == (proven.height, proven.timestamp_ms)
         }
         (None, None) => true,
         _ => false,
@@ -118,9 +118,9 @@ pub fn check_block<C: BlockCall>(
     answer: C::Answer,
     trusted: &LightClient,
 ) -> Result<Verified<C::Value>, Unproven> {
-    let (said, proof) = BlockAnswer::split(answer);
+    let (claimed, proof) = BlockAnswer::split(answer);
     let proof = proof.ok_or_else(nothing)?;
     let proven = prove_block(call, &proof, trusted)?;
-    let same = proven.value == said;
+    let same = proven.value == claimed;
     agreed(proven, same)
 }

@@ -240,7 +240,8 @@ impl Filter {
                 "{name} cannot be compared with {operator}. Only height supports operators other than ="
             ));
         }
-        let said = |error: &dyn std::fmt::Display| format!("the value of {name} is invalid: {error}");
+        let invalid_value =
+            |error: &dyn std::fmt::Display| format!("the value of {name} is invalid: {error}");
         // `type = transaction` can be combined with an event type, because only transactions have events.
         if name == "type" && value != "transaction" {
             once(name, &mut self.kind, value.to_owned())?;
@@ -255,17 +256,23 @@ impl Filter {
                 let names = format!("{names}, {}", ActionKind::NAMES.join(", "));
                 return Err(format!("unknown type {value:?}. The types are transaction, block, {names}"));
             }
-            "account" => self.accounts.push(value.parse().map_err(|error| said(&error))?),
-            "asset" => once(name, &mut self.asset, value.parse().map_err(|error| said(&error))?)?,
-            "data" => once(name, &mut self.data, hex::decode(value).map_err(|error| said(&error))?)?,
-            "reference" => once(name, &mut self.reference, value.parse().map_err(|error| said(&error))?)?,
-            "collection" => once(name, &mut self.collection, value.parse().map_err(|error| said(&error))?)?,
-            "commitment" => once(name, &mut self.commitment, value.parse().map_err(|error| said(&error))?)?,
-            "hold" => once(name, &mut self.hold, value.parse().map_err(|error| said(&error))?)?,
+            "account" => self.accounts.push(value.parse().map_err(|error| invalid_value(&error))?),
+            "asset" => once(name, &mut self.asset, value.parse().map_err(|error| invalid_value(&error))?)?,
+            "data" => once(name, &mut self.data, hex::decode(value).map_err(|error| invalid_value(&error))?)?,
+            "reference" => {
+                once(name, &mut self.reference, value.parse().map_err(|error| invalid_value(&error))?)?
+            }
+            "collection" => {
+                once(name, &mut self.collection, value.parse().map_err(|error| invalid_value(&error))?)?
+            }
+            "commitment" => {
+                once(name, &mut self.commitment, value.parse().map_err(|error| invalid_value(&error))?)?
+            }
+            "hold" => once(name, &mut self.hold, value.parse().map_err(|error| invalid_value(&error))?)?,
             "status" if value == "success" => once(name, &mut self.success, true)?,
             "status" if value == "failed" => once(name, &mut self.success, false)?,
             "height" => {
-                let height = Height(value.parse().map_err(|error| said(&error))?);
+                let height = Height(value.parse().map_err(|error| invalid_value(&error))?);
                 let (first, last) = match operator {
                     "=" => (height, height),
                     "<" => (self.first, height.previous()),

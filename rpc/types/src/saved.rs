@@ -223,7 +223,7 @@ impl SavedProof {
     /// # Errors
     /// Returns [`Unproven::Saved`] if the text is too large or is not a proof file.
     pub fn from_json(json: &str) -> Result<Self, Unproven> {
-        json::read(&parse(json)?).map_err(unsound)
+        json::read(&parse(json)?).map_err(malformed_file)
     }
 
     /// Verifies the proof file against a light client, which usually comes from the genesis document.
@@ -354,11 +354,11 @@ impl SavedProof {
             let first = replay_state(&self.call::<CollectionRecords>()?, proof)?.ok_or_else(absent)?;
             disclosure.of_collection(&first, proof, trusted)?
         };
-        serde_json::to_value(disclosed).map_err(unsound)
+        serde_json::to_value(disclosed).map_err(malformed_file)
     }
 
     fn call<C: Call>(&self) -> Result<C, Unproven> {
-        json::read(&self.params).map_err(unsound)
+        json::read(&self.params).map_err(malformed_file)
     }
 
     /// Returns the proof in the saved response, without verifying it.
@@ -369,7 +369,7 @@ impl SavedProof {
         match (&self.result, &self.error) {
             (Some(result), None) => {
                 let proof = result.get("proof").ok_or_else(nothing)?;
-                json::read(proof).map_err(unsound)
+                json::read(proof).map_err(malformed_file)
             }
             (None, Some(error)) => Ok(*error.proof().ok_or_else(|| error.clone())?),
             _ => {
@@ -380,7 +380,7 @@ impl SavedProof {
 
     fn state<C: StateCall>(&self, proof: &Proof) -> Result<Value, Unproven> {
         let value = replay_state(&self.call::<C>()?, proof)?;
-        serde_json::to_value(value).map_err(unsound)
+        serde_json::to_value(value).map_err(malformed_file)
     }
 
     /// Verifies an account statement. The result has the additional field `unproven`, which lists the limits
@@ -388,12 +388,12 @@ impl SavedProof {
     fn statement(&self, trusted: &LightClient) -> Result<Verified<Value>, Unproven> {
         let proof = self.proof()?;
         let evidence = self.result.as_ref().and_then(|result| result.get("evidence")).ok_or_else(nothing)?;
-        let evidence: Evidence = json::read(evidence).map_err(unsound)?;
+        let evidence: Evidence = json::read(evidence).map_err(malformed_file)?;
         let statement = evidence.verify(&self.call()?, trusted)?;
         agreed((), matches!(proof.content, Content::Header) && evidence.latest() == Some(&proof.block))?;
-        let value = serde_json::to_value(evidence.outline(&statement)?).map_err(unsound)?;
+        let value = serde_json::to_value(evidence.outline(&statement)?).map_err(malformed_file)?;
         let mut proven = self.agreed(Verified::new(value, &proof), false)?;
-        proven.value = serde_json::to_value(&statement).map_err(unsound)?;
+        proven.value = serde_json::to_value(&statement).map_err(malformed_file)?;
         if let Some(fields) = proven.value.as_object_mut() {
             let mut limits = evidence.unproven(&statement);
             limits.extend(evidence.opening.unproven(trusted.epoch()));
@@ -403,7 +403,7 @@ impl SavedProof {
     }
 
     fn block<C: BlockCall>(&self, proof: &Proof) -> Result<Value, Unproven> {
-        serde_json::to_value(self.call::<C>()?.replay(proof)?).map_err(unsound)
+        serde_json::to_value(self.call::<C>()?.replay(proof)?).map_err(malformed_file)
     }
 
     /// Checks that the readable response in the file equals the proven value, apart from `age_ms` and `stale`, which
@@ -416,15 +416,15 @@ impl SavedProof {
             "evidence" => self.method != StatementOf::METHOD,
             _ => true,
         };
-        let (Value::Object(said), Value::Object(value)) = (self.result(), &proven.value) else {
+        let (Value::Object(claimed), Value::Object(value)) = (self.result(), &proven.value) else {
             let is_same = *self.result() == proven.value;
             return agreed(proven, is_same);
         };
         let block = [("height", proven.height.0.into()), ("timestamp_ms", proven.timestamp_ms.0.into())];
         let block = block.iter().filter(|_| of_state).map(|(name, value)| (*name, value));
         let mut expected = value.iter().map(|(name, value)| (name.as_str(), value)).chain(block);
-        let is_same = said.keys().filter(|name| is_compared(name)).count() == expected.clone().count()
-            && expected.all(|(name, value)| is_compared(name) && said.get(name) == Some(value));
+        let is_same = claimed.keys().filter(|name| is_compared(name)).count() == expected.clone().count()
+            && expected.all(|(name, value)| is_compared(name) && claimed.get(name) == Some(value));
         agreed(proven, is_same)
     }
 }
@@ -435,11 +435,11 @@ pub(crate) fn parse(text: &str) -> Result<Value, Unproven> {
     if text.len() > bytes_max {
         return Err(Unproven::Saved(format!("it is longer than {bytes_max} bytes")));
     }
-    json::parse(text).map_err(unsound)
+    json::parse(text).map_err(malformed_file)
 }
 
 #[inline(never)]
-pub(crate) fn unsound(error: serde_json::Error) -> Unproven {
+pub(crate) fn malformed_file(error: serde_json::Error) -> Unproven {
     Unproven::Saved(error.to_string())
 }
 

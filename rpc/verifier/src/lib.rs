@@ -63,7 +63,7 @@ pub fn verify(saved: &[u8], genesis: &[u8], pin: &str, known: &str, wanted: Want
     answer.set("chain_id", Value::Null);
     let judged = trust(genesis, pin, known, &mut answer).and_then(|trusted| {
         answer.trusts(&trusted);
-        judge(saved, trusted, wanted, &mut answer)
+        verify_file(saved, trusted, wanted, &mut answer)
     });
     answer.set("valid", judged.is_ok().into());
     if let Err(reason) = judged {
@@ -135,7 +135,7 @@ fn read_genesis(text: &str) -> Result<Genesis, GenesisError> {
 
 /// Verifies the file and adds the proven facts to `answer`. The error is a sentence that explains why the
 /// file proves nothing.
-fn judge(
+fn verify_file(
     saved: &[u8],
     mut trusted: LightClient,
     wanted: Wanted<'_>,

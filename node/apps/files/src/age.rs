@@ -128,6 +128,6 @@ fn run(arguments: impl IntoIterator<Item = OsString>, input: &[u8]) -> Result<Ve
     let written = written.map_err(|error| failed(&format!("cannot start a thread: {error}")))?;
     match ended.map_err(|error| failed(&format!("cannot read from `age`: {error}")))? {
         (status, _) if written && status.success() => Ok(output),
-        (_, said) => Err(failed(&said.lines().next().unwrap_or("`age` failed without an error message"))),
+        (_, stderr) => Err(failed(&stderr.lines().next().unwrap_or("`age` failed without an error message"))),
     }
 }

@@ -54,7 +54,7 @@ pub struct Space {
 }
 
 /// The key-value storage of one shared folder. All methods report failures as a [`crate::FileError`].
-#[allow(clippy::missing_errors_doc, reason = "said once, above")]
+#[allow(clippy::missing_errors_doc, reason = "documented once, above")]
 pub trait Store: Send + Sync + std::fmt::Debug {
     /// Returns the data entry for each key, or `None` if it does not exist. The results may come from
     /// different heights.

@@ -11,7 +11,7 @@ static POOL: LazyLock<std::io::Result<Runtime>> =
 
 /// Runs `work` on a pooled thread. If the pool cannot be created, `work` is dropped, which closes any channel
 /// that a caller waits on.
-pub(crate) fn apart(work: impl FnOnce() + Send + 'static) {
+pub(crate) fn spawn_on_pool(work: impl FnOnce() + Send + 'static) {
     match &*POOL {
         Ok(pool) => drop(pool.spawn_blocking(work)),
         Err(error) => {

@@ -31,7 +31,7 @@ pub fn merge_copy(
 
 /// A part of a board.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Shelf {
+pub enum BoardSection {
     /// The requests that are not known to be finished.
     Open,
     /// The requests that were moved aside, because nothing in them can be paid any more.

@@ -4,7 +4,7 @@
 //! the union of all signatures to a new file, and only then deletes the files that it has merged. Two concurrent posts
 //! therefore leave two files, which readers merge. Finished requests move to the subdirectory `finished`.
 
-use crate::board::{Listed, PayerKeys, Shelf, merge_copy};
+use crate::board::{BoardSection, Listed, PayerKeys, merge_copy};
 use crate::error::BoardError;
 use crate::limits::{BOARD_REQUESTS_MAX, FINISHED_LISTED_MAX, REQUEST_FILE};
 use quorate_platform::files::{read_bytes, sync_name, unnamed_in};
@@ -60,11 +60,11 @@ impl DirectoryBoard {
     ///
     /// # Errors
     /// Fails if the directory cannot be read.
-    pub fn list(&self, shelf: Shelf) -> Result<Vec<Listed>, BoardError> {
-        let mut requests: Vec<_> = self.scan(shelf, None)?.into_iter().collect();
+    pub fn list(&self, section: BoardSection) -> Result<Vec<Listed>, BoardError> {
+        let mut requests: Vec<_> = self.scan(section, None)?.into_iter().collect();
         let changed = |path: &PathBuf| path.metadata().and_then(|file| file.modified()).ok();
         requests.sort_by_cached_key(|(_, paths)| Reverse(paths.iter().map(changed).max()));
-        if shelf == Shelf::Finished {
+        if section == BoardSection::Finished {
             requests.truncate(FINISHED_LISTED_MAX);
         }
         Ok(requests.into_iter().map(|(id, files)| Listed { id, version: version(&files), files }).collect())
@@ -114,7 +114,7 @@ impl DirectoryBoard {
             }
             after
         } else {
-            let open = self.scan(Shelf::Open, None)?;
+            let open = self.scan(BoardSection::Open, None)?;
             if open.len() >= BOARD_REQUESTS_MAX && !open.contains_key(&id) {
                 return Err(BoardError::Full);
             }
@@ -136,7 +136,7 @@ impl DirectoryBoard {
     /// # Errors
     /// Fails if the directory cannot be written.
     pub fn finish(&self, id: Digest) -> Result<(), BoardError> {
-        let finished = self.path(Shelf::Finished);
+        let finished = self.path(BoardSection::Finished);
         if fs::create_dir(&finished).is_ok() {
             // The other approvers need the same access as to the board. Some shared drives have no modes.
             let _ = self
@@ -144,7 +144,7 @@ impl DirectoryBoard {
                 .metadata()
                 .and_then(|board| fs::set_permissions(&finished, board.permissions()));
         }
-        for path in self.scan(Shelf::Open, Some(id))?.into_values().flatten() {
+        for path in self.scan(BoardSection::Open, Some(id))?.into_values().flatten() {
             match fs::rename(&path, finished.join(path.file_name().unwrap_or_default())) {
                 Err(error) if error.kind() == ErrorKind::NotFound => {}
                 moved => moved.map_err(BoardError::file("move", &path))?,
@@ -153,18 +153,22 @@ impl DirectoryBoard {
         Ok(())
     }
 
-    fn path(&self, shelf: Shelf) -> PathBuf {
-        match shelf {
-            Shelf::Open => self.directory.clone(),
-            Shelf::Finished => self.directory.join("finished"),
+    fn path(&self, section: BoardSection) -> PathBuf {
+        match section {
+            BoardSection::Open => self.directory.clone(),
+            BoardSection::Finished => self.directory.join("finished"),
         }
     }
 
     /// Returns the sorted files of each request, or of one.
-    fn scan(&self, shelf: Shelf, only: Option<Digest>) -> Result<BTreeMap<Digest, Vec<PathBuf>>, BoardError> {
-        let directory = self.path(shelf);
+    fn scan(
+        &self,
+        section: BoardSection,
+        only: Option<Digest>,
+    ) -> Result<BTreeMap<Digest, Vec<PathBuf>>, BoardError> {
+        let directory = self.path(section);
         let entries = match fs::read_dir(&directory) {
-            Err(_) if shelf == Shelf::Finished && !directory.is_dir() => return Ok(BTreeMap::new()),
+            Err(_) if section == BoardSection::Finished && !directory.is_dir() => return Ok(BTreeMap::new()),
             entries => entries.map_err(BoardError::file("read", &directory))?,
         };
         let files = entries.flatten().filter_map(|entry| Some((request_id(&entry)?, entry.path())));
@@ -175,10 +179,10 @@ impl DirectoryBoard {
         let mut copies = Copies::default();
         for _ in 0..READ_ATTEMPTS {
             copies = Copies::default();
-            for shelf in [Shelf::Open, Shelf::Finished] {
+            for section in [BoardSection::Open, BoardSection::Finished] {
                 // The finished requests can be many, so they are searched only if necessary.
                 if copies.merged.is_none() {
-                    copies.add_all(id, self.scan(shelf, Some(id))?.remove(&id).unwrap_or_default());
+                    copies.add_all(id, self.scan(section, Some(id))?.remove(&id).unwrap_or_default());
                 }
             }
             if !copies.is_outdated {

@@ -21,7 +21,7 @@ mod server;
 #[cfg(test)]
 mod tests;
 
-pub use board::{Listed, PayerKeys, Shelf, merge_copy};
+pub use board::{BoardSection, Listed, PayerKeys, merge_copy};
 pub use directory::DirectoryBoard;
 pub use error::BoardError;
 pub use limits::{BOARD_REQUESTS_MAX, FINISHED_LISTED_MAX, REQUEST_FILE};

@@ -1,6 +1,6 @@
 //! The client of an inbox server's board.
 
-use crate::board::{Listed, Listing, Shelf};
+use crate::board::{BoardSection, Listed, Listing};
 use crate::error::BoardError;
 use crate::limits::BOARD_REQUESTS_MAX;
 use quorate_rpc_client::{Access, Client, ClientError, RpcError};
@@ -39,8 +39,8 @@ impl RemoteBoard {
     ///
     /// # Errors
     /// Fails if the server cannot be reached, or rejects the token.
-    pub fn list(&self, shelf: Shelf) -> Result<Vec<Listed>, BoardError> {
-        let path = if shelf == Shelf::Finished { "/board?finished=true" } else { "/board" };
+    pub fn list(&self, section: BoardSection) -> Result<Vec<Listed>, BoardError> {
+        let path = if section == BoardSection::Finished { "/board?finished=true" } else { "/board" };
         let body = self.body(self.client.get(path), None)?;
         parse_listing(&body).ok_or_else(|| self.not_an_inbox())
     }

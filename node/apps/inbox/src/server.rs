@@ -9,7 +9,7 @@
 //! | `POST /board` | yes | Adds a request or its signatures |
 //! | `POST /node/`, `/node/v1/transactions/batch` | yes | Relays the SDK's calls to the node |
 
-use crate::board::{Listing, PayerKeys, Shelf};
+use crate::board::{BoardSection, Listing, PayerKeys};
 use crate::directory::DirectoryBoard;
 use crate::error::{BoardError, refusal};
 use crate::page;
@@ -160,9 +160,9 @@ async fn run<R: IntoResponse>(
 }
 
 async fn list(State(server): Shared, Query(selection): Query<Selection>) -> Response {
-    let shelf = if selection.finished { Shelf::Finished } else { Shelf::Open };
+    let section = if selection.finished { BoardSection::Finished } else { BoardSection::Open };
     run(Arc::clone(&server.board_calls), Body::empty(), 0, move |_| {
-        server.settings.board.list(shelf).map(|requests| Json(Listing { requests }))
+        server.settings.board.list(section).map(|requests| Json(Listing { requests }))
     })
     .await
 }

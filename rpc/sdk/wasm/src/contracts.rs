@@ -4,7 +4,7 @@
 //! address as `contract` and the ABI's text as `abi`.
 
 use crate::tasks::{Outcome, argument, bytes, error_json};
-use crate::{marked, rehearsal};
+use crate::{marked, simulation};
 use quorate_sdk::abi::storage::Layout;
 use quorate_sdk::abi::{Abi, AbiError, Artifact, Item, select_contract};
 use quorate_sdk::api::At;
@@ -192,7 +192,7 @@ pub(crate) async fn send(
     let [step] = &mut steps[..] else { return Err(Error::invalid("a call must be one step")) };
     let call = step.instruction.clone();
     if let Instruction::CallContract { gas: gas @ ESTIMATED_GAS, .. } = &mut step.instruction {
-        match rehearsal::gas_limit(client, account.address(), &call).await {
+        match simulation::gas_limit(client, account.address(), &call).await {
             Ok(Ok(limit)) => *gas = limit,
             Err(error) if error.kind() == ErrorKind::InvalidInput && error.rpc().is_none() => {
                 return Err(error);
@@ -213,7 +213,7 @@ pub(crate) async fn send(
         let note = format!("The contract {} exists already. Choose another salt", address.checksummed());
         return Ok(failed(&error, &abi, None, Some(note)));
     }
-    Ok(match rehearsal::constructor_failure(client, account.address(), &call).await {
+    Ok(match simulation::constructor_failure(client, account.address(), &call).await {
         Some((cause, data)) => {
             failed(&error, &abi, Some(data), Some(format!("The constructor failed: {cause}")))
         }

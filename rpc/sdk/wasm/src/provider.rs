@@ -4,7 +4,7 @@
 //! concern the account go to the Ethereum API unchanged.
 
 use crate::ethereum_port::{self, Reply, data, quantity};
-use crate::rehearsal;
+use crate::simulation;
 use crate::stakes::Stake;
 use crate::tasks::{EffectHost, Outcome, argument, set_stake};
 use quorate_sdk::api::block::ReceiptView;
@@ -101,12 +101,12 @@ impl Provider<'_> {
 
     async fn gas_limit(&self, call: &Instruction) -> Result<Result<u64, Value>, Error> {
         let sender = self.account.address();
-        let receipt = match rehearsal::gas_limit(self.client, sender, call).await? {
+        let receipt = match simulation::gas_limit(self.client, sender, call).await? {
             Ok(gas) => return Ok(Ok(gas)),
             Err(receipt) => receipt,
         };
         if receipt.error == Some(ExecutionError::Reverted)
-            && let Some((cause, data)) = rehearsal::constructor_failure(self.client, sender, call).await
+            && let Some((cause, data)) = simulation::constructor_failure(self.client, sender, call).await
         {
             let message = format!("the constructor failed: {cause}");
             return Ok(Err(if data.is_empty() {

@@ -25,7 +25,7 @@ pub struct Damage(pub Key);
 ///
 /// Implement [`Self::get`], and the other methods follow from it. They return any error of [`Self::get`], and
 /// [`Damage`] if an entry is missing or malformed.
-#[allow(clippy::missing_errors_doc, reason = "said once, above")]
+#[allow(clippy::missing_errors_doc, reason = "documented once, above")]
 pub trait Entries {
     /// The error for an entry that cannot be read or is damaged.
     type Error: From<Damage>;
@@ -34,7 +34,7 @@ pub trait Entries {
     fn get(&mut self, key: Key) -> Result<Option<Entry>, Self::Error>;
 
     /// Announces keys that will be read soon, so that the source can fetch them in one batch. The default does nothing.
-    fn foresee(&mut self, _keys: &[Key]) -> Result<(), Self::Error> {
+    fn prefetch(&mut self, _keys: &[Key]) -> Result<(), Self::Error> {
         Ok(())
     }
 
@@ -89,7 +89,7 @@ pub trait Entries {
         let mut all = Vec::new();
         let mut level = vec![1];
         while !level.is_empty() {
-            self.foresee(&level.iter().map(|number| Key::Bucket(directory, *number)).collect::<Vec<_>>())?;
+            self.prefetch(&level.iter().map(|number| Key::Bucket(directory, *number)).collect::<Vec<_>>())?;
             for number in std::mem::take(&mut level) {
                 match self.bucket(directory, number)? {
                     Bucket::Names(children) => all.extend(children.into_inner()),

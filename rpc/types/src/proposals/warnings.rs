@@ -100,7 +100,7 @@ impl<S: Source> Governance<'_, S> {
         let timing = |of: &Parameters| (of.block_work_max, of.timeout_base_ms);
         let is_retimed = timing(parameters) != timing(&self.parameters);
         let mut warnings = Vec::from_iter(slow_blocks(parameters).filter(|_| is_retimed));
-        warnings.extend(harsh_changes(parameters, &self.parameters));
+        warnings.extend(disruptive_changes(parameters, &self.parameters));
         if rules > self.rules.version {
             warnings.push(format!(
                 "a protocol upgrade cannot be reversed, and nodes whose program does not support version {rules} will stop. Check \
@@ -181,7 +181,7 @@ fn service_warnings(id: ServiceId, current: Option<ServiceId>) -> Vec<String> {
 
 /// Returns warnings about proposed chain parameter values that can be voted out again, but make the chain
 /// hard to use until then.
-fn harsh_changes(new: &Parameters, old: &Parameters) -> impl Iterator<Item = String> {
+fn disruptive_changes(new: &Parameters, old: &Parameters) -> impl Iterator<Item = String> {
     let changes = [
         (
             new.timeout_base_ms > old.timeout_base_ms.max(60_000),
@@ -259,7 +259,7 @@ mod tests {
     fn only_a_change_for_the_worse_is_warned_of() {
         let old = Parameters::default();
         let new = Parameters { timeout_base_ms: 600_000, max_ahead_ms: 0, account_state_bytes_max: 0, ..old };
-        let count = |new, old| harsh_changes(new, old).count();
+        let count = |new, old| disruptive_changes(new, old).count();
         assert_eq!([count(&new, &old), count(&new, &new), count(&old, &new)], [3, 0, 0]);
     }
 }

@@ -444,7 +444,7 @@ fn whatever_is_called_proven_is_true() {
         assert_eq!(value, truth, "{by} believes {} {} at height {height}", told.method, told.params);
         believed.set(believed.get() + 1);
     };
-    let judge = |told: &Told| {
+    let verify_file = |told: &Told| {
         let question = question(&told.method, &told.params);
         if let Some((height, value)) = question.and_then(|question| question.believed(&told.answer, &light)) {
             check(told, "the client", height, value);
@@ -455,22 +455,22 @@ fn whatever_is_called_proven_is_true() {
         };
         let mut saved = SavedProof::new(&told.method, told.params.clone(), answer);
         saved.add_ends(chain.ends.clone());
-        let said: Value = crate::judge(json!(saved).to_string().as_bytes(), genesis.as_bytes());
-        if said["valid"] == true {
-            check(told, "the verifier", Height(said["height"].as_u64().unwrap()), said["value"].clone());
+        let result: Value = crate::verify_file(json!(saved).to_string().as_bytes(), genesis.as_bytes());
+        if result["valid"] == true {
+            check(told, "the verifier", Height(result["height"].as_u64().unwrap()), result["value"].clone());
         }
     };
-    truths.iter().for_each(judge);
+    truths.iter().for_each(verify_file);
     assert_eq!(believed.get(), 2 * truths.len(), "the truth is believed by both");
 
-    truths.iter().filter_map(|told| flood(&chain, told)).for_each(|lie| judge(&lie));
+    truths.iter().filter_map(|told| flood(&chain, told)).for_each(|lie| verify_file(&lie));
     let lies = std::env::var("QUORATE_LIES").map_or(LIES, |text| text.parse().unwrap());
     let mut random = StdRng::seed_from_u64(23);
     let mut told = 0;
     believed.set(0);
     while told < lies {
         if let Some(lie) = lie(&chain, &mut random, &truths) {
-            judge(&lie);
+            verify_file(&lie);
             told += 1;
         }
     }

@@ -1,6 +1,6 @@
 //! Tests of the saved proofs of a small chain. They check the proven values, and that any change is detected.
 
-use crate::judge;
+use crate::verify_file;
 use quorate_genesis::{Genesis, GenesisAccount};
 use quorate_ledger::fixture::{block_by, commit, next_block};
 use quorate_ledger::{Ledger, LedgerOptions, Reader};
@@ -158,8 +158,8 @@ impl Chain {
         self.block(Tx { id: self.payment.id(), prove: true }, content)
     }
 
-    fn judge(&self, saved: &str) -> Value {
-        judge(saved.as_bytes(), self.genesis.to_json().unwrap().as_bytes())
+    fn verify_file(&self, saved: &str) -> Value {
+        verify_file(saved.as_bytes(), self.genesis.to_json().unwrap().as_bytes())
     }
 }
 
@@ -171,7 +171,7 @@ fn text(saved: &SavedProof) -> String {
 fn what_is_proven_is_said_with_its_height_and_time() {
     let chain = Chain::new();
     let id = json!(chain.genesis.chain_id());
-    let account = chain.judge(&chain.state(Account::new(bob())));
+    let account = chain.verify_file(&chain.state(Account::new(bob())));
     assert_eq!(
         (&account["valid"], &account["chain_id"], &account["method"]),
         (&json!(true), &id, &json!("account"))
@@ -179,15 +179,15 @@ fn what_is_proven_is_said_with_its_height_and_time() {
     assert_eq!((&account["height"], &account["timestamp_ms"]), (&json!(3), &json!(1_700_000_000_003_u64)));
     assert_eq!(account["value"]["balances"][0]["amount"], "5");
     assert_eq!(account["value"]["proof"], Value::Null, "the value alone");
-    let nobody = chain.judge(&chain.state(Account::new(AccountId([0xee; 32]))));
+    let nobody = chain.verify_file(&chain.state(Account::new(AccountId([0xee; 32]))));
     assert_eq!((&nobody["valid"], &nobody["value"]), (&json!(true), &Value::Null));
-    let tx = chain.judge(&chain.tx());
+    let tx = chain.verify_file(&chain.tx());
     assert_eq!(
         (&tx["valid"], &tx["height"], &tx["value"]["id"]),
         (&json!(true), &json!(1), &json!(chain.payment.id()))
     );
-    let header =
-        chain.judge(&chain.block(HeaderAt { height: At::Height(Height(1)), prove: true }, Content::Header));
+    let header = chain
+        .verify_file(&chain.block(HeaderAt { height: At::Height(Height(1)), prove: true }, Content::Header));
     assert_eq!(header["value"]["header"]["height"], 1, "{header}");
 }
 
@@ -196,18 +196,18 @@ fn a_flipped_byte_is_refused_or_means_the_same() {
     let chain = Chain::new();
     let genesis = chain.genesis.to_json().unwrap();
     for saved in [chain.state(Account::new(bob())), chain.tx()] {
-        let meaning = chain.judge(&saved);
+        let meaning = chain.verify_file(&saved);
         assert_eq!(meaning["valid"], true, "{meaning}");
         let mut refused = 0;
         // The step is a prime, so that all kinds of positions are hit.
         for at in (0..saved.len()).step_by(37) {
             let mut changed = saved.clone().into_bytes();
             changed[at] ^= 1 << (at % 8);
-            let said = judge(&changed, genesis.as_bytes());
-            if said["valid"] == true {
-                assert_eq!(said, meaning, "byte {at}");
+            let result = verify_file(&changed, genesis.as_bytes());
+            if result["valid"] == true {
+                assert_eq!(result, meaning, "byte {at}");
             } else {
-                assert!(said["reason"].as_str().unwrap().ends_with('.'), "{said}");
+                assert!(result["reason"].as_str().unwrap().ends_with('.'), "{result}");
                 refused += 1;
             }
         }
@@ -229,8 +229,8 @@ fn a_readable_part_that_says_more_or_less_is_refused() {
     for change in changes {
         let mut changed = saved.clone();
         change(&mut changed["result"]);
-        let said = chain.judge(&changed.to_string());
-        assert_eq!(said["valid"], false, "{said}");
+        let result = chain.verify_file(&changed.to_string());
+        assert_eq!(result["valid"], false, "{result}");
     }
 }
 
@@ -239,12 +239,12 @@ fn the_genesis_document_of_another_chain_proves_nothing() {
     let chain = Chain::new();
     let saved = chain.state(Account::new(bob()));
     let other = genesis("Other Chain");
-    let said = judge(saved.as_bytes(), other.to_json().unwrap().as_bytes());
-    assert_eq!((&said["valid"], &said["chain_id"]), (&json!(false), &json!(other.chain_id())));
-    assert_eq!(said["unsigned"], true);
+    let result = verify_file(saved.as_bytes(), other.to_json().unwrap().as_bytes());
+    assert_eq!((&result["valid"], &result["chain_id"]), (&json!(false), &json!(other.chain_id())));
+    assert_eq!(result["unsigned"], true);
     assert!(
-        said["reason"].as_str().unwrap().contains("not signed by the validators of this chain"),
-        "{said}"
+        result["reason"].as_str().unwrap().contains("not signed by the validators of this chain"),
+        "{result}"
     );
 }
 
@@ -258,11 +258,14 @@ fn hostile_bytes_are_refused_in_words() {
     let hostile: [&[u8]; 7] =
         [b"", b"null", b"{}", b"\xff\xfe\x00", deep.as_bytes(), within.as_bytes(), genesis.as_bytes()];
     for bytes in hostile {
-        let said = judge(bytes, genesis.as_bytes());
-        assert_eq!((&said["valid"], &said["chain_id"]), (&json!(false), &json!(chain.genesis.chain_id())));
+        let result = verify_file(bytes, genesis.as_bytes());
+        assert_eq!(
+            (&result["valid"], &result["chain_id"]),
+            (&json!(false), &json!(chain.genesis.chain_id()))
+        );
         if bytes != genesis.as_bytes() {
-            let said = judge(b"{}", bytes);
-            assert_eq!((&said["valid"], &said["chain_id"]), (&json!(false), &Value::Null), "{said}");
+            let result = verify_file(b"{}", bytes);
+            assert_eq!((&result["valid"], &result["chain_id"]), (&json!(false), &Value::Null), "{result}");
         }
     }
 }
@@ -281,9 +284,9 @@ fn samples_are_still_read() {
         }
         let read = |name: &str| std::fs::read(folder.join(name)).unwrap();
         for (name, text) in made {
-            let said = judge(&read(name), &read("genesis.json"));
-            assert_eq!(said["valid"], true, "{name}: {said}");
-            assert_eq!(said, chain.judge(&text), "{name} by version {rules} of the rules");
+            let result = verify_file(&read(name), &read("genesis.json"));
+            assert_eq!(result["valid"], true, "{name}: {result}");
+            assert_eq!(result, chain.verify_file(&text), "{name} by version {rules} of the rules");
         }
     }
 }
@@ -294,7 +297,7 @@ fn what_one_answer_teaches_is_known_to_the_next_and_a_pin_is_held_to() {
     let genesis = chain.genesis.to_json().unwrap();
     let new = chain.state(Account::new(bob()));
     let old = chain.tx();
-    let judge = |saved: &str, pin: &str, known: &str| -> Value {
+    let verify_file = |saved: &str, pin: &str, known: &str| -> Value {
         serde_json::from_str(&verify(
             saved.as_bytes(),
             genesis.as_bytes(),
@@ -304,11 +307,14 @@ fn what_one_answer_teaches_is_known_to_the_next_and_a_pin_is_held_to() {
         ))
         .unwrap()
     };
-    let first = judge(&new, "", "");
+    let first = verify_file(&new, "", "");
     let pin = first["trusted"].as_str().unwrap();
     let known = first["known"].as_str().unwrap();
-    assert_eq!((judge(&old, "", "").get("ended"), &judge(&old, "", known)["ended"]), (None, &json!(0)));
-    assert_eq!(judge(&new, pin, "")["valid"], true);
+    assert_eq!(
+        (verify_file(&old, "", "").get("ended"), &verify_file(&old, "", known)["ended"]),
+        (None, &json!(0))
+    );
+    assert_eq!(verify_file(&new, pin, "")["valid"], true);
     let wrong = &*format!("1:{}", "ab".repeat(32));
     for (saved, pin, known, why) in [
         (&old, pin, "", "signed by an outdated validator set"),
@@ -317,7 +323,10 @@ fn what_one_answer_teaches_is_known_to_the_next_and_a_pin_is_held_to() {
         (&new, "1", "", "colon"),
         (&new, "", &known[1..], "saved in this browser cannot be used"),
     ] {
-        let said = judge(saved, pin, known);
-        assert!(said["reason"].as_str().unwrap().contains(why) && said.get("known").is_none(), "{said}");
+        let result = verify_file(saved, pin, known);
+        assert!(
+            result["reason"].as_str().unwrap().contains(why) && result.get("known").is_none(),
+            "{result}"
+        );
     }
 }

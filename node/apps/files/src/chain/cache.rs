@@ -29,7 +29,7 @@ pub(super) struct Cache {
     floor: Height,
     /// The height of the last change that an event has reported. `heard_of_others` counts only other writers'
     /// changes.
-    heard: Height,
+    apply_event: Height,
     heard_of_others: Height,
     /// The height at or after which a cached entry must have been current to be used. Older entries are
     /// fetched again.
@@ -47,7 +47,7 @@ impl Default for Cache {
             own: LruCache::new(OWN),
             last_own: None,
             floor: Height::ZERO,
-            heard: Height::ZERO,
+            apply_event: Height::ZERO,
             heard_of_others: Height::ZERO,
             valid_from: Height::ZERO,
             checked: Height::ZERO,
@@ -108,20 +108,20 @@ impl Cache {
     }
 
     /// Registers a transaction of this file relay, so that its event does not invalidate the cache.
-    /// [`Self::disown`] undoes this.
+    /// [`Self::forget_own_changes`] undoes this.
     pub(super) fn sending(&mut self, id: TransactionId) {
         self.own.insert(id, ());
     }
 
     /// Checks whether the node's event for this file relay's latest change has arrived, and with it those of
     /// all earlier changes.
-    pub(super) fn has_heard_own(&self) -> bool {
+    pub(super) fn has_seen_own_changes(&self) -> bool {
         self.last_own.is_none_or(|id| !self.own.contains_key(&id))
     }
 
     /// Invalidates the cached entries written by this file relay's transactions whose outcome is unknown,
     /// because their events may have been ignored.
-    pub(super) fn disown(&mut self, steps: &[Step]) {
+    pub(super) fn forget_own_changes(&mut self, steps: &[Step]) {
         self.own.clear();
         self.forget(steps.iter().map(Step::key));
     }
@@ -152,8 +152,8 @@ impl Cache {
 
     /// Handles the event of a transaction that changed `keys`. It invalidates their cached entries unless
     /// this file relay sent the transaction.
-    pub(super) fn heard(&mut self, id: TransactionId, height: Height, keys: impl Iterator<Item = Key>) {
-        self.heard = height;
+    pub(super) fn apply_event(&mut self, id: TransactionId, height: Height, keys: impl Iterator<Item = Key>) {
+        self.apply_event = height;
         if self.own.remove(&id).is_none() {
             self.heard_of_others = height;
             self.forget(keys);
@@ -163,7 +163,7 @@ impl Cache {
     /// Records a proof at `height` that the folder was last changed at height `changed`. All older cached
     /// entries are invalidated, unless `trusts_events` is set and events have already reported that change.
     pub(super) fn marked(&mut self, height: Height, changed: Height, trusts_events: bool) {
-        if !trusts_events || self.heard < changed {
+        if !trusts_events || self.apply_event < changed {
             self.valid_from = self.valid_from.max(changed);
             self.checked = self.checked.max(height);
         }
@@ -199,7 +199,7 @@ mod tests {
     fn an_answer_that_an_event_has_overtaken_is_not_kept() {
         let mut cache = Cache::default();
         assert!(read_at(&mut cache, 4));
-        cache.heard(OTHER_ID, Height(6), [KEY].into_iter());
+        cache.apply_event(OTHER_ID, Height(6), [KEY].into_iter());
         assert_eq!(cache.entry(KEY), None);
         assert!(!read_at(&mut cache, 5) && !commit_at(&mut cache, 6));
         assert!(read_at(&mut cache, 6));
@@ -210,11 +210,11 @@ mod tests {
         let mut cache = Cache::default();
         cache.sending(OWN_ID);
         assert!(commit_at(&mut cache, 3));
-        cache.heard(OWN_ID, Height(3), [KEY].into_iter());
+        cache.apply_event(OWN_ID, Height(3), [KEY].into_iter());
         assert!(cache.entry(KEY).is_some());
         cache.sending(OWN_ID);
-        cache.disown(&[]);
-        cache.heard(OWN_ID, Height(4), [KEY].into_iter());
+        cache.forget_own_changes(&[]);
+        cache.apply_event(OWN_ID, Height(4), [KEY].into_iter());
         assert_eq!(cache.entry(KEY), None);
     }
 
@@ -222,7 +222,7 @@ mod tests {
     fn a_change_without_an_event_ends_all_that_is_older() {
         let mut cache = Cache::default();
         read_at(&mut cache, 4);
-        cache.heard(OTHER_ID, Height(5), std::iter::empty());
+        cache.apply_event(OTHER_ID, Height(5), std::iter::empty());
         cache.marked(Height(9), Height(5), true);
         assert!(cache.entry(KEY).is_some() && !cache.holds_at(Height(9)));
         cache.marked(Height(9), Height(5), false);

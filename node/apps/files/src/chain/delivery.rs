@@ -2,9 +2,9 @@
 //!
 //! Every change has conditions, so none takes effect twice even if no node can prove what became of it.
 
-use super::nodes::{Nodes, failed_everywhere, log_lie};
+use super::nodes::{Nodes, failed_everywhere, log_invalid_response};
 use crate::error::{FileError, Result};
-use crate::threads::apart;
+use crate::threads::spawn_on_pool;
 use quorate_rpc_client::ClientError;
 use quorate_rpc_types::Call;
 use quorate_rpc_types::block::TransactionAnswer;
@@ -35,7 +35,7 @@ impl Nodes {
         may_exist: bool,
     ) -> Result<Option<Box<TransactionAnswer>>> {
         let Some((last, earlier)) = transactions.split_last() else { return Ok(None) };
-        let _waiting = tell_later(last);
+        let _waiting = warn_if_slow(last);
         let timeout = deadline.saturating_duration_since(Instant::now());
         let delivery = Delivery::new(Origin::Guarded, Wait::AtNode, timeout).may_exist(may_exist);
         let mut route = Route::new(self, earlier);
@@ -120,7 +120,7 @@ impl Transport for Route<'_> {
     }
 
     fn leave(&mut self, node: usize, error: &ClientError) {
-        log_lie(&self.nodes.all[node], error);
+        log_invalid_response(&self.nodes.all[node], error);
         self.failures.insert(node, self.nodes.all[node].describe(error));
     }
 
@@ -141,10 +141,10 @@ impl Transport for Route<'_> {
 
 /// Logs a warning about an uncommitted transaction after `TELL_AFTER`, unless the returned guard is dropped
 /// first.
-fn tell_later(transaction: &Transaction) -> mpsc::Sender<()> {
+fn warn_if_slow(transaction: &Transaction) -> mpsc::Sender<()> {
     let (done, waits) = mpsc::channel::<()>();
     let id = transaction.id();
-    apart(move || {
+    spawn_on_pool(move || {
         if waits.recv_timeout(TELL_AFTER) == Err(mpsc::RecvTimeoutError::Timeout) {
             tracing::warn!(
                 transaction = %id,

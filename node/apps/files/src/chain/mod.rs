@@ -6,22 +6,22 @@
 //! | `nodes.rs` | tries one node after another until a response is proven |
 //! | `cache.rs` | caches proven entries until they change |
 //! | `watch.rs` | subscribes to changes, and polls once a second for missed ones |
-//! | `fresh.rs` | strict reads, which first get the current height from a quorum of validators |
+//! | `strict_reads.rs` | strict reads, which first get the current height from a quorum of validators |
 //! | `sender.rs` | turns changes into transactions and determines their outcomes |
 //! | `delivery.rs` | connects the shared rules for retries and verdicts to the nodes |
-//! | `found.rs` | creates a shared folder |
+//! | `creation.rs` | creates a shared folder |
 
 mod cache;
+mod creation;
 mod delivery;
-mod found;
-mod fresh;
 mod nodes;
 mod sender;
+mod strict_reads;
 #[cfg(test)]
 mod tests;
 mod watch;
 
-pub use found::Writers;
+pub use creation::Writers;
 pub use nodes::Node;
 
 use crate::error::{FileError, Result};
@@ -78,7 +78,7 @@ pub struct Chain {
     keys: Vec<SecretKey>,
     strict: bool,
     cache: Mutex<Cache>,
-    standing: Mutex<Standing>,
+    standing: Mutex<AccountLimits>,
     sender: Sender,
     /// The transaction size limit of the highest protocol version that a node has proven.
     transaction_bytes_max: AtomicUsize,
@@ -86,7 +86,7 @@ pub struct Chain {
 
 /// The permissions and the quota of the folder's account.
 #[derive(Clone, Debug)]
-struct Standing {
+struct AccountLimits {
     /// The file relay's keys that can sign for the folder, or the reason why it cannot write.
     signers: Result<Vec<PublicKey>>,
     space: Space,
@@ -100,7 +100,8 @@ impl Chain {
     pub fn open(settings: Settings) -> Result<Arc<Self>> {
         let Settings { folder, nodes, trusted, keys, strict, patience } = settings;
         let nodes = Nodes::new(nodes, trusted, patience)?;
-        let standing = Mutex::new(Standing { signers: Err(FileError::NotWriter), space: Space::default() });
+        let standing =
+            Mutex::new(AccountLimits { signers: Err(FileError::NotWriter), space: Space::default() });
         let transaction_bytes_max = AtomicUsize::new(TRANSACTION_BYTES_BEFORE_V3);
         let chain = Arc::new(Self {
             folder,
@@ -119,7 +120,7 @@ impl Chain {
                  folder with `quorate files init`"
             )));
         }
-        chain.look_at_account()?;
+        chain.refresh_account()?;
         if !chain.keys.is_empty() {
             chain.nodes.check_index()?;
         }
@@ -163,8 +164,8 @@ impl Chain {
         } else {
             call
         };
-        let said = node.client.ask(&call)?.value.entries;
-        Ok(fitting(wanted, said.into_iter().map(|one| one.map(|one| one.value.to_vec())).collect()))
+        let unproven = node.client.ask(&call)?.value.entries;
+        Ok(fitting(wanted, unproven.into_iter().map(|one| one.map(|one| one.value.to_vec())).collect()))
     }
 
     /// Fetches file chunks, and a proof for those that the node says are missing.
@@ -174,15 +175,15 @@ impl Chain {
         wanted: &[(Key, Digest)],
     ) -> Result<Vec<Option<Vec<u8>>>, ClientError> {
         let keys: Vec<_> = wanted.iter().map(|(key, _)| *key).collect();
-        let said = self.unproven_chunks(node, wanted, At::default())?;
-        if said.iter().all(Option::is_some) {
-            return Ok(said);
+        let unproven = self.unproven_chunks(node, wanted, At::default())?;
+        if unproven.iter().all(Option::is_some) {
+            return Ok(unproven);
         }
         let proven = fitting(
             wanted,
             self.proven(node, &keys)?.1.into_iter().map(|one| one.map(|one| one.value)).collect(),
         );
-        if proven.iter().zip(&said).any(|(proven, said)| proven.is_some() && said.is_none()) {
+        if proven.iter().zip(&unproven).any(|(proven, unproven)| proven.is_some() && unproven.is_none()) {
             return Err(ProofError::Other(
                 "file chunks that differ from those that the node sent".to_owned(),
             )
@@ -192,7 +193,7 @@ impl Chain {
     }
 
     /// Refreshes the folder's write permissions and quota usage from the chain.
-    fn look_at_account(&self) -> Result<()> {
+    fn refresh_account(&self) -> Result<()> {
         let (account, parameters) = self.nodes.once(|node| {
             let floor = Some(lock(&self.cache).floor());
             self.nodes.verifying(node, |client| {
@@ -205,7 +206,7 @@ impl Chain {
         let space =
             Space { used, total: parameters.map_or(0, |parameters| parameters.account_state_bytes_max) };
         let signers = account.map_or(Err(FileError::NotWriter), |account| signers(&account, &self.keys));
-        *lock(&self.standing) = Standing { signers, space };
+        *lock(&self.standing) = AccountLimits { signers, space };
         self.look_at_protocol_version()
     }
 
@@ -318,7 +319,7 @@ impl Store for Chain {
 
     fn await_earlier_changes(&self) {
         let deadline = Instant::now() + EVENT_PATIENCE;
-        while !lock(&self.cache).has_heard_own() {
+        while !lock(&self.cache).has_seen_own_changes() {
             if Instant::now() >= deadline {
                 let mut cache = lock(&self.cache);
                 let floor = cache.floor();

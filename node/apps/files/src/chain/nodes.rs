@@ -133,7 +133,7 @@ impl Nodes {
                     return Ok(answer);
                 }
                 Err(error) => {
-                    log_lie(node, &error);
+                    log_invalid_response(node, &error);
                     failures.push((node.describe(&error), error));
                 }
             }
@@ -150,7 +150,7 @@ impl Nodes {
         let deadline = Instant::now() + self.patience;
         loop {
             match self.round(&mut call) {
-                Err(failures) if failures.may_pass() && Instant::now() < deadline => {
+                Err(failures) if failures.is_temporary() && Instant::now() < deadline => {
                     std::thread::sleep(PAUSE)
                 }
                 done => return Ok(done?),
@@ -168,8 +168,8 @@ impl Nodes {
 }
 
 /// Logs the node's URL if the error is one that no honest node causes.
-pub(super) fn log_lie(node: &Node, error: &ClientError) {
-    if is_lie(error) {
+pub(super) fn log_invalid_response(node: &Node, error: &ClientError) {
+    if is_invalid_response(error) {
         tracing::error!(
             node = node.url,
             %error,
@@ -179,7 +179,7 @@ pub(super) fn log_lie(node: &Node, error: &ClientError) {
     }
 }
 
-fn is_lie(error: &ClientError) -> bool {
+fn is_invalid_response(error: &ClientError) -> bool {
     match error {
         ClientError::Proof(error) => !matches!(error, ProofError::Outdated { .. }),
         error => matches!(error, ClientError::NotANode { status: 200, .. }),
@@ -191,7 +191,7 @@ fn is_lie(error: &ClientError) -> bool {
 pub(super) struct Failures(Vec<(String, ClientError)>);
 
 impl Failures {
-    pub(super) fn may_pass(&self) -> bool {
+    pub(super) fn is_temporary(&self) -> bool {
         self.0.iter().any(|(_, error)| error.is_temporary())
     }
 }

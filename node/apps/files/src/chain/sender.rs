@@ -26,12 +26,12 @@ const GIVE_WAY_FOR: Duration = Duration::from_secs(1);
 #[derive(Debug, Default)]
 pub(super) struct Sender {
     /// Only the holder of this lock may send transactions.
-    turn: Mutex<Turn>,
+    turn: Mutex<SenderState>,
     others_seen: Mutex<Option<Instant>>,
 }
 
 #[derive(Debug, Default)]
-struct Turn {
+struct SenderState {
     /// The sending account and its nonces, if its last transaction was committed.
     next: Option<(AccountId, Arc<Nonces>)>,
     /// The latest folder changes whose outcome is unknown, with their transactions.
@@ -81,7 +81,7 @@ impl Chain {
             let executed = match self.settle(changes, &transactions, deadline, sender.is_none()) {
                 Ok(executed) => executed,
                 Err(error) => {
-                    lock(&self.cache).disown(&changes.concat());
+                    lock(&self.cache).forget_own_changes(&changes.concat());
                     if matches!(error, FileError::Unknown(_)) {
                         turn.unsettled = Some((changes.to_vec(), transactions));
                     }
@@ -100,7 +100,7 @@ impl Chain {
             let outcomes =
                 outcomes.map(|((change, sent), executed)| self.record(change, sent, executed)).collect();
             if changes.len() >= WINDOW_SHARED {
-                self.look_for_others(before, changes.len());
+                self.detect_other_writers(before, changes.len());
             }
             return Ok(outcomes);
         }
@@ -164,7 +164,7 @@ impl Chain {
 
     /// Records that other clients are active if the blocks above a height have more than this file relay's
     /// `own` transactions. The node's response is not verified.
-    fn look_for_others(&self, above: Height, own: usize) {
+    fn detect_other_writers(&self, above: Height, own: usize) {
         let blocks = self.nodes.once(|node| node.client.outcomes(above.next(), Duration::ZERO));
         if blocks.iter().flatten().map(|block| block.transactions.len()).sum::<usize>() > own {
             *lock(&self.sender.others_seen) = Some(Instant::now());

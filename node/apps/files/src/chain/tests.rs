@@ -2,7 +2,7 @@
 
 use super::nodes::{Node, Nodes};
 use super::sender::Sender;
-use super::{Chain, Standing};
+use super::{AccountLimits, Chain};
 use crate::error::FileError;
 use crate::store::{Change, Space, Step, Store};
 use quorate_rpc_client::Access;
@@ -21,7 +21,7 @@ fn chain(node: &ScriptedNode, patience: Duration) -> Chain {
         keys: vec![payer()],
         strict: false,
         cache: Mutex::default(),
-        standing: Mutex::new(Standing { signers: Ok(vec![payer().public()]), space: Space::default() }),
+        standing: Mutex::new(AccountLimits { signers: Ok(vec![payer().public()]), space: Space::default() }),
         sender: Sender::default(),
         transaction_bytes_max: AtomicUsize::new(30_000),
     }

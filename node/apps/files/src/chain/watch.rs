@@ -21,12 +21,15 @@ pub(super) fn start(chain: &Arc<Chain>, height: Height) -> std::io::Result<()> {
     let listener = Arc::downgrade(chain);
     let looker = Arc::downgrade(chain);
     Builder::new().name("events".into()).spawn(move || listen(&listener, height))?;
-    let look = move || {
+    let refresh_mark_and_account = move || {
         sleep(LOOK_EVERY);
         // While no node responds, the cache is used as it is.
-        looker.upgrade().map(|chain| chain.look())
+        looker.upgrade().map(|chain| chain.refresh_mark_and_account())
     };
-    Builder::new().name("status-poll".into()).spawn(move || while look().is_some() {}).map(drop)
+    Builder::new()
+        .name("status-poll".into())
+        .spawn(move || while refresh_mark_and_account().is_some() {})
+        .map(drop)
 }
 
 fn listen(chain: &Weak<Chain>, mut height: Height) {
@@ -40,7 +43,7 @@ fn listen(chain: &Weak<Chain>, mut height: Height) {
                 Instruction::PutData { key, .. } | Instruction::DeleteData { key, .. } => decode(key).ok(),
                 _ => None,
             });
-            lock(&chain.cache).heard(found.committed.id, found.committed.height, changed);
+            lock(&chain.cache).apply_event(found.committed.id, found.committed.height, changed);
         }
         sleep(LOOK_EVERY);
         // The subscription cannot resume at its cursor. Events may have been missed, so invalidate the cache.
@@ -59,9 +62,9 @@ impl Chain {
         Events::new(&self.nodes.all[0].client, &query, Some(Cursor { height, index: None }))
     }
 
-    fn look(&self) -> Result<()> {
+    fn refresh_mark_and_account(&self) -> Result<()> {
         self.nodes.once(|node| self.read_mark(node, true))?;
-        self.look_at_account()
+        self.refresh_account()
     }
 
     /// Reads the folder's marker entry, to learn when an inode or a directory bucket last changed. Every such

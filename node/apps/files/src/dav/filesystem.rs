@@ -8,7 +8,7 @@ use super::file::{Download, Meta, Put};
 use super::request::{Request, names};
 use crate::error::{FileError, Result};
 use crate::faults::{Fault, is_injected};
-use crate::folder::{Attributes, Durability, Marks};
+use crate::folder::{Attributes, Durability, ModeAndTime};
 use crate::relay::Relay;
 use axum::http::StatusCode;
 use dav_server::davpath::DavPath;
@@ -60,7 +60,7 @@ pub(super) fn listing(relay: &Relay, directory: InodeNumber) -> Result<Vec<(Name
     let children = relay.folder().list(directory)?;
     let mut all = Vec::new();
     for some in children.chunks(1024) {
-        folder.foresee(some);
+        folder.prefetch(some);
         for child in some {
             match folder.attributes(child.inode) {
                 Err(FileError::NotFound) => {}
@@ -123,7 +123,7 @@ impl DavFileSystem for Request {
                 _ if options.size.is_some_and(|size| size > FILE_BYTES_MAX) => return Err(FileError::TooBig),
                 // A lock on a free name makes an empty file, and writes nothing.
                 (false, ..) if request.method == "LOCK" => {
-                    _ = relay.create_committed(place, Marks::default())?
+                    _ = relay.create_committed(place, ModeAndTime::default())?
                 }
                 _ => {}
             }

@@ -4,7 +4,7 @@
 //! therefore records the state that the library saw, and makes it a condition of the transaction.
 
 use crate::error::{FileError, Result, name};
-use crate::folder::{Attributes, Conditions, Place, Unlocked};
+use crate::folder::{Attributes, Conditions, NameInDirectory, Unlocked};
 use crate::lock;
 use crate::relay::Relay;
 use axum::http::{HeaderMap, Method, StatusCode, Uri, header};
@@ -39,16 +39,16 @@ pub(super) struct Facts {
 struct State {
     /// The first error that `dav-server` cannot report, or would ignore.
     failure: Option<FileError>,
-    shown: Vec<Shown>,
+    shown: Vec<ReportedState>,
     unlocked: Vec<Unlocked>,
 }
 
 /// The state of a path as it was reported to `dav-server`.
 #[derive(Clone, Debug)]
-struct Shown {
+struct ReportedState {
     names: Vec<Name>,
     /// The path's parent directory and last component, or `None` for the root.
-    place: Option<Place>,
+    place: Option<NameInDirectory>,
     attributes: Option<Attributes>,
 }
 
@@ -114,7 +114,7 @@ impl Request {
     pub(super) fn named<T: Send + 'static>(
         &self,
         path: &DavPath,
-        work: impl FnOnce(&Facts, &Place) -> Result<T> + Send + 'static,
+        work: impl FnOnce(&Facts, &NameInDirectory) -> Result<T> + Send + 'static,
     ) -> FsFuture<'_, T> {
         let names = names(path);
         self.run(move |request| work(request, &request.place(&names?)?)).boxed()
@@ -130,9 +130,9 @@ impl Facts {
         matches!(self.method.as_str(), "GET" | "HEAD" | "OPTIONS" | "PROPFIND")
     }
 
-    pub(super) fn place(&self, names: &[Name]) -> Result<Place> {
+    pub(super) fn place(&self, names: &[Name]) -> Result<NameInDirectory> {
         let (last, above) = names.split_last().ok_or(FileError::Exists)?;
-        Ok(Place::new(self.relay.walk(above)?, last))
+        Ok(NameInDirectory::new(self.relay.walk(above)?, last))
     }
 
     /// Runs `work` on the inode of a path, as [`Relay::with_inode`] does.
@@ -156,7 +156,7 @@ impl Facts {
             Err(FileError::NotFound) => None,
             attributes => Some(attributes?),
         };
-        lock(&self.state).shown.push(Shown { names: names.to_vec(), place, attributes });
+        lock(&self.state).shown.push(ReportedState { names: names.to_vec(), place, attributes });
         attributes.ok_or(FileError::NotFound)
     }
 

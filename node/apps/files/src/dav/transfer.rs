@@ -3,7 +3,9 @@
 
 use super::request::Facts;
 use crate::error::{FileError, Result};
-use crate::folder::{Attributes, Conditions, Content, Durability, Marks, Move, Place, Target, conflict_name};
+use crate::folder::{
+    Attributes, Conditions, Content, Durability, ModeAndTime, Move, NameInDirectory, Target, conflict_name,
+};
 use quorate_rpc_types::folder::{InodeNumber, Kind, Name};
 
 impl Facts {
@@ -37,8 +39,10 @@ impl Facts {
         } else if self.is_shallow && is_directory(&source) && target.as_ref().is_some_and(is_directory) {
             return Ok(());
         }
-        let unfinished =
-            Place { directory: place.directory, name: conflict_name(&place.name, "unfinished copy") };
+        let unfinished = NameInDirectory {
+            directory: place.directory,
+            name: conflict_name(&place.name, "unfinished copy"),
+        };
         let copied = self.copy_tree(source.number, &unfinished).and_then(|number| {
             self.replace(unfinished.clone(), &Attributes { number, ..source }, &place, target, conditions)
         });
@@ -52,9 +56,9 @@ impl Facts {
     /// tree, so such a target is first moved aside.
     fn replace(
         &self,
-        from: Place,
+        from: NameInDirectory,
         moved: &Attributes,
-        to: &Place,
+        to: &NameInDirectory,
         target: Option<Attributes>,
         conditions: Conditions,
     ) -> Result<()> {
@@ -70,7 +74,7 @@ impl Facts {
             conditions,
         };
         self.relay.move_name(request)?;
-        if let Some(place) = aside.map(|name| Place { directory: to.directory, name })
+        if let Some(place) = aside.map(|name| NameInDirectory { directory: to.directory, name })
             && let Err(error) = self.relay.remove_tree(&place)
         {
             tracing::warn!(path = self.relay.path(&place), %error, "cannot remove what a COPY or MOVE has replaced");
@@ -79,7 +83,7 @@ impl Facts {
     }
 
     /// Copies an inode with everything below it to a free name, and returns the copy's inode.
-    fn copy_tree(&self, source: InodeNumber, to: &Place) -> Result<InodeNumber> {
+    fn copy_tree(&self, source: InodeNumber, to: &NameInDirectory) -> Result<InodeNumber> {
         let folder = self.relay.folder();
         let mut waiting = vec![(source, to.clone())];
         let mut top = None;
@@ -91,13 +95,13 @@ impl Facts {
                 waiting.extend(
                     children
                         .into_iter()
-                        .map(|child| (child.inode, Place { directory: copy, name: child.name })),
+                        .map(|child| (child.inode, NameInDirectory { directory: copy, name: child.name })),
                 );
                 copy
             } else {
                 let target = Target {
                     kind,
-                    marks: Marks { mode: Some(mode), modified_ms: None },
+                    marks: ModeAndTime { mode: Some(mode), modified_ms: None },
                     ..Target::new_file(&place)
                 };
                 folder

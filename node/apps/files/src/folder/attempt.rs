@@ -101,7 +101,7 @@ impl<'a> Attempt<'a> {
     }
 
     pub(super) fn directory(&mut self, number: InodeNumber) -> Result<Inode> {
-        self.foresee(&[Key::Inode(number), Key::Bucket(number, 1)])?;
+        self.prefetch(&[Key::Inode(number), Key::Bucket(number, 1)])?;
         let (inode, _) = self.inode(number)?.ok_or(FileError::NotFound)?;
         if inode.kind == Kind::Directory { Ok(inode) } else { Err(FileError::NotADirectory) }
     }
@@ -119,11 +119,11 @@ impl Entries for Attempt<'_> {
         if let Some(value) = self.written.get(&key) {
             return Ok(value.clone().map(|value| Entry { value, written: PENDING }));
         }
-        self.foresee(&[key])?;
+        self.prefetch(&[key])?;
         Ok(self.read.get(&key).cloned().flatten())
     }
 
-    fn foresee(&mut self, keys: &[Key]) -> Result<()> {
+    fn prefetch(&mut self, keys: &[Key]) -> Result<()> {
         let is_new = |key: &&Key| !self.read.contains_key(key) && !self.written.contains_key(key);
         let new: Vec<_> = keys.iter().filter(is_new).copied().collect();
         if !new.is_empty() {

@@ -39,13 +39,15 @@ impl Folder {
         let mut waiting = vec![(String::new(), InodeNumber::ROOT)];
         while let Some((above, directory)) = waiting.pop() {
             report.directories += 1;
-            let Some(children) = noted(self.list(directory), &format!("{above}/"), &mut report)? else {
+            let Some(children) = report_damage(self.list(directory), &format!("{above}/"), &mut report)?
+            else {
                 continue;
             };
             self.store.entries(&children.iter().map(|child| Key::Inode(child.inode)).collect::<Vec<_>>())?;
             for child in children {
                 let path = format!("{above}/{}", child.name.as_str());
-                let Some((size, digest)) = noted(self.check_one(directory, &child), &path, &mut report)?
+                let Some((size, digest)) =
+                    report_damage(self.check_one(directory, &child), &path, &mut report)?
                 else {
                     continue;
                 };
@@ -94,7 +96,7 @@ impl Folder {
 
 /// Returns the value of a successful check. It adds damage to the report and skips concurrent changes,
 /// returning `None` for both.
-fn noted<T>(found: Result<T>, path: &str, report: &mut Report) -> Result<Option<T>> {
+fn report_damage<T>(found: Result<T>, path: &str, report: &mut Report) -> Result<Option<T>> {
     match found {
         Ok(found) => return Ok(Some(found)),
         Err(FileError::NotFound | FileError::Conflict) => {}

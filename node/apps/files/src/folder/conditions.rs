@@ -10,12 +10,12 @@ use quorate_rpc_types::folder::{Entries, Inode, InodeNumber, Key, Name};
 
 /// A name in a directory.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Place {
+pub(crate) struct NameInDirectory {
     pub(crate) directory: InodeNumber,
     pub(crate) name: Name,
 }
 
-impl Place {
+impl NameInDirectory {
     pub(crate) fn new(directory: InodeNumber, name: &Name) -> Self {
         Self { directory, name: name.clone() }
     }
@@ -30,12 +30,12 @@ impl Place {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Conditions {
     /// The names to check, each with the file version that it must refer to, or `None` if it must be free.
-    pub(crate) names: Vec<(Place, Option<Identity>)>,
+    pub(crate) names: Vec<(NameInDirectory, Option<Identity>)>,
     pub(crate) unlocked: Vec<Unlocked>,
 }
 
 impl Conditions {
-    pub(crate) fn and(&self, place: &Place, identity: Option<Identity>) -> Self {
+    pub(crate) fn and(&self, place: &NameInDirectory, identity: Option<Identity>) -> Self {
         let mut more = self.clone();
         more.names.push((place.clone(), identity));
         more
@@ -45,7 +45,7 @@ impl Conditions {
 impl Attempt<'_> {
     /// Returns the inode that a name refers to, and makes it a precondition of the change that this stays so.
     /// A removed directory has no names.
-    pub(super) fn pin_name(&mut self, place: &Place) -> Result<Option<InodeNumber>> {
+    pub(super) fn pin_name(&mut self, place: &NameInDirectory) -> Result<Option<InodeNumber>> {
         match self.directory(place.directory) {
             Err(FileError::NotFound) => return Ok(None),
             found => found?,
@@ -57,7 +57,7 @@ impl Attempt<'_> {
 
     /// Returns the file version that a name refers to, and makes it a precondition of the change that this
     /// stays so. A damaged inode has generation zero.
-    pub(super) fn pin_version(&mut self, place: &Place) -> Result<Option<Identity>> {
+    pub(super) fn pin_version(&mut self, place: &NameInDirectory) -> Result<Option<Identity>> {
         let Some(number) = self.pin_name(place)? else { return Ok(None) };
         self.require(Key::Inode(number));
         let inode = self.get(Key::Inode(number))?.and_then(|entry| Inode::from_bytes(&entry.value));

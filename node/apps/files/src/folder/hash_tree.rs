@@ -24,7 +24,7 @@ const SUBTREES: u64 = 64;
 
 /// The start and end of a subtree's bytes.
 type Span = (u64, u64);
-type Known = BTreeMap<Span, ChainingValue>;
+type SubtreeHashes = BTreeMap<Span, ChainingValue>;
 type Read<'a> = &'a dyn Fn(Span) -> Result<Vec<u8>>;
 
 /// Returns the byte ranges of the BLAKE3 subtrees whose hashes are stored for a file. They have equal sizes
@@ -45,12 +45,12 @@ fn spans(size: u64) -> Vec<Span> {
     all
 }
 
-fn halves(known: &Known, (start, end): Span, read: Read<'_>) -> Result<[ChainingValue; 2]> {
+fn halves(known: &SubtreeHashes, (start, end): Span, read: Read<'_>) -> Result<[ChainingValue; 2]> {
     let middle = start + left_subtree_len(end - start);
     Ok([subtree(known, (start, middle), read)?, subtree(known, (middle, end), read)?])
 }
 
-fn subtree(known: &Known, (start, end): Span, read: Read<'_>) -> Result<ChainingValue> {
+fn subtree(known: &SubtreeHashes, (start, end): Span, read: Read<'_>) -> Result<ChainingValue> {
     if let Some(value) = known.get(&(start, end)) {
         return Ok(*value);
     } else if known.range((start, 0)..(end, 0)).any(|((_, inner_end), _)| *inner_end <= end) {
@@ -60,7 +60,7 @@ fn subtree(known: &Known, (start, end): Span, read: Read<'_>) -> Result<Chaining
     Ok(blake3::Hasher::new().set_input_offset(start).update(&read((start, end))?).finalize_non_root())
 }
 
-fn root(known: &Known, size: u64, read: Read<'_>) -> Result<Digest> {
+fn root(known: &SubtreeHashes, size: u64, read: Read<'_>) -> Result<Digest> {
     if known.is_empty() {
         return Ok(digest(&read((0, size))?));
     }
@@ -69,14 +69,14 @@ fn root(known: &Known, size: u64, read: Read<'_>) -> Result<Digest> {
 }
 
 /// Returns the verified BLAKE3 subtrees of a file version that `content` has not changed.
-fn unchanged(folder: &Folder, base: &Version, content: &Content) -> Result<Known> {
+fn unchanged(folder: &Folder, base: &Version, content: &Content) -> Result<SubtreeHashes> {
     let spans = spans(base.contents.size);
     let (values, rest) = base.tree.as_chunks::<32>();
     let is_unchanged = |(start, end): &Span| content.is_unchanged(*start as usize..*end as usize);
     if values.len() != spans.len() || !rest.is_empty() || !spans.iter().any(is_unchanged) {
-        return Ok(Known::new());
+        return Ok(SubtreeHashes::new());
     }
-    let mut known: Known = spans.into_iter().zip(values.iter().copied()).collect();
+    let mut known: SubtreeHashes = spans.into_iter().zip(values.iter().copied()).collect();
     let read = |(start, end): Span| folder.stored(base, start as usize..end as usize, false);
     let is_true = root(&known, base.contents.size, &read)? == base.contents.digest;
     known.retain(|span, _| is_true && is_unchanged(span));
@@ -89,7 +89,7 @@ pub(super) fn compute(folder: &Folder, content: &Content) -> Result<(Digest, Vec
         content.base.as_ref().map(|base| unchanged(folder, base, content)).transpose()?.unwrap_or_default();
     let read = |(start, end): Span| content.read(folder, start, (end - start) as usize, false);
     let new = spans(content.len()).into_iter().map(|span| Ok((span, subtree(&old, span, &read)?)));
-    let new = new.collect::<Result<Known>>()?;
+    let new = new.collect::<Result<SubtreeHashes>>()?;
     Ok((root(&new, content.len(), &read)?, new.into_values().flatten().collect()))
 }
 

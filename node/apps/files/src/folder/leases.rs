@@ -78,13 +78,13 @@ impl Attempt<'_> {
         } else {
             vec![table(path, true), table(path, false)]
         };
-        self.foresee(&keys)?;
+        self.prefetch(&keys)?;
         let mut all = keys.into_iter().map(|key| self.table(key)).collect::<Result<Vec<_>>>()?.concat();
         all.retain(|lease| lease.covers(path) || (is_deep && is_below(&lease.path, path)));
         Ok(all)
     }
 
-    fn rival_of(&mut self, wanted: &Lease) -> Result<Option<Lease>> {
+    fn conflicting_lease(&mut self, wanted: &Lease) -> Result<Option<Lease>> {
         let mut others = self.leases(&wanted.path, wanted.is_deep)?.into_iter();
         Ok(others.find(|other| other.token != wanted.token && (other.is_exclusive || wanted.is_exclusive)))
     }
@@ -124,11 +124,11 @@ impl Folder {
     /// that one is returned instead.
     pub(crate) fn take_lease(&self, lease: &Lease) -> Result<Option<Lease>> {
         // The cache may still show a lease that its holder has just released.
-        if self.rival_of(lease)?.is_some() {
-            self.reread(|attempt| attempt.rival_of(lease))?;
+        if self.conflicting_lease(lease)?.is_some() {
+            self.reread(|attempt| attempt.conflicting_lease(lease))?;
         }
         let lease = lease.clone();
-        let rival = self.changing(move |attempt| match attempt.rival_of(&lease)? {
+        let rival = self.changing(move |attempt| match attempt.conflicting_lease(&lease)? {
             None => attempt.replace_lease(&lease, true).map(|()| None),
             rival => Ok(rival),
         })?;
@@ -142,8 +142,8 @@ impl Folder {
     }
 
     /// Returns an existing lease (lock) that would prevent taking this one.
-    pub(crate) fn rival_of(&self, wanted: &Lease) -> Result<Option<Lease>> {
-        self.reading(|attempt| attempt.rival_of(wanted))
+    pub(crate) fn conflicting_lease(&self, wanted: &Lease) -> Result<Option<Lease>> {
+        self.reading(|attempt| attempt.conflicting_lease(wanted))
     }
 
     /// Returns the leases (expiring locks) that cover a path and, if `is_deep`, those below it.

@@ -28,11 +28,11 @@ pub(super) struct Loose {
     pub(super) inode: InodeNumber,
     /// The time at which the record was written, by the writer's clock.
     pub(super) since_ms: TimestampMs,
-    pub(super) what: What,
+    pub(super) what: LooseKind,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
-pub(super) enum What {
+pub(super) enum LooseKind {
     /// An upload in progress, of which `done` transactions are committed. Each transaction requires the
     /// previous count.
     Upload { generation: u64, chunks: u16, done: u32 },
@@ -75,7 +75,7 @@ impl Dropped {
             return Ok(Self(None));
         }
         let slot = own.map_or_else(|| attempt.free_slot(), Ok)?;
-        let loose = Loose { inode, since_ms: now(), what: What::Replaced(old.clone()) };
+        let loose = Loose { inode, since_ms: now(), what: LooseKind::Replaced(old.clone()) };
         attempt.put(slot, &loose);
         Ok(Self(Some((slot, loose, keys))))
     }
@@ -86,7 +86,7 @@ impl Attempt<'_> {
         let first: u8 = rand::random();
         let slots: Vec<_> = (0..=u8::MAX).map(|count| Key::Loose(first.wrapping_add(count))).collect();
         for some in slots[..1].chunks(1).chain(slots[1..].chunks(SLOTS_AT_ONCE.into())) {
-            self.foresee(some)?;
+            self.prefetch(some)?;
             for slot in some {
                 if self.get(*slot)?.is_none() {
                     return Ok(*slot);
@@ -127,14 +127,14 @@ impl Attempt<'_> {
     /// as they may exist and belong to no file.
     fn unused(&mut self, Loose { inode, what, .. }: Loose) -> Result<Vec<Key>> {
         let mut keys = match what {
-            What::Upload { .. } => return Err(FileError::Stale),
-            What::Abandoned { generation, chunks } => {
+            LooseKind::Upload { .. } => return Err(FileError::Stale),
+            LooseKind::Abandoned { generation, chunks } => {
                 let piece = Piece { generation, digest: Digest::default() };
                 let chunks = usize::from(chunks);
                 let lists = (0..chunks.div_ceil(PIECES_IN_LIST)).map(|place| piece.as_list(inode, place));
                 (0..chunks).map(|place| piece.as_chunk(inode, place)).chain(lists).collect()
             }
-            What::Replaced(old) => self.keys_of(inode, &old)?,
+            LooseKind::Replaced(old) => self.keys_of(inode, &old)?,
         };
         if let Some((present, _)) = self.inode(inode)? {
             let chunks = self.chunks(inode, &present.contents)?.into_iter().enumerate();
@@ -183,11 +183,11 @@ impl Folder {
     pub(super) fn sweep_slot(&self, slot: Key, ends: impl Fn(&Loose) -> bool) -> Result<()> {
         self.attempting(|attempt| {
             let Some(mut loose) = attempt.loose(slot)? else { return Ok(()) };
-            if let What::Upload { generation, chunks, .. } = loose.what {
+            if let LooseKind::Upload { generation, chunks, .. } = loose.what {
                 if !ends(&loose) {
                     return Ok(());
                 }
-                loose.what = What::Abandoned { generation, chunks };
+                loose.what = LooseKind::Abandoned { generation, chunks };
                 attempt.put(slot, &loose);
                 self.store.commit(&mut std::iter::once(attempt.change()?))?;
             }

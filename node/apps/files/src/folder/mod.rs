@@ -32,7 +32,7 @@ mod transfer;
 mod write;
 
 pub use check::Report;
-pub(crate) use conditions::{Conditions, Place};
+pub(crate) use conditions::{Conditions, NameInDirectory};
 pub(crate) use content::Content;
 pub(crate) use leases::{Lease, Unlocked};
 #[cfg(test)]
@@ -40,13 +40,13 @@ pub(crate) use names::MOVE_DEPTH_MAX;
 pub(crate) use names::{Move, conflict_name};
 pub(crate) use read::{Identity, Version, within};
 pub(crate) use transfer::Transfer;
-pub(crate) use write::{Marks, Target};
+pub(crate) use write::{ModeAndTime, Target};
 
 use crate::age::Age;
 use crate::error::{FileError, Result};
 use crate::now;
 use crate::store::{Change, Step, Store};
-use crate::threads::apart;
+use crate::threads::spawn_on_pool;
 use attempt::Attempt;
 use loose::Dropped;
 use overlay::PENDING;
@@ -208,7 +208,7 @@ impl Folder {
         let folder = self.clone();
         self.queue.submit(Mode::Behind, work, move |outcome| match outcome {
             Ok(dropped) if dropped.is_empty() => {}
-            Ok(dropped) => apart(move || folder.finish(dropped)),
+            Ok(dropped) => spawn_on_pool(move || folder.finish(dropped)),
             Err(error) => failed.report(error),
         })
     }
@@ -226,7 +226,7 @@ impl Folder {
     }
 
     /// Fetches these inodes in few requests, because they are about to be read.
-    pub(crate) fn foresee(&self, children: &[Child]) {
+    pub(crate) fn prefetch(&self, children: &[Child]) {
         // Errors are ignored here, because they recur when the entry is read.
         let _ = self
             .queue
@@ -245,12 +245,12 @@ impl Folder {
     }
 
     /// Returns the file version (inode and generation) that a name refers to.
-    pub(crate) fn identity(&self, place: &Place) -> Result<Option<Identity>> {
+    pub(crate) fn identity(&self, place: &NameInDirectory) -> Result<Option<Identity>> {
         self.reading(|attempt| attempt.pin_version(place))
     }
 
     /// Fetches these names and their inodes from a node, because the cache may lack a very recent change.
-    pub(crate) fn refresh(&self, places: &[Place]) -> Result<()> {
+    pub(crate) fn refresh(&self, places: &[NameInDirectory]) -> Result<()> {
         self.reread(|attempt| places.iter().try_for_each(|place| attempt.pin_version(place).map(drop)))
     }
 

@@ -3,7 +3,7 @@
 use super::attempt::Attempt;
 use super::loose::Dropped;
 use super::overlay::PENDING;
-use super::{Conditions, Durability, Folder, Place, new_number};
+use super::{Conditions, Durability, Folder, NameInDirectory, new_number};
 use crate::error::{FileError, Result};
 use crate::now;
 use quorate_rpc_types::folder::{
@@ -126,7 +126,7 @@ impl Attempt<'_> {
 
     /// Merges two name buckets (data entries) of an empty directory if it has more than one transaction can
     /// delete. Returns whether it merged any.
-    fn shrink(&mut self, place: &Place) -> Result<bool> {
+    fn shrink(&mut self, place: &NameInDirectory) -> Result<bool> {
         let child = self.child(place.directory, &place.name)?;
         let Some(number) = child.filter(|child| child.kind == Kind::Directory).map(|child| child.inode)
         else {
@@ -171,8 +171,8 @@ const fn check_kind(child: &Child, is_directory: bool) -> Result<()> {
 /// A request to give a file or directory another name.
 #[derive(Clone, Debug)]
 pub(crate) struct Move {
-    pub(crate) from: Place,
-    pub(crate) to: Place,
+    pub(crate) from: NameInDirectory,
+    pub(crate) to: NameInDirectory,
     /// The inode that `from` must refer to.
     pub(crate) moved: InodeNumber,
     pub(crate) may_replace: bool,
@@ -223,13 +223,13 @@ impl Folder {
     /// found taken, it gets the name of a conflict copy.
     pub(crate) fn make_directory(
         &self,
-        place: &Place,
+        place: &NameInDirectory,
         mode: u16,
         conditions: &Conditions,
         durability: &Durability,
     ) -> Result<InodeNumber> {
         let number = new_number();
-        let Place { directory: parent, name } = place.clone();
+        let NameInDirectory { directory: parent, name } = place.clone();
         let conditions = conditions.clone();
         let behind = durability.clone();
         let other_name =
@@ -258,13 +258,13 @@ impl Folder {
 
     pub(crate) fn remove(
         &self,
-        place: &Place,
+        place: &NameInDirectory,
         is_directory: bool,
         conditions: &Conditions,
         durability: &Durability,
     ) -> Result<()> {
         self.shrink(place)?;
-        let Place { directory, name } = place.clone();
+        let NameInDirectory { directory, name } = place.clone();
         let conditions = conditions.clone();
         self.commit(durability, move |attempt| {
             let child = attempt.child(directory, &name)?.ok_or(FileError::NotFound)?;
@@ -283,7 +283,7 @@ impl Folder {
         self.commit(durability, move |attempt| request.apply(attempt))
     }
 
-    fn shrink(&self, place: &Place) -> Result<()> {
+    fn shrink(&self, place: &NameInDirectory) -> Result<()> {
         loop {
             let place = place.clone();
             if !self.changing(move |attempt| attempt.shrink(&place))? {

@@ -10,12 +10,12 @@ use quorate_types::codec::{List, encode};
 use std::sync::Arc;
 
 /// The key and bytes of a chunk or chunk list that must be uploaded.
-pub(super) type Fresh = (Key, Arc<Vec<u8>>);
+pub(super) type NewPiece = (Key, Arc<Vec<u8>>);
 
 pub(super) struct Plan {
     pub(super) version: Version,
     /// The chunks and chunk lists that the file's previous version does not have.
-    pub(super) fresh: Vec<Fresh>,
+    pub(super) fresh: Vec<NewPiece>,
     /// The chunks and chunk lists that only the file's previous version has, with its lists last.
     pub(super) dropped: Vec<Key>,
 }

@@ -7,12 +7,12 @@
 use super::Folder;
 use super::attempt::{Attempt, RECIPIENTS};
 use super::content::Content;
-use super::loose::{Loose, What};
-use super::plan::Fresh;
+use super::loose::{Loose, LooseKind};
+use super::plan::NewPiece;
 use super::queue::Mode;
 use super::read::Version;
 use crate::error::{FileError, Result};
-use crate::threads::apart;
+use crate::threads::spawn_on_pool;
 use crate::{lock, now};
 use quorate_rpc_types::folder::{CHUNK_BYTES, Entries, InodeNumber, Key, Piece, digest};
 use quorate_types::Digest;
@@ -97,7 +97,7 @@ impl Transfer {
 
     /// Removes the chunks and chunk lists that are already uploaded from `fresh`. Returns false if the upload
     /// has failed, or has sent pieces that the file version no longer needs.
-    pub(super) fn skip_sent(&self, fresh: &mut Vec<Fresh>) -> bool {
+    pub(super) fn skip_sent(&self, fresh: &mut Vec<NewPiece>) -> bool {
         let is_useful =
             fresh.iter().filter(|(key, _)| self.sent.contains_key(key)).count() == self.sent.len();
         fresh.retain(|(key, bytes)| self.sent.get(key).is_none_or(|sent| *sent != digest(bytes)));
@@ -105,7 +105,7 @@ impl Transfer {
     }
 
     /// Queues the upload of chunks and chunk lists of a file version that has at least `chunks` chunks.
-    pub(super) fn send(&mut self, fresh: &[Fresh], chunks: usize, is_plain: bool) -> Result<()> {
+    pub(super) fn send(&mut self, fresh: &[NewPiece], chunks: usize, is_plain: bool) -> Result<()> {
         // Only the first transaction has a condition on the folder's marker, because one that is full of
         // chunks has no space for it.
         let (first, rest) = fresh.split_at(usize::from(self.slot.is_none()).min(fresh.len()));
@@ -118,10 +118,10 @@ impl Transfer {
                 }
             };
             let (so_far, done) = match before {
-                Some(Loose { what: What::Upload { chunks, done, .. }, .. }) => (chunks, done),
+                Some(Loose { what: LooseKind::Upload { chunks, done, .. }, .. }) => (chunks, done),
                 _ => (0, 0),
             };
-            let what = What::Upload {
+            let what = LooseKind::Upload {
                 generation: self.generation,
                 chunks: so_far.max(chunks as u16),
                 done: done + 1,
@@ -157,8 +157,7 @@ impl Transfer {
         let (slot, _) = self.slot.take()?;
         let folder = self.folder.clone();
         let own = self.generation;
-        let is_own =
-            move |loose: &Loose| matches!(loose.what, What::Upload { generation, .. } if generation == own);
+        let is_own = move |loose: &Loose| matches!(loose.what, LooseKind::Upload { generation, .. } if generation == own);
         Some(move || drop(folder.queue.barrier().and_then(|()| folder.sweep_slot(slot, is_own))))
     }
 
@@ -170,6 +169,6 @@ impl Transfer {
 
 impl Drop for Transfer {
     fn drop(&mut self) {
-        self.clean_up().into_iter().for_each(apart);
+        self.clean_up().into_iter().for_each(spawn_on_pool);
     }
 }

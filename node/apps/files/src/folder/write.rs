@@ -7,7 +7,7 @@ use super::loose::{Dropped, Loose};
 use super::plan::Plan;
 use super::read::Version;
 use super::transfer::Transfer;
-use super::{Conditions, Durability, Folder, Place, hash_tree};
+use super::{Conditions, Durability, Folder, NameInDirectory, hash_tree};
 use crate::error::{FileError, Result};
 use crate::faults::{Fault, is_injected};
 use crate::now;
@@ -24,7 +24,7 @@ const UPLOADS_MAX: usize = 5;
 
 /// The mode and modification time that are set together with a file's contents.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Marks {
+pub(crate) struct ModeAndTime {
     /// The new permission bits, or `None` to keep the current ones.
     pub(crate) mode: Option<u16>,
     /// The modification time, or `None` to use the block's time.
@@ -37,15 +37,15 @@ pub(crate) struct Target {
     pub(crate) number: InodeNumber,
     pub(crate) kind: Kind,
     /// The file's name. A new file needs it to be free, and an existing one must still have it.
-    pub(crate) place: Option<Place>,
+    pub(crate) place: Option<NameInDirectory>,
     /// The only version that may be replaced, or `None` for a new file.
     pub(crate) old: Option<Version>,
-    pub(crate) marks: Marks,
+    pub(crate) marks: ModeAndTime,
     pub(crate) conditions: Conditions,
 }
 
 impl Target {
-    pub(crate) fn new_file(place: &Place) -> Self {
+    pub(crate) fn new_file(place: &NameInDirectory) -> Self {
         let number = super::new_number();
         let place = Some(place.clone());
         Self {
@@ -53,18 +53,18 @@ impl Target {
             kind: Kind::File,
             place,
             old: None,
-            marks: Marks::default(),
+            marks: ModeAndTime::default(),
             conditions: Conditions::default(),
         }
     }
 
-    pub(crate) fn replacing(old: Version, place: Option<Place>) -> Self {
+    pub(crate) fn replacing(old: Version, place: Option<NameInDirectory>) -> Self {
         Self {
             number: old.number,
             kind: Kind::File,
             place,
             old: Some(old),
-            marks: Marks::default(),
+            marks: ModeAndTime::default(),
             conditions: Conditions::default(),
         }
     }

@@ -72,19 +72,25 @@ fn new_lease(path: String, is_exclusive: bool) -> Lease {
 impl FileLocks {
     /// Returns a lock that prevents this one. Another machine's lock covers the whole file, and has no
     /// process.
-    pub(super) fn rival(&self, relay: &Relay, handle: &Handle, wanted: &Range) -> Result<Option<Range>> {
+    pub(super) fn conflicting_lock(
+        &self,
+        relay: &Relay,
+        handle: &Handle,
+        wanted: &Range,
+    ) -> Result<Option<Range>> {
         let local = lock(&self.ranges).iter().find(|range| range.blocks(wanted)).copied();
         let (None, Some(path)) = (local, handle.path()) else { return Ok(local) };
         let own = lock(&self.lease).clone().unwrap_or_else(|| new_lease(path, false));
-        let rival = relay.folder().rival_of(&Lease { is_exclusive: wanted.is_exclusive, ..own })?;
-        let whole = |rival: Lease| Range {
+        let conflicting_lock =
+            relay.folder().conflicting_lease(&Lease { is_exclusive: wanted.is_exclusive, ..own })?;
+        let whole = |conflicting_lock: Lease| Range {
             first: 0,
             last: i64::MAX as u64,
-            is_exclusive: rival.is_exclusive,
+            is_exclusive: conflicting_lock.is_exclusive,
             process: 0,
             ..*wanted
         };
-        Ok(rival.map(whole))
+        Ok(conflicting_lock.map(whole))
     }
 
     /// Takes a lock unless another one conflicts with it, and returns whether it did. The handle then shows
@@ -103,8 +109,12 @@ impl FileLocks {
             let lease = Lease { is_exclusive: wanted.is_exclusive, ends_ms: lease_end(), ..before };
             // A relay that cannot write respects the leases of others, but has none.
             let can_write = relay.folder().may_write().is_ok();
-            if if can_write { relay.folder().take_lease(&lease) } else { relay.folder().rival_of(&lease) }?
-                .is_some()
+            if if can_write {
+                relay.folder().take_lease(&lease)
+            } else {
+                relay.folder().conflicting_lease(&lease)
+            }?
+            .is_some()
             {
                 return Ok(false);
             }
@@ -195,7 +205,7 @@ impl Locks {
         let mut all = lock(&self.0);
         all.retain(|_, file| Arc::strong_count(file) > 1 || !lock(&file.ranges).is_empty());
         for (file, relay) in all.values().map(|file| (Arc::clone(file), relay.clone())) {
-            crate::threads::apart(move || file.renew(&relay));
+            crate::threads::spawn_on_pool(move || file.renew(&relay));
         }
     }
 

@@ -19,7 +19,7 @@ mod requests;
 mod waiting;
 
 use crate::error::{FileError, Result};
-use crate::folder::{Attributes, Place};
+use crate::folder::{Attributes, NameInDirectory};
 use crate::relay::{Handle, Relay};
 use crate::{lock, system_time};
 use fuser::{BackgroundSession, Config, Errno, FileAttr, FileHandle, FileType, INodeNo, MountOption};
@@ -175,7 +175,7 @@ struct Mount {
     locks: locks::Locks,
     waiting: waiting::Waiting,
     /// When each process last got `ESTALE` for an open, or for a rename to this name.
-    refused: Mutex<LruCache<u32, (Instant, Option<Place>)>>,
+    refused: Mutex<LruCache<u32, (Instant, Option<NameInDirectory>)>>,
     last: AtomicU64,
     /// The kernel's mount id, as `/proc` shows it for open descriptors.
     id: OnceLock<Option<u64>>,

@@ -40,7 +40,7 @@ impl Nodes {
     }
 
     /// Counts a kernel lookup and returns its FUSE node id, which is a new one if the latest is `outdated`.
-    pub(super) fn told(&mut self, number: InodeNumber, outdated: Option<u64>) -> u64 {
+    pub(super) fn count_lookup(&mut self, number: InodeNumber, outdated: Option<u64>) -> u64 {
         let id = self.latest(number).filter(|id| Some(*id) != outdated).unwrap_or_else(|| {
             self.further += 1;
             if self.all.contains_key(&number.0) { FURTHER | self.further } else { number.0 }

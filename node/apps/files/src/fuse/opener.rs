@@ -2,7 +2,7 @@
 //! descriptor before the first byte of a `>` redirection, and each child process closes those of its parent.
 //! Committing the file at those points would show half a file.
 
-use crate::threads::apart;
+use crate::threads::spawn_on_pool;
 use rustix::fs::{AtFlags, CWD, StatxFlags, statx};
 use std::fs;
 use std::path::Path;
@@ -25,7 +25,7 @@ pub(super) fn mount_id(place: &Path) -> Option<u64> {
 /// the inode number or the FUSE node id, so `numbers` has both.
 pub(super) fn still_writes(process: u32, mount: Option<u64>, numbers: [u64; 2]) -> bool {
     let (answer, answered) = mpsc::channel();
-    apart(move || {
+    spawn_on_pool(move || {
         let all = fs::read_dir(format!("/proc/{process}/fdinfo")).into_iter().flatten().flatten();
         let mut all = all.take(DESCRIPTORS).filter_map(|one| fs::read_to_string(one.path()).ok());
         let _ = answer.send(all.any(|info| writes(&info, mount, numbers)));

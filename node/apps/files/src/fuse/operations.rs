@@ -5,7 +5,7 @@ use super::waiting::Waiter;
 use super::{Mount, Open, attr};
 use crate::error::{FileError, Result};
 use crate::faults::{Fault, is_injected};
-use crate::folder::{Attributes, Place};
+use crate::folder::{Attributes, NameInDirectory};
 use crate::lock;
 use crate::relay::{Access, Amendment, Handle};
 use fuser::{Errno, FileAttr, FileHandle, INodeNo};
@@ -19,9 +19,9 @@ const REPEATED_WITHIN: Duration = Duration::from_secs(1);
 const LOCK_PAUSE: Duration = Duration::from_millis(20);
 
 /// A guard that releases a newly taken lock unless the reply that grants it is sent.
-pub(super) struct Taken(pub(super) Option<(Arc<FileLocks>, Range)>);
+pub(super) struct LockGuard(pub(super) Option<(Arc<FileLocks>, Range)>);
 
-impl Drop for Taken {
+impl Drop for LockGuard {
     fn drop(&mut self) {
         self.0.iter().for_each(|(file, range)| _ = file.unlock(range));
     }
@@ -34,7 +34,7 @@ impl Mount {
 
     /// Looks up a name. Returns its attributes, and the id of its current FUSE node if that has an outdated
     /// version open.
-    pub(super) fn find(&self, place: &Place) -> Result<(Attributes, Option<u64>)> {
+    pub(super) fn find(&self, place: &NameInDirectory) -> Result<(Attributes, Option<u64>)> {
         let found = match self.relay.lookup(place.directory, &place.name) {
             // After a failed lookup, no `open` follows that would catch up, so do it here.
             Err(FileError::NotFound) if self.relay.folder().store().is_strict() => {
@@ -53,8 +53,8 @@ impl Mount {
     }
 
     /// Counts a kernel lookup, and returns the attributes for the reply with the node id as the inode number.
-    pub(super) fn tell(&self, found: &Attributes, outdated: Option<u64>) -> FileAttr {
-        FileAttr { ino: INodeNo(lock(&self.nodes).told(found.number, outdated)), ..attr(found) }
+    pub(super) fn lookup_reply(&self, found: &Attributes, outdated: Option<u64>) -> FileAttr {
+        FileAttr { ino: INodeNo(lock(&self.nodes).count_lookup(found.number, outdated)), ..attr(found) }
     }
 
     pub(super) fn attributes(&self, node: INodeNo) -> Result<FileAttr> {
@@ -107,13 +107,13 @@ impl Mount {
     }
 
     /// Checks whether a request is the kernel's repetition of one that has just failed with `ESTALE`.
-    fn is_repeated(&self, process: u32, what: Option<&Place>) -> bool {
+    fn is_repeated(&self, process: u32, what: Option<&NameInDirectory>) -> bool {
         lock(&self.refused)
             .remove(&process)
             .is_some_and(|(at, place)| place.as_ref() == what && at.elapsed() < REPEATED_WITHIN)
     }
 
-    fn expect_repetition(&self, process: u32, what: Option<Place>) {
+    fn expect_repetition(&self, process: u32, what: Option<NameInDirectory>) {
         lock(&self.refused).insert(process, (Instant::now(), what));
     }
 
@@ -154,7 +154,13 @@ impl Mount {
         Ok(Open { handle, node, nodes: Arc::clone(&self.nodes), opener, is_settled, read_at })
     }
 
-    pub(super) fn rename(&self, from: &Place, to: &Place, may_replace: bool, process: u32) -> Result<()> {
+    pub(super) fn rename(
+        &self,
+        from: &NameInDirectory,
+        to: &NameInDirectory,
+        may_replace: bool,
+        process: u32,
+    ) -> Result<()> {
         // The repetition would replace the version that the first try has refused to replace.
         if self.is_repeated(process, Some(to)) {
             return Err(FileError::Stale);
@@ -189,7 +195,7 @@ impl Mount {
         range: Range,
         waits: bool,
         waiter: &Waiter,
-    ) -> Result<Taken, Errno> {
+    ) -> Result<LockGuard, Errno> {
         let file = self.locks.of(open.handle.number());
         // The kernel reports the end of a process's `flock` only after that process has ended, so there is a second try.
         for tries in 1.. {
@@ -207,7 +213,7 @@ impl Mount {
         // A program that has locked a file expects its latest version, through any of its descriptors.
         let is_own = |other: &&Arc<Open>| other.node == open.node && other.opener == open.opener;
         lock(&self.files).values().filter(is_own).for_each(|own| *lock(&own.read_at) = None);
-        Ok(Taken(Some((file, range))))
+        Ok(LockGuard(Some((file, range))))
     }
 }
 

@@ -1,10 +1,10 @@
 //! Helpers for decoding and replying that several FUSE requests share.
 
 use super::locks::Range;
-use super::operations::{Taken, keep_for};
+use super::operations::{LockGuard, keep_for};
 use super::{Mount, Requests, errno};
 use crate::error::{FileError, Result, name};
-use crate::folder::{Attributes, Place};
+use crate::folder::{Attributes, NameInDirectory};
 use fuser::{
     Errno, FileAttr, FileHandle, FileType, Generation, INodeNo, LockOwner, LockType, OpenFlags, ReplyAttr,
     ReplyData, ReplyEmpty, ReplyEntry, Request,
@@ -21,8 +21,8 @@ pub(super) fn stale(error: FileError) -> Errno {
 }
 
 /// Converts a request's parent node and name. A directory has only one node, so its id is the inode number.
-pub(super) fn place(parent: INodeNo, text: &OsStr) -> Result<Place> {
-    Ok(Place { directory: InodeNumber(parent.0), name: name(text.as_bytes())? })
+pub(super) fn place(parent: INodeNo, text: &OsStr) -> Result<NameInDirectory> {
+    Ok(NameInDirectory { directory: InodeNumber(parent.0), name: name(text.as_bytes())? })
 }
 
 pub(super) fn has(flags: OpenFlags, flag: OFlags) -> bool {
@@ -35,7 +35,7 @@ pub(super) fn ok(_: &Mount, reply: ReplyEmpty, (): ()) {
 
 pub(super) fn entry(mount: &Mount, reply: ReplyEntry, (found, outdated): (Attributes, Option<u64>)) {
     let keep = keep_for(found.kind);
-    reply.entry_with_ttls(&keep, &keep, &mount.tell(&found, outdated), Generation(0));
+    reply.entry_with_ttls(&keep, &keep, &mount.lookup_reply(&found, outdated), Generation(0));
 }
 
 pub(super) fn attributes(_: &Mount, reply: ReplyAttr, found: FileAttr) {
@@ -69,7 +69,7 @@ impl Requests {
         request: &Request,
         (parent, text): (INodeNo, &OsStr),
         reply: ReplyEntry,
-        make: impl FnOnce(&Mount, &Place) -> Result<Attributes> + Send + 'static,
+        make: impl FnOnce(&Mount, &NameInDirectory) -> Result<Attributes> + Send + 'static,
     ) {
         let place = place(parent, text);
         let work = move |mount: &Mount, _: &_| {
@@ -87,7 +87,7 @@ impl Requests {
         reply: ReplyEmpty,
     ) {
         let place = place(parent, text);
-        let remove = move |mount: &Mount, Place { directory, name }| {
+        let remove = move |mount: &Mount, NameInDirectory { directory, name }| {
             mount.relay.remove(directory, &name, is_directory)
         };
         self.0.later(
@@ -110,7 +110,7 @@ impl Requests {
     ) {
         let Ok(open) = self.0.file(handle) else { return reply.error(Errno::EBADF) };
         if kind != LockType::Unlock {
-            let answer = |_: &Mount, reply: ReplyEmpty, mut taken: Taken| {
+            let answer = |_: &Mount, reply: ReplyEmpty, mut taken: LockGuard| {
                 taken.0 = None;
                 reply.ok();
             };

@@ -4,9 +4,9 @@ use super::locks::Range;
 use super::replies::{attributes, data, entry, has, ok, place, range, stale};
 use super::{BLOCK_BYTES, Mount, Requests, errno, file_type, opener, plain_errno};
 use crate::error::{FileError, Result};
-use crate::folder::Marks;
+use crate::folder::ModeAndTime;
 use crate::relay::{Access, Amendment};
-use crate::threads::apart;
+use crate::threads::spawn_on_pool;
 use crate::{lock, now};
 use fuser::{
     Errno, FileHandle, FileType, Filesystem, FopenFlags, Generation, INodeNo, InitFlags, KernelConfig,
@@ -118,7 +118,7 @@ impl Filesystem for Requests {
         if kind != FileType::RegularFile {
             return reply.error(Errno::EPERM);
         }
-        let marks = Marks { mode: Some(mode.bits() & 0o777), modified_ms: None };
+        let marks = ModeAndTime { mode: Some(mode.bits() & 0o777), modified_ms: None };
         self.make(request, (parent, text), reply, move |mount, place| {
             mount.relay.attributes(mount.relay.create_committed(place, marks)?)
         });
@@ -223,7 +223,7 @@ impl Filesystem for Requests {
         };
         let answer = move |mount: &Mount, reply: ReplyCreate, writer: crate::Handle| {
             let open = writer.attributes().and_then(|made| {
-                let made = mount.tell(&made, None);
+                let made = mount.lookup_reply(&made, None);
                 Ok((made, mount.attach(made.ino, Arc::new(writer.reopen(false)?), true, process)?))
             });
             drop(writer);
@@ -365,7 +365,7 @@ impl Filesystem for Requests {
         let publishes = !open.is_settled.load(Ordering::Relaxed) && open.handle.is_dirty();
         if publishes || unlocked.is_some() {
             let relay = self.0.relay.clone();
-            apart(move || {
+            spawn_on_pool(move || {
                 let _ = publishes.then(|| open.handle.close());
                 let _ =
                     unlocked.map(|file| file.reduce_lease(&relay, &open.handle).map_err(FileError::logged));
@@ -387,11 +387,11 @@ impl Filesystem for Requests {
     ) {
         let mount = Arc::clone(&self.0);
         let wanted = range(owner, false, (first, last), kind, 0);
-        let rival = move || {
+        let conflicting_lock = move || {
             let open = mount.file(handle)?;
-            mount.locks.of(open.handle.number()).rival(&mount.relay, &open.handle, &wanted)
+            mount.locks.of(open.handle.number()).conflicting_lock(&mount.relay, &open.handle, &wanted)
         };
-        apart(move || match rival() {
+        spawn_on_pool(move || match conflicting_lock() {
             Ok(Some(Range { first, last, is_exclusive, process, .. })) => {
                 reply.locked(
                     first,
@@ -476,7 +476,7 @@ impl Filesystem for Requests {
             end += 1;
         }
         let listed = children.get((offset as usize).saturating_sub(2)..end.saturating_sub(2));
-        self.0.relay.folder().foresee(listed.unwrap_or_default());
+        self.0.relay.folder().prefetch(listed.unwrap_or_default());
         reply.ok();
     }
 

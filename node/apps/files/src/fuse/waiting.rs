@@ -5,7 +5,7 @@
 
 use super::Mount;
 use crate::lock;
-use crate::threads::apart;
+use crate::threads::spawn_on_pool;
 use fuser::{
     Errno, ReplyAttr, ReplyCreate, ReplyEmpty, ReplyEntry, ReplyOpen, ReplyWrite, Request, RequestId,
 };
@@ -21,13 +21,13 @@ const GIVE_WAY_AFTER: Duration = Duration::from_secs(4);
 const ENDING_SIGNALS: u64 = 1 | 1 << 1 | 1 << 2 | 1 << 8 | 1 << 14;
 
 /// A reply that can carry an error.
-pub(super) trait Refuse: Send + 'static {
+pub(super) trait ErrorReply: Send + 'static {
     fn refuse(self, errno: Errno);
 }
 
 macro_rules! refuse {
     ($($reply:ty),*) => {
-        $(impl Refuse for $reply {
+        $(impl ErrorReply for $reply {
             fn refuse(self, errno: Errno) {
                 self.error(errno);
             }
@@ -103,7 +103,7 @@ impl Waiting {
 impl Mount {
     /// Runs `work` on another thread, and passes its result to `answer` unless the request was answered early
     /// with an error.
-    pub(super) fn later<R: Refuse, T>(
+    pub(super) fn later<R: ErrorReply, T>(
         self: &Arc<Self>,
         request: &Request,
         locked: &[u64],
@@ -126,7 +126,7 @@ impl Mount {
             }),
         });
         lock(&self.waiting.0).insert(id, Arc::clone(&waiter));
-        apart(move || {
+        spawn_on_pool(move || {
             let outcome = work(&mount, &waiter);
             lock(&mount.waiting.0).remove(&id);
             let reply = lock(&reply).take();

@@ -188,12 +188,12 @@ impl Files {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::folder::{Marks, Place};
+    use crate::folder::{ModeAndTime, NameInDirectory};
     use crate::tests::{empty, name, put, relay};
 
     fn create(files: &Files, text: &str) -> u64 {
-        let place = Place::new(InodeNumber::ROOT, &name(text));
-        files.id(files.relay.create_committed(&place, Marks::default()).unwrap(), Kind::File).unwrap()
+        let place = NameInDirectory::new(InodeNumber::ROOT, &name(text));
+        files.id(files.relay.create_committed(&place, ModeAndTime::default()).unwrap(), Kind::File).unwrap()
     }
 
     #[test]

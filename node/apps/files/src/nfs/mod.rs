@@ -13,7 +13,7 @@ mod gate;
 mod tests;
 
 use crate::error::{FileError, Result, name};
-use crate::folder::{Attributes, Marks, Place};
+use crate::folder::{Attributes, ModeAndTime, NameInDirectory};
 use crate::relay::{Amendment, Relay};
 use access::{Access, SecretHandle};
 use convert::{amendment, cookie, fattr, status};
@@ -133,7 +133,7 @@ impl Server {
         &self,
         id: &SecretHandle,
         text: &filename3<'_>,
-        work: impl FnOnce(&Self, &Place) -> Result<T> + Send + 'static,
+        work: impl FnOnce(&Self, &NameInDirectory) -> Result<T> + Send + 'static,
     ) -> Answer<T> {
         let place = place(self.access.id(id)?, text);
         self.run(move |server| work(server, &place?)).await
@@ -144,13 +144,13 @@ impl Server {
         Ok((self.access.handle(id), fattr(self.files.attributes(id)?)))
     }
 
-    fn lookup(&self, place: &Place) -> Result<u64> {
+    fn lookup(&self, place: &NameInDirectory) -> Result<u64> {
         let Attributes { number, kind, .. } = self.relay.lookup(place.directory, &place.name)?;
         self.files.id(number, kind)
     }
 
-    fn create(&self, place: &Place, set: Amendment) -> Result<(SecretHandle, fattr3)> {
-        let marks = Marks { mode: set.mode.map(|mode| mode & 0o777), modified_ms: set.modified_ms };
+    fn create(&self, place: &NameInDirectory, set: Amendment) -> Result<(SecretHandle, fattr3)> {
+        let marks = ModeAndTime { mode: set.mode.map(|mode| mode & 0o777), modified_ms: set.modified_ms };
         let id = self.files.id(self.creator.make_file(place, marks)?, Kind::File)?;
         let attributes = match set.size {
             None | Some(0) => self.files.attributes(id)?,
@@ -160,11 +160,11 @@ impl Server {
     }
 }
 
-fn place(directory: u64, text: &filename3<'_>) -> Result<Place> {
+fn place(directory: u64, text: &filename3<'_>) -> Result<NameInDirectory> {
     if files::is_file(directory) {
         return Err(FileError::NotADirectory);
     }
-    Ok(Place { directory: InodeNumber(directory), name: name(text.as_ref())? })
+    Ok(NameInDirectory { directory: InodeNumber(directory), name: name(text.as_ref())? })
 }
 
 struct Listing(Server, InodeNumber, std::vec::IntoIter<Child>);
@@ -173,7 +173,7 @@ impl ReadDirPlusIterator<SecretHandle> for Listing {
     async fn next(&mut self) -> NextResult<DirEntryPlus<SecretHandle>> {
         let Some(child) = self.2.next() else { return NextResult::Eof };
         let Child { inode, kind, .. } = child.clone();
-        let place = Place::new(self.1, &child.name);
+        let place = NameInDirectory::new(self.1, &child.name);
         let find = move |server: &Server| {
             server.relay.found(inode, &place);
             server.found(inode, kind)
@@ -239,7 +239,7 @@ impl NfsReadFileSystem for Server {
             let mut children = server.relay.list(InodeNumber(id))?;
             children.retain(|child| cookie(child) > after);
             children.sort_by_cached_key(cookie);
-            server.relay.folder().foresee(&children[..children.len().min(256)]);
+            server.relay.folder().prefetch(&children[..children.len().min(256)]);
             Ok(children)
         };
         Ok(Listing(self.clone(), InodeNumber(self.access.id(id)?), self.on(id, list).await?.into_iter()))
@@ -274,7 +274,7 @@ impl NfsFileSystem for Server {
         text: &filename3<'_>,
         set: sattr3,
     ) -> Answer<(SecretHandle, fattr3)> {
-        let create = move |server: &Self, place: &Place| match server.lookup(place) {
+        let create = move |server: &Self, place: &NameInDirectory| match server.lookup(place) {
             Ok(id) if files::is_file(id) => {
                 let size = Amendment { size: amendment(&set).size, ..Amendment::default() };
                 Ok((server.access.handle(id), fattr(server.files.amend(id, size)?)))
@@ -291,14 +291,14 @@ impl NfsFileSystem for Server {
         text: &filename3<'_>,
         _: createverf3,
     ) -> Answer<SecretHandle> {
-        let create = |server: &Self, place: &Place| {
-            server.files.id(server.relay.create_committed(place, Marks::default())?, Kind::File)
+        let create = |server: &Self, place: &NameInDirectory| {
+            server.files.id(server.relay.create_committed(place, ModeAndTime::default())?, Kind::File)
         };
         Ok(self.access.handle(self.at(id, text, create).await?))
     }
 
     async fn mkdir(&self, id: &SecretHandle, text: &filename3<'_>) -> Answer<(SecretHandle, fattr3)> {
-        let make = |server: &Self, place: &Place| {
+        let make = |server: &Self, place: &NameInDirectory| {
             server.found(
                 server.creator.make_directory(place.directory, &place.name, 0o755)?.number,
                 Kind::Directory,
@@ -308,7 +308,7 @@ impl NfsFileSystem for Server {
     }
 
     async fn remove(&self, id: &SecretHandle, text: &filename3<'_>) -> Answer<()> {
-        let remove = |server: &Self, Place { directory, name }: &Place| {
+        let remove = |server: &Self, NameInDirectory { directory, name }: &NameInDirectory| {
             let is_directory = server.relay.lookup(*directory, name)?.kind == Kind::Directory;
             server.relay.remove(*directory, name, is_directory).inspect(|()| server.files.drop_removed())
         };
@@ -323,7 +323,7 @@ impl NfsFileSystem for Server {
         new: &filename3<'a>,
     ) -> Answer<()> {
         let to = place(self.access.id(to)?, new);
-        let rename = move |server: &Self, from: &Place| {
+        let rename = move |server: &Self, from: &NameInDirectory| {
             to.and_then(|to| {
                 server.relay.rename((from.directory, &from.name), (to.directory, &to.name), true)
             })
@@ -341,7 +341,7 @@ impl NfsFileSystem for Server {
         _: &sattr3,
     ) -> Answer<(SecretHandle, fattr3)> {
         let target = target.as_ref().to_vec();
-        let make = move |server: &Self, place: &Place| {
+        let make = move |server: &Self, place: &NameInDirectory| {
             server.found(server.relay.make_link(place.directory, &place.name, &target)?.number, Kind::Link)
         };
         self.at(id, text, make).await

@@ -1,8 +1,8 @@
 //! The table of open files. Nothing here waits for a node.
 
-use super::room::Room;
+use super::write_buffer::Reservation;
 use crate::error::{FileError, Result};
-use crate::folder::{Attributes, Content, Folder, Place, Target, Transfer, within};
+use crate::folder::{Attributes, Content, Folder, NameInDirectory, Target, Transfer, within};
 use crate::now;
 use quorate_rpc_types::folder::{CHUNK_BYTES, InodeNumber};
 use std::collections::{BTreeMap, HashMap};
@@ -90,11 +90,11 @@ pub(super) struct Draft {
     pub(super) is_temporary: bool,
     /// The inode and offset of each write that timed out and may still commit. Edits fail until that is settled.
     pub(super) unsettled: Vec<(InodeNumber, u64)>,
-    pub(super) room: Room,
+    pub(super) room: Reservation,
 }
 
 impl File {
-    pub(super) fn new(target: Target, attributes: Attributes, room: Room) -> Self {
+    pub(super) fn new(target: Target, attributes: Attributes, room: Reservation) -> Self {
         let number = target.number;
         let is_new = target.old.is_none();
         let draft = Draft {
@@ -191,7 +191,7 @@ struct Opened {
 pub(super) struct Files {
     open: HashMap<InodeNumber, Vec<Opened>>,
     /// The names of new files that the chain does not have yet.
-    unpublished: BTreeMap<(InodeNumber, String), (Place, InodeNumber)>,
+    unpublished: BTreeMap<(InodeNumber, String), (NameInDirectory, InodeNumber)>,
 }
 
 impl Files {
@@ -217,16 +217,19 @@ impl Files {
         versions.find(|one| Arc::ptr_eq(&one.file, file)).map_or(0, |one| one.writers)
     }
 
-    pub(super) fn named(&self, place: &Place) -> Option<InodeNumber> {
+    pub(super) fn named(&self, place: &NameInDirectory) -> Option<InodeNumber> {
         self.unpublished.get(&place.key()).map(|(_, number)| *number)
     }
 
-    pub(super) fn children(&self, directory: InodeNumber) -> impl Iterator<Item = &(Place, InodeNumber)> {
+    pub(super) fn children(
+        &self,
+        directory: InodeNumber,
+    ) -> impl Iterator<Item = &(NameInDirectory, InodeNumber)> {
         let from = self.unpublished.range((directory, String::new())..);
         from.take_while(move |((of, _), _)| *of == directory).map(|(_, child)| child)
     }
 
-    pub(super) fn add_name(&mut self, place: &Place, number: InodeNumber) -> Result<()> {
+    pub(super) fn add_name(&mut self, place: &NameInDirectory, number: InodeNumber) -> Result<()> {
         self.named(place).map_or(Ok(()), |_| Err(FileError::Exists))?;
         self.unpublished.insert(place.key(), (place.clone(), number));
         Ok(())

@@ -8,24 +8,24 @@
 //! | `names.rs` | creating, removing and moving names |
 //! | `open.rs`, `publish.rs` | [`Handle`]: reading and editing; publishing, appends and conflict copies |
 //! | `upload.rs` | [`Upload`]: a whole file that stays invisible until it is complete |
-//! | `behind.rs` | write-behind |
-//! | `files.rs`, `room.rs` | the open files, and the bound on their memory |
-//! | `known.rs` | the names and versions that users have seen |
+//! | `write_behind.rs` | write-behind |
+//! | `files.rs`, `write_buffer.rs` | the open files, and the bound on their memory |
+//! | `seen_names.rs` | the names and versions that users have seen |
 
-mod behind;
 mod files;
-mod known;
 mod names;
 mod open;
 mod publish;
-mod room;
+mod seen_names;
 mod upload;
+mod write_behind;
+mod write_buffer;
 
 pub use open::{Access, Handle};
 pub use upload::Upload;
 
 use crate::error::{FileError, Result};
-use crate::folder::{ATTEMPTS_MAX, Attributes, Conditions, Folder, Place};
+use crate::folder::{ATTEMPTS_MAX, Attributes, Conditions, Folder, NameInDirectory};
 use crate::lock;
 use quorate_rpc_types::folder::{Child, InodeNumber, Kind, Name};
 use quorate_types::TimestampMs;
@@ -59,12 +59,12 @@ pub struct Relay {
 #[derive(Debug, Default)]
 struct Shared {
     files: Mutex<files::Files>,
-    known: Mutex<known::Known>,
-    failures: behind::Failures,
-    room: room::Room,
+    known: Mutex<seen_names::SeenNames>,
+    failures: write_behind::Failures,
+    room: write_buffer::Reservation,
 }
 
-#[allow(clippy::missing_errors_doc, reason = "said once, above")]
+#[allow(clippy::missing_errors_doc, reason = "documented once, above")]
 impl Relay {
     /// Creates a file relay, which gives programs access to a shared folder, with no open files.
     #[must_use]
@@ -116,7 +116,7 @@ impl Relay {
 
     /// Returns the attributes of the file or directory with this name in `directory`.
     pub fn lookup(&self, directory: InodeNumber, name: &Name) -> Result<Attributes> {
-        let place = Place::new(directory, name);
+        let place = NameInDirectory::new(directory, name);
         let own = lock(&self.shared.files).named(&place);
         if let Some(handle) = own.and_then(|number| self.drafted(number)) {
             return handle.attributes();
@@ -128,7 +128,7 @@ impl Relay {
 
     /// Returns the inode number of a name in `directory`, or `None` if the name does not exist.
     pub fn number(&self, directory: InodeNumber, name: &Name) -> Result<Option<InodeNumber>> {
-        let place = Place::new(directory, name);
+        let place = NameInDirectory::new(directory, name);
         let own = lock(&self.shared.files).named(&place);
         let number =
             if own.is_some() { own } else { self.folder.child(directory, name)?.map(|child| child.inode) };
@@ -137,7 +137,11 @@ impl Relay {
 
     /// Runs `work` on the inode of a name. If another member replaces that inode by a rename in the meantime,
     /// `work` runs again on the new one, because the name was never missing.
-    pub(crate) fn with_inode<T>(&self, place: &Place, work: impl Fn(InodeNumber) -> Result<T>) -> Result<T> {
+    pub(crate) fn with_inode<T>(
+        &self,
+        place: &NameInDirectory,
+        work: impl Fn(InodeNumber) -> Result<T>,
+    ) -> Result<T> {
         let mut failed = None;
         for _ in 0..ATTEMPTS_MAX {
             let number = self.number(place.directory, &place.name)?.filter(|number| Some(*number) != failed);
@@ -158,7 +162,7 @@ impl Relay {
     /// Lists a directory's entries sorted by name, including this machine's new files that are not committed
     /// yet.
     pub fn list(&self, directory: InodeNumber) -> Result<Vec<Child>> {
-        let child = |(place, inode): &(Place, InodeNumber)| Child {
+        let child = |(place, inode): &(NameInDirectory, InodeNumber)| Child {
             name: place.name.clone(),
             inode: *inode,
             kind: Kind::File,
@@ -209,17 +213,17 @@ impl Relay {
     }
 
     /// Notes the name by which a user has found an inode.
-    pub(crate) fn found(&self, number: InodeNumber, place: &Place) {
+    pub(crate) fn found(&self, number: InodeNumber, place: &NameInDirectory) {
         lock(&self.shared.known).places.insert(number, place.clone());
     }
 
-    fn place(&self, number: InodeNumber) -> Option<Place> {
+    fn place(&self, number: InodeNumber) -> Option<NameInDirectory> {
         lock(&self.shared.known).places.get(&number).cloned()
     }
 
     /// Returns the path by which users have reached a name. It begins with an ellipsis if its top is no longer known.
-    pub(crate) fn path(&self, place: &Place) -> String {
-        let above = lock(&self.shared.known).way_to(place.directory);
+    pub(crate) fn path(&self, place: &NameInDirectory) -> String {
+        let above = lock(&self.shared.known).path_to(place.directory);
         let top = above.last().map_or(place, |(_, top)| top).directory;
         let names =
             above.iter().rev().map(|(_, place)| place).chain([place]).map(|place| place.name.as_str());
@@ -232,7 +236,7 @@ impl Relay {
     /// refers to the same inode. With `asks_node`, it bypasses the cache.
     #[cfg(target_os = "linux")]
     pub(crate) fn check_path(&self, number: InodeNumber, asks_node: bool) -> Result<()> {
-        let way = lock(&self.shared.known).way_to(number);
+        let way = lock(&self.shared.known).path_to(number);
         if asks_node {
             self.folder.refresh(&way.iter().map(|(_, place)| place.clone()).collect::<Vec<_>>())?;
         }

@@ -5,26 +5,31 @@ use super::{Handle, Relay};
 use crate::error::{FileError, Result};
 use crate::faults::{Fault, is_injected};
 use crate::folder::{
-    Attributes, Conditions, Content, Durability, Identity, Marks, Move, Place, Target, conflict_name,
+    Attributes, Conditions, Content, Durability, Identity, ModeAndTime, Move, NameInDirectory, Target,
+    conflict_name,
 };
 use crate::lock;
 use quorate_rpc_types::folder::{InodeNumber, Kind, Name};
 use std::sync::Arc;
 
-#[allow(clippy::missing_errors_doc, reason = "said once, at the type")]
+#[allow(clippy::missing_errors_doc, reason = "documented once, at the type")]
 impl Relay {
-    pub(super) fn check_free(&self, place: &Place) -> Result<()> {
+    pub(super) fn check_free(&self, place: &NameInDirectory) -> Result<()> {
         self.number(place.directory, &place.name)?.map_or(Ok(()), |_| Err(FileError::Exists))
     }
 
     /// Creates a directory. Returns once it is committed, unless the file relay uses write-behind.
     pub fn make_directory(&self, parent: InodeNumber, name: &Name, mode: u16) -> Result<Attributes> {
-        self.attributes(self.make_directory_if(&Place::new(parent, name), mode, &Conditions::default())?)
+        self.attributes(self.make_directory_if(
+            &NameInDirectory::new(parent, name),
+            mode,
+            &Conditions::default(),
+        )?)
     }
 
     pub(crate) fn make_directory_if(
         &self,
-        place: &Place,
+        place: &NameInDirectory,
         mode: u16,
         conditions: &Conditions,
     ) -> Result<InodeNumber> {
@@ -41,11 +46,11 @@ impl Relay {
 
     /// Makes a symbolic link. Returns once it is committed, unless the file relay uses write-behind.
     pub fn make_link(&self, directory: InodeNumber, name: &Name, target: &[u8]) -> Result<Attributes> {
-        let place = Place::new(directory, name);
+        let place = NameInDirectory::new(directory, name);
         self.check_free(&place)?;
         let link = Target {
             kind: Kind::Link,
-            marks: Marks { mode: Some(0o777), modified_ms: None },
+            marks: ModeAndTime { mode: Some(0o777), modified_ms: None },
             ..Target::new_file(&place)
         };
         let written = self.folder.write(
@@ -62,10 +67,15 @@ impl Relay {
     /// Removes a file, symbolic link or empty directory. Returns once that is committed, unless the file
     /// relay uses write-behind.
     pub fn remove(&self, directory: InodeNumber, name: &Name, is_directory: bool) -> Result<()> {
-        self.remove_if(&Place::new(directory, name), is_directory, &Conditions::default())
+        self.remove_if(&NameInDirectory::new(directory, name), is_directory, &Conditions::default())
     }
 
-    pub(crate) fn remove_if(&self, place: &Place, is_directory: bool, conditions: &Conditions) -> Result<()> {
+    pub(crate) fn remove_if(
+        &self,
+        place: &NameInDirectory,
+        is_directory: bool,
+        conditions: &Conditions,
+    ) -> Result<()> {
         let number = self.number(place.directory, &place.name)?.ok_or(FileError::NotFound)?;
         self.check_nothing_is_written_in(number)?;
         let handles = self.handles_of(&[number]);
@@ -95,7 +105,12 @@ impl Relay {
     /// Turns a file that is about to be removed into a conflict copy if it was moved aside with a version
     /// that nobody here has read. Returns whether it did. Office programs save by moving the old file aside,
     /// moving the new one to its name, and removing the old one.
-    fn keep_moved_aside(&self, place: &Place, moved: InodeNumber, conditions: &Conditions) -> Result<bool> {
+    fn keep_moved_aside(
+        &self,
+        place: &NameInDirectory,
+        moved: InodeNumber,
+        conditions: &Conditions,
+    ) -> Result<bool> {
         let Some(former) = lock(&self.shared.known).moved_unseen.get(&moved).cloned() else {
             return Ok(false);
         };
@@ -104,7 +119,10 @@ impl Relay {
         if !is_unseen || self.folder.identity(&former)?.is_none_or(|(successor, _)| successor == moved) {
             return Ok(false);
         }
-        let to = Place { directory: former.directory, name: conflict_name(&former.name, "conflict copy") };
+        let to = NameInDirectory {
+            directory: former.directory,
+            name: conflict_name(&former.name, "conflict copy"),
+        };
         let from = place.clone();
         let copy = self.path(&to);
         let conditions = conditions.clone();
@@ -116,12 +134,12 @@ impl Relay {
     }
 
     /// Removes a name with everything below it.
-    pub(crate) fn remove_tree(&self, place: &Place) -> Result<()> {
+    pub(crate) fn remove_tree(&self, place: &NameInDirectory) -> Result<()> {
         let mut found = vec![(place.clone(), self.lookup(place.directory, &place.name)?)];
         let mut next = 0;
         while let Some((_, Attributes { number, kind, .. })) = found.get(next).cloned() {
             for child in if kind == Kind::Directory { self.list(number)? } else { Vec::new() } {
-                found.push((Place::new(number, &child.name), self.attributes(child.inode)?));
+                found.push((NameInDirectory::new(number, &child.name), self.attributes(child.inode)?));
             }
             next += 1;
         }
@@ -141,8 +159,8 @@ impl Relay {
         to: (InodeNumber, &Name),
         may_replace: bool,
     ) -> Result<()> {
-        let from = Place::new(from.0, from.1);
-        let to = Place::new(to.0, to.1);
+        let from = NameInDirectory::new(from.0, from.1);
+        let to = NameInDirectory::new(to.0, to.1);
         self.with_inode(&from, |moved| {
             let from = from.clone();
             let to = to.clone();
@@ -167,7 +185,7 @@ impl Relay {
             outcome = self.move_name(request);
         }
         if outcome == Err(FileError::Conflict) && self.folder.attributes(moved)?.kind == Kind::File {
-            let marks = Marks { mode: Some(self.folder.attributes(moved)?.mode), modified_ms: None };
+            let marks = ModeAndTime { mode: Some(self.folder.attributes(moved)?.mode), modified_ms: None };
             self.keep_copy(Some(&to), &Content::of(self.folder.version(moved)?), marks)?;
         }
         outcome
@@ -220,7 +238,7 @@ impl Relay {
 
     /// Returns the file version that a move would replace, if any. Fails with a conflict if that is newer
     /// than the one that this file relay has read, unless it has the same bytes as the moved file.
-    fn replaced_by(&self, moved: InodeNumber, to: &Place) -> Result<Option<Identity>> {
+    fn replaced_by(&self, moved: InodeNumber, to: &NameInDirectory) -> Result<Option<Identity>> {
         if self.folder.identity(to)?.is_none() {
             return Ok(None);
         }
@@ -246,7 +264,7 @@ impl Relay {
             return Durability::Committed;
         }
         self.behind(Some(request.to.clone()), move |relay| {
-            let to = Place {
+            let to = NameInDirectory {
                 directory: request.from.directory,
                 name: conflict_name(&request.to.name, "conflict copy"),
             };

@@ -3,7 +3,7 @@
 use super::Relay;
 use super::files::{Draft, File, Files};
 use crate::error::{FileError, Result};
-use crate::folder::{Attributes, Content, Durability, Marks, Place, Target};
+use crate::folder::{Attributes, Content, Durability, ModeAndTime, NameInDirectory, Target};
 use crate::relay::Amendment;
 use crate::{lock, now};
 use quorate_rpc_types::folder::{FILE_BYTES_MAX, InodeNumber, Key, Kind, Name};
@@ -43,7 +43,7 @@ pub(super) fn is_temporary(name: &Name) -> bool {
     })
 }
 
-#[allow(clippy::missing_errors_doc, reason = "said once, at the type")]
+#[allow(clippy::missing_errors_doc, reason = "documented once, at the type")]
 impl Relay {
     pub(super) fn handle(&self, files: &mut Files, file: &Arc<File>, writes: bool) -> Handle {
         files.opened(file, writes);
@@ -57,10 +57,10 @@ impl Relay {
         Some(self.handle(&mut files, &file, false))
     }
 
-    pub(super) fn new_file(&self, place: &Place, mode: u16) -> Result<Arc<File>> {
+    pub(super) fn new_file(&self, place: &NameInDirectory, mode: u16) -> Result<Arc<File>> {
         self.folder.may_write_files()?;
         let target =
-            Target { marks: Marks { mode: Some(mode), modified_ms: None }, ..Target::new_file(place) };
+            Target { marks: ModeAndTime { mode: Some(mode), modified_ms: None }, ..Target::new_file(place) };
         let number = target.number;
         let time = now();
         let attributes = Attributes {
@@ -93,7 +93,7 @@ impl Relay {
 
     /// Creates a file and opens it for writing. Other machines see it once it is synced.
     pub fn create(&self, directory: InodeNumber, name: &Name, mode: u16) -> Result<Handle> {
-        let place = Place::new(directory, name);
+        let place = NameInDirectory::new(directory, name);
         self.folder.may_write()?;
         self.check_free(&place)?;
         let file = self.new_file(&place, mode & 0o777)?;
@@ -106,7 +106,7 @@ impl Relay {
     /// Creates a file for `O_APPEND`. If another machine creates the same name first, the appends go to the
     /// end of that machine's file.
     #[cfg(target_os = "linux")]
-    pub(crate) fn create_for_appends(&self, place: &Place, mode: u16) -> Result<Handle> {
+    pub(crate) fn create_for_appends(&self, place: &NameInDirectory, mode: u16) -> Result<Handle> {
         let handle = self.create(place.directory, &place.name, mode)?;
         let turn = lock(&handle.file.turn);
         let mut draft = handle.file.draft_mut();
@@ -119,7 +119,7 @@ impl Relay {
     /// exception is a temporary file in the style of `rsync` (`.NAME.XXXXXX` with mode 600), whose name is
     /// not reserved on the chain.
     #[cfg(target_os = "linux")]
-    pub(crate) fn create_exclusive(&self, place: &Place, mode: u16) -> Result<Handle> {
+    pub(crate) fn create_exclusive(&self, place: &NameInDirectory, mode: u16) -> Result<Handle> {
         // A private file with a random name is no lock, so it can be committed together with its contents and its rename.
         if is_temporary(&place.name) && mode & 0o777 == 0o600 {
             let handle = self.create(place.directory, &place.name, mode)?;
@@ -128,19 +128,24 @@ impl Relay {
             drop(turn);
             return Ok(handle);
         }
-        let number = self.create_committed(place, Marks { mode: Some(mode & 0o777), modified_ms: None })?;
+        let number =
+            self.create_committed(place, ModeAndTime { mode: Some(mode & 0o777), modified_ms: None })?;
         self.open_cached(number)?.reopen(true)
     }
 
     /// Creates an empty file and returns once it is committed. Later reads see all that was committed before it.
-    pub(crate) fn create_committed(&self, place: &Place, marks: Marks) -> Result<InodeNumber> {
+    pub(crate) fn create_committed(
+        &self,
+        place: &NameInDirectory,
+        marks: ModeAndTime,
+    ) -> Result<InodeNumber> {
         let number = self.create_empty(place, marks, &Durability::Committed)?;
         self.folder.store().await_earlier_changes();
         Ok(number)
     }
 
     /// Creates an empty file. Returns once it is committed, unless the file relay uses write-behind.
-    pub(crate) fn make_file(&self, place: &Place, marks: Marks) -> Result<InodeNumber> {
+    pub(crate) fn make_file(&self, place: &NameInDirectory, marks: ModeAndTime) -> Result<InodeNumber> {
         if self.is_write_behind {
             self.create_empty(place, marks, &self.durability(Some(place.clone())))
         } else {
@@ -148,7 +153,12 @@ impl Relay {
         }
     }
 
-    fn create_empty(&self, place: &Place, marks: Marks, durability: &Durability) -> Result<InodeNumber> {
+    fn create_empty(
+        &self,
+        place: &NameInDirectory,
+        marks: ModeAndTime,
+        durability: &Durability,
+    ) -> Result<InodeNumber> {
         self.folder.may_write()?;
         self.check_free(place)?;
         let target = Target { marks, ..Target::new_file(place) };
@@ -202,7 +212,7 @@ impl Relay {
     }
 }
 
-#[allow(clippy::missing_errors_doc, reason = "said once, at `Relay`")]
+#[allow(clippy::missing_errors_doc, reason = "documented once, at `Relay`")]
 impl Handle {
     /// Returns the file's inode number.
     #[must_use]

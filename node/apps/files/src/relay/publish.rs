@@ -6,7 +6,7 @@ use super::{Handle, Relay};
 use crate::error::{FileError, Result};
 use crate::faults::{Fault, is_injected};
 use crate::folder::{
-    ATTEMPTS_MAX, Content, Durability, Marks, Place, Target, Transfer, Version, conflict_name,
+    ATTEMPTS_MAX, Content, Durability, ModeAndTime, NameInDirectory, Target, Transfer, Version, conflict_name,
 };
 use crate::lock;
 use quorate_rpc_types::folder::{InodeNumber, Kind, Name};
@@ -34,10 +34,10 @@ impl Relay {
     /// writer's change.
     pub(super) fn keep_copy(
         &self,
-        place: Option<&Place>,
+        place: Option<&NameInDirectory>,
         content: &Content,
-        marks: Marks,
-    ) -> Result<(Place, Version)> {
+        marks: ModeAndTime,
+    ) -> Result<(NameInDirectory, Version)> {
         let (copy, version) = self.store_copy(place, content, marks, "conflict copy")?;
         tracing::warn!(
             path = place.map(|place| self.path(place)),
@@ -50,12 +50,12 @@ impl Relay {
     /// Stores content next to the file that it was meant for, or in the root if that directory is gone.
     fn store_copy(
         &self,
-        place: Option<&Place>,
+        place: Option<&NameInDirectory>,
         content: &Content,
-        marks: Marks,
+        marks: ModeAndTime,
         label: &str,
-    ) -> Result<(Place, Version)> {
-        let unnamed = Name::new("file").map(|name| Place { directory: InodeNumber::ROOT, name });
+    ) -> Result<(NameInDirectory, Version)> {
+        let unnamed = Name::new("file").map(|name| NameInDirectory { directory: InodeNumber::ROOT, name });
         let place = place.or(unnamed.as_ref()).ok_or(FileError::BadName)?;
         let mut whole = content.clone();
         let mut label = label.to_owned();
@@ -66,7 +66,7 @@ impl Relay {
         }
         whole.drop_base();
         let store = |directory| {
-            let copy = Place { directory, name: conflict_name(&place.name, &label) };
+            let copy = NameInDirectory { directory, name: conflict_name(&place.name, &label) };
             let target = Target { marks, ..Target::new_file(&copy) };
             Ok((copy, self.folder.write(&target, &whole, None, &Durability::Committed)?))
         };
@@ -80,7 +80,7 @@ impl Relay {
     }
 }
 
-#[allow(clippy::missing_errors_doc, reason = "said once, at `Relay`")]
+#[allow(clippy::missing_errors_doc, reason = "documented once, at `Relay`")]
 impl Handle {
     /// Returns once all that was written to the file is committed. With write-behind, that includes all earlier changes.
     pub fn sync(&self) -> Result<()> {
@@ -160,7 +160,7 @@ impl Handle {
         }
         let has_bytes = self.file.is_dirty.get() && !draft.is_removed && draft.len() > 0;
         if has_bytes && !self.file.is_copied.get() {
-            let marks = Marks { mode: Some(draft.attributes.mode), modified_ms: None };
+            let marks = ModeAndTime { mode: Some(draft.attributes.mode), modified_ms: None };
             let (copy, _) = self.relay.store_copy(
                 draft.target.place.as_ref(),
                 &draft.content,
@@ -178,7 +178,7 @@ impl Handle {
 
     fn keep_trying(&self) {
         let own = self.relay.handle(&mut lock(&self.relay.shared.files), &self.file, true);
-        crate::threads::apart(move || {
+        crate::threads::spawn_on_pool(move || {
             for pause in retry_pauses() {
                 std::thread::sleep(pause);
                 if !own.publish(false).is_err_and(|error| error.is_transient()) {
@@ -215,7 +215,7 @@ impl Handle {
         }
         tried.push((target.number, 0));
         let (place, version) = match relay.folder.write(&target, &draft.content, streamed, &durability) {
-            Err(FileError::Conflict) => match self.landed(&draft)? {
+            Err(FileError::Conflict) => match self.committed_version(&draft)? {
                 Some(version) => (target.place, version),
                 None if draft.custody == Custody::Writer => return Err(FileError::Conflict),
                 // Two members have both created or truncated a lock file, so neither has any bytes to keep.
@@ -224,7 +224,7 @@ impl Handle {
                     return Ok(());
                 }
                 None => {
-                    let marks = Marks { mode: Some(draft.attributes.mode), ..target.marks };
+                    let marks = ModeAndTime { mode: Some(draft.attributes.mode), ..target.marks };
                     let (copy, version) = relay.keep_copy(target.place.as_ref(), &draft.content, marks)?;
                     (Some(copy), version)
                 }
@@ -235,7 +235,7 @@ impl Handle {
         self.published(place, version)
     }
 
-    fn is_empty_at(&self, place: Option<&Place>) -> bool {
+    fn is_empty_at(&self, place: Option<&NameInDirectory>) -> bool {
         let found = place.and_then(|place| self.relay.folder.lookup(place.directory, &place.name).ok());
         found.is_some_and(|found| found.kind == Kind::File && found.size == 0)
     }
@@ -249,7 +249,7 @@ impl Handle {
             return Ok(());
         };
         if draft.custody != Custody::Writer && !is_injected(Fault::Conflicts) {
-            let marks = Marks { mode: Some(draft.attributes.mode), modified_ms: None };
+            let marks = ModeAndTime { mode: Some(draft.attributes.mode), modified_ms: None };
             match self.relay.keep_copy(Some(place), &Content::of(old.clone()), marks) {
                 // That version has been replaced too, so the overwrite will become a conflict copy.
                 Ok(_) | Err(FileError::Conflict) => {}
@@ -264,7 +264,7 @@ impl Handle {
 
     /// Returns the stored version if it equals these buffered contents, because a transaction that timed out
     /// was committed after all.
-    fn landed(&self, draft: &Draft) -> Result<Option<Version>> {
+    fn committed_version(&self, draft: &Draft) -> Result<Option<Version>> {
         let folder = &self.relay.folder;
         let version = match (!draft.unsettled.is_empty()).then(|| folder.version(draft.target.number)) {
             None | Some(Err(FileError::NotFound)) => return Ok(None),
@@ -277,7 +277,7 @@ impl Handle {
 
     /// Makes a committed version the base of the file's further edits. Fails with a conflict if that is a
     /// conflict copy.
-    fn published(&self, place: Option<Place>, version: Version) -> Result<()> {
+    fn published(&self, place: Option<NameInDirectory>, version: Version) -> Result<()> {
         let stored = self.relay.folder.attributes(version.number).ok();
         let mut draft = self.file.draft_mut();
         draft.is_diverted |= version.number != draft.target.number;
@@ -313,7 +313,7 @@ impl Handle {
             Appended::Elsewhere(outcome) => {
                 let mut draft = self.file.draft_mut();
                 let merged = draft.appended.len();
-                (draft.merged, draft.target.marks) = (merged, Marks::default());
+                (draft.merged, draft.target.marks) = (merged, ModeAndTime::default());
                 draft.room.resize(merged as u64)?;
                 self.cleaned(true);
                 outcome
@@ -369,7 +369,7 @@ impl Handle {
         self.relay.keep_copy(
             place,
             &if is_whole { whole } else { Content::from_bytes(bytes) },
-            Marks::default(),
+            ModeAndTime::default(),
         )?;
         Ok(Appended::Elsewhere(Err(FileError::Conflict)))
     }
@@ -399,11 +399,11 @@ impl Handle {
             Some((_, Some(_))) => return Ok(None),
             Some((_, None)) if own.old.is_none() && draft.merged == 0 => return Ok(Some(own.clone())),
             Some((place, None)) => {
-                let marks = Marks { mode: Some(draft.attributes.mode), ..own.marks };
+                let marks = ModeAndTime { mode: Some(draft.attributes.mode), ..own.marks };
                 return Ok(Some(Target { marks, ..Target::new_file(place) }));
             }
         };
-        let marks = if number == own.number { own.marks } else { Marks::default() };
+        let marks = if number == own.number { own.marks } else { ModeAndTime::default() };
         Ok(Some(Target { marks, ..Target::replacing(folder.version(number)?, own.place.clone()) }))
     }
 }

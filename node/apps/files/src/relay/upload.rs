@@ -4,7 +4,7 @@
 use super::files::Custody;
 use super::{Handle, Relay};
 use crate::error::{FileError, Result};
-use crate::folder::{Attributes, Conditions, Content, Place};
+use crate::folder::{Attributes, Conditions, Content, NameInDirectory};
 use crate::lock;
 use quorate_rpc_types::folder::{InodeNumber, Kind, Name};
 use quorate_types::TimestampMs;
@@ -13,12 +13,12 @@ use quorate_types::TimestampMs;
 #[derive(Debug)]
 pub struct Upload(Handle);
 
-#[allow(clippy::missing_errors_doc, reason = "said once, at the type")]
+#[allow(clippy::missing_errors_doc, reason = "documented once, at the type")]
 impl Relay {
     /// Starts an upload that creates or replaces the file with this name. If `keeps` is set, it starts from
     /// the file's current contents.
     pub fn upload(&self, directory: InodeNumber, name: &Name, keeps: bool) -> Result<Upload> {
-        let place = Place::new(directory, name);
+        let place = NameInDirectory::new(directory, name);
         self.folder.may_write()?;
         let own = self.number(directory, name)?.and_then(|number| self.shared(number));
         own.map_or(Ok(()), |handle| handle.publish(false))?;
@@ -40,7 +40,7 @@ impl Relay {
     }
 }
 
-#[allow(clippy::missing_errors_doc, reason = "said once, at `Relay`")]
+#[allow(clippy::missing_errors_doc, reason = "documented once, at `Relay`")]
 impl Upload {
     /// Buffers a write, at the end if there is no offset. Large files are streamed to the chain as they are
     /// written, so this can wait for a node.

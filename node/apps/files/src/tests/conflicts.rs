@@ -6,7 +6,7 @@ use crate::folder::{Lease, Unlocked};
 fn two_members(bytes: &[u8]) -> (Arc<Plain>, Relay, Relay) {
     let store = empty();
     put(&relay(&store), ROOT, "f", bytes).unwrap();
-    let own = Way(
+    let own = HookedStore(
         Arc::clone(&store),
         Mutex::new((0, Box::new(|_| Ok(())))),
         vec![bytes.to_vec()],
@@ -160,7 +160,7 @@ fn a_lease_keeps_other_members_out_until_it_is_released_or_ends() {
     let remove = |tokens| {
         let unlocked = vec![Unlocked { path: "/d/f".to_owned(), is_deep: false, tokens }];
         other.remove_if(
-            &crate::folder::Place::new(ROOT, &name("f")),
+            &crate::folder::NameInDirectory::new(ROOT, &name("f")),
             false,
             &Conditions { unlocked, names: Vec::new() },
         )

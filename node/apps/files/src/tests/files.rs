@@ -58,7 +58,12 @@ fn larger_transactions_halve_an_upload_and_a_relay_with_the_old_limit_reads_it()
     let bytes = noise(1, 101 * CHUNK_BYTES);
     let [small, large] = [TRANSACTION_BYTES_BEFORE_V3, 60_000].map(|limit| {
         let store = empty();
-        let way = Arc::new(Way(Arc::clone(&store), Mutex::new((0, Box::new(|_| Ok(())))), Vec::new(), limit));
+        let way = Arc::new(HookedStore(
+            Arc::clone(&store),
+            Mutex::new((0, Box::new(|_| Ok(())))),
+            Vec::new(),
+            limit,
+        ));
         put(&Relay::new(Folder::new(way.clone(), None)), ROOT, "file", &bytes).unwrap();
         assert!(get(&relay(&store), ROOT, "file").unwrap() == bytes);
         assert_sound(&store);

@@ -35,15 +35,15 @@ type Hook = Box<dyn FnMut(usize) -> Result<()> + Send>;
 /// One file relay's access to the shared store. It asserts that each change fits into a transaction.
 ///
 /// The third field has the chunks that nodes still keep of an earlier state, and the last is the size limit of a transaction.
-struct Way(Arc<Plain>, Mutex<(usize, Hook)>, Vec<Vec<u8>>, usize);
+struct HookedStore(Arc<Plain>, Mutex<(usize, Hook)>, Vec<Vec<u8>>, usize);
 
-impl std::fmt::Debug for Way {
+impl std::fmt::Debug for HookedStore {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str("Way")
     }
 }
 
-impl Store for Way {
+impl Store for HookedStore {
     fn entries(&self, keys: &[Key]) -> Result<Vec<Option<Entry>>> {
         self.0.entries(keys)
     }
@@ -101,7 +101,7 @@ pub(crate) fn empty() -> Arc<Plain> {
 
 fn hooked(store: &Arc<Plain>, hook: impl FnMut(usize) -> Result<()> + Send + 'static) -> Relay {
     Relay::new(Folder::new(
-        Arc::new(Way(
+        Arc::new(HookedStore(
             Arc::clone(store),
             Mutex::new((0, Box::new(hook))),
             Vec::new(),

@@ -1,7 +1,7 @@
 //! Tests of the directory board. `request.json` is a request with two approvals.
 
 use crate::directory::COPIES_MAX;
-use crate::{BOARD_REQUESTS_MAX, BoardError, DirectoryBoard, FINISHED_LISTED_MAX, Shelf};
+use crate::{BOARD_REQUESTS_MAX, BoardError, BoardSection, DirectoryBoard, FINISHED_LISTED_MAX};
 use quorate_sdk::requests::PaymentRequest;
 use quorate_sdk::types::{AccountId, PublicKey};
 use std::fs;
@@ -37,11 +37,11 @@ fn posts_only_add_signatures_and_leave_one_file() {
     let (directory, board) = board();
     let (whole, halves) = copies();
     board.post(&halves[0], &no_node).unwrap();
-    let first = board.list(Shelf::Open).unwrap().remove(0);
+    let first = board.list(BoardSection::Open).unwrap().remove(0);
     board.post(&halves[1], &no_node).unwrap();
     board.post(&halves[0], &no_node).unwrap();
     assert_eq!(board.get(whole.id(), &|problem| panic!("{problem}")).unwrap(), whole);
-    assert_ne!(board.list(Shelf::Open).unwrap()[0].version, first.version);
+    assert_ne!(board.list(BoardSection::Open).unwrap()[0].version, first.version);
     assert_eq!(fs::read_dir(directory.path()).unwrap().count(), 1);
 }
 
@@ -56,7 +56,7 @@ fn a_full_board_accepts_approvals_and_gets_room_when_a_request_is_finished() {
     board.finish("0".repeat(64).parse().unwrap()).unwrap();
     board.post(&halves[0], &no_node).unwrap();
     board.post(&halves[1], &no_node).unwrap();
-    assert_eq!(board.list(Shelf::Open).unwrap().len(), BOARD_REQUESTS_MAX);
+    assert_eq!(board.list(BoardSection::Open).unwrap().len(), BOARD_REQUESTS_MAX);
     assert_eq!(board.get(whole.id(), &|_| ()).unwrap(), whole);
 }
 
@@ -69,8 +69,8 @@ fn a_finished_request_that_is_too_old_for_the_list_can_still_be_read() {
     for number in 0..FINISHED_LISTED_MAX {
         fs::write(directory.path().join(format!("finished/{number:064x}.a.json")), "").unwrap();
     }
-    assert!(board.list(Shelf::Open).unwrap().is_empty());
-    assert_eq!(board.list(Shelf::Finished).unwrap().len(), FINISHED_LISTED_MAX);
+    assert!(board.list(BoardSection::Open).unwrap().is_empty());
+    assert_eq!(board.list(BoardSection::Finished).unwrap().len(), FINISHED_LISTED_MAX);
     assert_eq!(board.get(whole.id(), &|_| ()).unwrap(), whole);
 }
 

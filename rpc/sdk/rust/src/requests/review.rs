@@ -177,7 +177,7 @@ impl Client {
             timestamp_ms: standing.timestamp_ms,
         };
         if review.state.is_open() {
-            review.warnings = self.obstacles(request, standing, &labels).await?;
+            review.warnings = self.approver_warnings(request, standing, &labels).await?;
         }
         self.explain_used_nonce(request, standing, &mut review).await;
         review.add_outcome();
@@ -196,7 +196,7 @@ impl Client {
     }
 
     /// Returns the warnings for the approvers of an open request.
-    async fn obstacles(
+    async fn approver_warnings(
         &self,
         request: &PaymentRequest,
         standing: &Standing,

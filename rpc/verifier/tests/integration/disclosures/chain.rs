@@ -362,7 +362,7 @@ impl Chain {
     /// Returns the response of the browser's verifier.
     pub(crate) fn verify(&self, file: &Value) -> Value {
         let genesis = self.genesis.to_json().unwrap();
-        crate::judge(file.to_string().as_bytes(), genesis.as_bytes())
+        crate::verify_file(file.to_string().as_bytes(), genesis.as_bytes())
     }
 }
 

@@ -6,10 +6,10 @@
 //! that any client saw before the request.
 
 use super::Chain;
-use super::nodes::{Nodes, PAUSE, log_lie};
+use super::nodes::{Nodes, PAUSE, log_invalid_response};
 use crate::error::{FileError, Result};
 use crate::lock;
-use crate::threads::apart;
+use crate::threads::spawn_on_pool;
 use quorate_rpc_client::VerifyingClient;
 use quorate_rpc_types::node::AttestSettled;
 use quorate_types::Digest;
@@ -43,7 +43,7 @@ impl Nodes {
             let client = node.client.clone();
             let attesting = Arc::clone(&node.attesting);
             if Arc::strong_count(&attesting) <= UNANSWERED {
-                apart(move || {
+                spawn_on_pool(move || {
                     if let Ok(signed) = client.ask(&AttestSettled { challenge }) {
                         let _ = answer.send((place, signed));
                     }
@@ -94,7 +94,7 @@ impl Chain {
             if is_known
                 || self
                     .read_mark(node, false)
-                    .inspect_err(|error| log_lie(node, error))
+                    .inspect_err(|error| log_invalid_response(node, error))
                     .is_ok_and(|at| at >= attested.height)
             {
                 reached.insert(signed.validator);

@@ -8,12 +8,12 @@ const GATHERED_BYTES_MAX: u64 = 512 * 1024 * 1024;
 
 /// A reservation in the file relay's write buffer, which is released when it is dropped.
 #[derive(Debug, Default)]
-pub(super) struct Room {
+pub(super) struct Reservation {
     all: Arc<AtomicU64>,
     own: u64,
 }
 
-impl Room {
+impl Reservation {
     /// Returns a new, empty reservation in the same buffer.
     pub(super) fn share(&self) -> Self {
         Self { all: Arc::clone(&self.all), own: 0 }
@@ -33,7 +33,7 @@ impl Room {
     }
 }
 
-impl Drop for Room {
+impl Drop for Reservation {
     fn drop(&mut self) {
         self.all.fetch_sub(self.own, Ordering::Relaxed);
     }
@@ -45,7 +45,7 @@ mod tests {
 
     #[test]
     fn all_shares_have_one_bound() {
-        let mut one = Room::default();
+        let mut one = Reservation::default();
         let mut other = one.share();
         one.resize(GATHERED_BYTES_MAX - 1).unwrap();
         assert!(matches!(other.resize(2), Err(FileError::NoRoom(_))));

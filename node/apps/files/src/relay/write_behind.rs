@@ -3,9 +3,9 @@
 
 use super::Relay;
 use crate::error::{FileError, Result};
-use crate::folder::{Durability, OnFailure, Place};
+use crate::folder::{Durability, NameInDirectory, OnFailure};
 use crate::lock;
-use crate::threads::apart;
+use crate::threads::spawn_on_pool;
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::{Arc, Condvar, Mutex, PoisonError, Weak};
 use std::time::Duration;
@@ -19,7 +19,7 @@ type Rescue = dyn Fn(&Relay) -> Result<()> + Send + Sync;
 /// A write-behind change that has failed after it was acknowledged, with the work that saves its data.
 #[derive(Clone)]
 struct Failed {
-    place: Arc<Option<Place>>,
+    place: Arc<Option<NameInDirectory>>,
     error: FileError,
     rescue: Arc<Rescue>,
     /// Whether the next `settle` reports the failure.
@@ -30,7 +30,7 @@ struct Failed {
 struct State {
     /// The file name of each acknowledged change. A reference expires when its change is committed or
     /// abandoned.
-    uncommitted: Vec<Weak<Option<Place>>>,
+    uncommitted: Vec<Weak<Option<NameInDirectory>>>,
     /// The failed changes whose data must still be saved. One thread saves them in order.
     unsaved: VecDeque<Failed>,
     /// The error that has not been reported to a caller yet. It is a conflict only if nothing else has failed
@@ -79,7 +79,7 @@ impl Relay {
     /// While data is being saved, changes wait for their commit instead, which bounds the memory of that data.
     pub(super) fn behind(
         &self,
-        place: Option<Place>,
+        place: Option<NameInDirectory>,
         rescue: impl Fn(&Self) -> Result<()> + Send + Sync + 'static,
     ) -> Durability {
         let mut state = lock(&self.shared.failures.state);
@@ -105,7 +105,7 @@ impl Relay {
             });
             if state.unsaved.len() == 1 {
                 let relay = relay.clone();
-                apart(move || relay.rescue_all());
+                spawn_on_pool(move || relay.rescue_all());
             }
         })))
     }
@@ -145,7 +145,7 @@ impl Relay {
 
     /// Returns the durability mode (write-behind or not) for a change of names or attributes, which has no
     /// data to save if it fails.
-    pub(super) fn durability(&self, place: Option<Place>) -> Durability {
+    pub(super) fn durability(&self, place: Option<NameInDirectory>) -> Durability {
         if self.is_write_behind { self.behind(place, |_| Ok(())) } else { Durability::Committed }
     }
 
