@@ -124,6 +124,7 @@ pub(crate) struct Shared {
     pub(crate) trust_file: Option<TrustFile>,
     /// Whether the light client has yet to take over the validator sets of the trust file.
     pub(crate) is_trust_file_unread: AtomicBool,
+    pub(crate) is_saving_trust: AtomicBool,
     pub(crate) nonces: Mutex<HashMap<AccountId, Arc<Nonces>>>,
     /// The highest protocol version that a node has reported, or 0. The version never falls.
     pub(crate) version: AtomicU16,
@@ -191,6 +192,7 @@ impl Client {
             trusted_checkpoint,
             trust_file: settings.trust_file,
             is_trust_file_unread: is_trust_file_unread.into(),
+            is_saving_trust: AtomicBool::new(false),
             nonces: Mutex::default(),
             version: AtomicU16::new(version),
             seen: AtomicU64::new(0),

@@ -135,7 +135,7 @@ impl Client {
             }
         };
         let proof = require_proof(proof)?;
-        self.verify(node, &proof, Some(&*known).filter(|_| call.options().height == At::Latest)).await?;
+        self.verify(node, &proof, (call.options().height == At::Latest).then_some(&*known)).await?;
         self.check_form(call, &proof)?;
         Ok((self.replay_state(call, &proof)?, stale))
     }

@@ -5,7 +5,7 @@ use crate::delivery::require_proof;
 use crate::error::Error;
 use crate::host::BoxFuture;
 use crate::reads::absence;
-use quorate_rpc_types::block::BlockCall;
+use quorate_rpc_types::block::{BlockAnswer, BlockCall};
 use quorate_rpc_types::proven::Verified;
 use quorate_rpc_types::state::{StateAnswer, StateCall};
 use quorate_rpc_types::{At, SavedProof};
@@ -72,7 +72,7 @@ impl<'a> SingleNode<'a> {
     pub async fn block<C: BlockCall>(self, call: C) -> Result<Verified<C::Value>, Error> {
         let call = call.proven();
         let known = self.0.light_client().await?.filter(|_| call.wants_latest());
-        let (claimed, proof) = self.0.ask_node(FIRST, &call).await?.split();
+        let BlockAnswer { value: claimed, proof } = self.0.ask_node(FIRST, &call).await?;
         let proof = require_proof(proof)?;
         self.0.verify(FIRST, &proof, known.as_deref()).await?;
         if call.replay(&proof)? != claimed {

@@ -9,8 +9,21 @@ use crate::trust::Trust;
 use quorate_rpc_types::block::{EPOCH_ENDS_MAX, Light};
 use quorate_types::proof::{EpochEnd, LightClient, Proof, ProofError};
 use quorate_types::{CertifiedHeader, Epoch};
-use std::sync::atomic::Ordering;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+/// The pause while another call of the client saves the trust file.
+const SAVE_PAUSE: Duration = Duration::from_millis(5);
+
+/// Clears a flag when a call ends or is cancelled.
+struct ClearOnDrop<'a>(&'a AtomicBool);
+
+impl Drop for ClearOnDrop<'_> {
+    fn drop(&mut self) {
+        self.0.store(false, Ordering::Release);
+    }
+}
 
 impl Client {
     /// Returns the validator sets that the client has verified so far, or `None` if it has no genesis document.
@@ -34,10 +47,23 @@ impl Client {
             let conflict = |error| file.error(format!("it conflicts with the trusted checkpoint: {error}"));
             stored = stored.pinned(checkpoint).map_err(conflict)?;
         }
-        Box::pin(file.keep(&stored)).await?;
+        self.save_trust(&stored).await?;
         lock(trust).advance(stored);
         self.0.is_trust_file_unread.store(false, Ordering::Release);
         Ok(())
+    }
+
+    /// Saves validator sets in the trust file, if there is one. Concurrent calls take turns, because a storage without a lock
+    /// could otherwise replace a later epoch with an earlier one.
+    fn save_trust<'a>(&'a self, light: &'a LightClient) -> BoxFuture<'a, Result<(), Error>> {
+        Box::pin(async move {
+            let Some(file) = &self.0.trust_file else { return Ok(()) };
+            while self.0.is_saving_trust.swap(true, Ordering::Acquire) {
+                self.0.host.sleep(SAVE_PAUSE).await;
+            }
+            let _turn = ClearOnDrop(&self.0.is_saving_trust);
+            Ok(file.keep(light).await?)
+        })
     }
 
     /// Verifies a proof from `node`, if the client has a genesis document. The caller must check what it is a proof of.
@@ -114,9 +140,7 @@ impl Client {
         if light.pin_ahead().is_some() {
             return Ok(known);
         }
-        if let Some(file) = &self.0.trust_file {
-            Box::pin(file.keep(&light)).await?;
-        }
+        self.save_trust(&light).await?;
         Ok(lock(trust).advance(light))
     }
 
