@@ -23,6 +23,15 @@ def pay(devnet, units):
         return client.account(devnet.admin).transfer(devnet.other, client.native(units))
 
 
+def copy_of(devnet, directory):
+    """Returns a copy of a stopped devnet of one validator, which listens on other ports."""
+    copy = SdkDevnet(directory, 1)
+    shutil.copytree(devnet.directory, copy.directory, ignore=shutil.ignore_patterns("devnet.json"))
+    for file in [copy.directory / "generated.json", copy.directory / "validator-0/config.toml"]:
+        file.write_text(file.read_text().replace(str(devnet.port), str(copy.port)).replace(str(devnet.port + 1), str(copy.port + 1)))
+    return copy
+
+
 @pytest.fixture(scope="module")
 def chains(tmp_path_factory):
     """A chain whose validator has rotated its keys, and a longer one that continues a copy of it with the old keys.
@@ -32,9 +41,8 @@ def chains(tmp_path_factory):
     honest = SdkDevnet(tmp_path_factory.mktemp("honest"), 1)
     with honest:
         pay(honest, 1)
-    copy = tmp_path_factory.mktemp("forged")
-    shutil.copytree(honest.directory, copy / ".quorate/devnet")
-    with honest, SdkDevnet(copy, 1) as forged:
+    forged = copy_of(honest, tmp_path_factory.mktemp("forged"))
+    with honest, forged:
         forged_payment, payment = pay(forged, 900), pay(honest, 5)
         for _ in range(3):
             pay(honest, 1)
