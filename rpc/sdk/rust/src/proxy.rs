@@ -1,11 +1,10 @@
 //! Selects the HTTP proxy for a node from the environment. The hosts of all SDKs use this one rule.
 
 use crate::error::Error;
-use base64::Engine;
-use base64::prelude::BASE64_STANDARD;
-use percent_encoding::percent_decode_str;
+use http::uri::Authority;
+use hyper_util::client::proxy::matcher::Matcher;
+use quorate_rpc_types::node_url::NodeUrl;
 use serde::Serialize;
-use std::net::IpAddr;
 
 /// An HTTP proxy. A [`Host`](crate::Host) sends it `http` requests as they are, and tunnels `https` with `CONNECT`.
 #[derive(Clone, PartialEq, Eq, Serialize)]
@@ -34,7 +33,7 @@ impl Proxy {
     /// # Errors
     /// Fails if the variable that applies is malformed, or names another kind of proxy than `http`.
     pub fn for_url(url: &str, variable: impl Fn(&str) -> Option<String>) -> Result<Option<Self>, Error> {
-        let Some(node) = Url::parse(url).filter(|node| !node.is_loopback()) else { return Ok(None) };
+        let Some(node) = NodeUrl::parse(url).filter(|node| !node.is_loopback()) else { return Ok(None) };
         let setting = |name: &str| {
             let names = [name.to_owned(), name.to_ascii_uppercase()];
             // In a CGI program, the request's `Proxy` header sets `HTTP_PROXY`.
@@ -44,94 +43,44 @@ impl Proxy {
                 Some((name, value))
             })
         };
-        let Some((name, value)) = setting(&format!("{}_proxy", node.scheme)).or_else(|| setting("all_proxy"))
+        let Some((name, value)) =
+            setting(&format!("{}_proxy", node.scheme())).or_else(|| setting("all_proxy"))
         else {
             return Ok(None);
         };
-        if setting("no_proxy")
-            .is_some_and(|(_, list)| list.split([',', ' ']).any(|entry| node.matches(entry)))
-        {
+        if setting("no_proxy").is_some_and(|(_, list)| is_exempt(&node, &list)) {
             return Ok(None);
         }
         // The value is not repeated, because it can contain a password.
         let refuse = |cause: &str| {
             Error::invalid(format_args!(
                 "cannot use the proxy in {name}: {cause}. Set it to http://HOST:PORT, or add {} to NO_PROXY",
-                node.host
+                node.host()
             ))
         };
-        let proxy = Url::parse(value.trim()).ok_or_else(|| refuse("it is not a valid URL"))?;
-        if proxy.scheme != "http" {
-            return Err(refuse(&format!("{} proxies are not supported", proxy.scheme)));
+        let malformed = || refuse("it is not a valid URL, or its password is not percent-encoded");
+        let proxy = Matcher::builder().all(value.trim()).build_lossy().intercept(node.uri());
+        let proxy = proxy.ok_or_else(malformed)?;
+        if let Some(scheme) = proxy.uri().scheme_str().filter(|scheme| *scheme != "http") {
+            return Err(refuse(&format!("{scheme} proxies are not supported")));
         }
-        let authorization = proxy.user.map(|user| {
-            let colon = if user.contains(':') { "" } else { ":" };
-            let credentials: Vec<u8> = percent_decode_str(user).chain(colon.bytes()).collect();
-            format!("Basic {}", BASE64_STANDARD.encode(credentials))
-        });
-        Ok(Some(Self { host: proxy.host, port: proxy.port, authorization }))
+        let address = NodeUrl::parse(&proxy.uri().to_string()).ok_or_else(malformed)?;
+        let authorization = proxy.basic_auth().and_then(|value| value.to_str().ok()).map(str::to_owned);
+        Ok(Some(Self { host: address.host().to_owned(), port: address.port(), authorization }))
     }
 }
 
-/// The parts of a URL that select a proxy. The scheme and the host are in lower case.
-struct Url<'a> {
-    scheme: String,
-    /// The user name, with the password after a colon.
-    user: Option<&'a str>,
-    host: String,
-    port: u16,
-}
-
-impl<'a> Url<'a> {
-    /// Parses a URL, whose default scheme is `http`.
-    fn parse(text: &'a str) -> Option<Self> {
-        let (scheme, rest) = text.split_once("://").unwrap_or(("http", text));
-        let authority = rest.split('/').next()?;
-        let (user, address) =
-            authority.rsplit_once('@').map_or((None, authority), |(user, at)| (Some(user), at));
-        let (host, port) = host_and_port(address)?;
-        let scheme = scheme.to_ascii_lowercase();
-        let port = port.unwrap_or(if scheme == "https" { 443 } else { 80 });
-        let is_valid = !host.is_empty() && scheme.chars().all(|c| c.is_ascii_alphanumeric() || c == '+');
-        is_valid.then_some(Self { scheme, user, host, port })
-    }
-
-    fn is_loopback(&self) -> bool {
-        self.host == "localhost"
-            || self.host.parse().is_ok_and(|address: IpAddr| address.to_canonical().is_loopback())
-    }
-
-    /// Checks whether an entry of `no_proxy` covers this URL.
-    fn matches(&self, entry: &str) -> bool {
-        if let Some((network, bits)) = entry.split_once('/') {
-            return self.is_within(network, bits).unwrap_or(false);
+/// Checks whether the value of `no_proxy` covers a node.
+fn is_exempt(node: &NodeUrl, no_proxy: &str) -> bool {
+    // The matcher knows neither ports nor `*.`, so they are removed. An entry keeps any other port, and then matches nothing.
+    let simplify = |entry: &str| match entry.parse::<Authority>() {
+        Ok(entry) if entry.port_u16().is_none_or(|port| port == node.port()) => {
+            entry.host().trim_start_matches("*.").trim_matches(['[', ']']).to_owned()
         }
-        let Some((name, port)) = host_and_port(entry) else { return false };
-        let domain = name.trim_start_matches(['*', '.']);
-        let is_named = match self.host.parse::<IpAddr>() {
-            Ok(address) => domain.parse() == Ok(address),
-            Err(_) => self.host == domain || self.host.ends_with(&format!(".{domain}")),
-        };
-        (name == "*" || is_named) && port.is_none_or(|port| port == self.port)
-    }
-
-    fn is_within(&self, network: &str, bits: &str) -> Option<bool> {
-        let common_bits = match (self.host.parse().ok()?, network.parse().ok()?) {
-            (IpAddr::V4(own), IpAddr::V4(network)) => (own.to_bits() ^ network.to_bits()).leading_zeros(),
-            (IpAddr::V6(own), IpAddr::V6(network)) => (own.to_bits() ^ network.to_bits()).leading_zeros(),
-            _ => return None,
-        };
-        Some(common_bits >= bits.parse().ok()?)
-    }
-}
-
-/// Splits `HOST` or `HOST:PORT`. An IPv6 address needs brackets only before a port.
-fn host_and_port(text: &str) -> Option<(String, Option<u16>)> {
-    let (host, port) = match text.rsplit_once(':') {
-        Some((host, port)) if host.ends_with(']') || !host.contains(':') => (host, Some(port.parse().ok()?)),
-        _ => (text, None),
+        _ => entry.to_owned(),
     };
-    Some((host.trim_start_matches('[').trim_end_matches([']', '.']).to_ascii_lowercase(), port))
+    let entries: Vec<_> = no_proxy.split([',', ' ']).map(simplify).collect();
+    Matcher::builder().all("any-proxy").no(entries.join(",")).build_lossy().intercept(node.uri()).is_none()
 }
 
 #[cfg(test)]
@@ -201,6 +150,8 @@ mod tests {
             ("socks5h://ann:secret@a:1", "socks5h proxies are not supported"),
             ("https://ann:secret@a", "https proxies are not supported"),
             ("http://ann:secret@a:port", "it is not a valid URL"),
+            ("http://ann:@secret@a:1", "it is not a valid URL"),
+            ("http://ann:secret/@a:1", "it is not a valid URL"),
         ] {
             let message = select("https://node", &format!("ALL_PROXY={value}")).unwrap_err().to_string();
             assert!(
