@@ -50,20 +50,22 @@ self stranger root $ec
 self self-signed localhost -key rsa.key
 signed intermediate intermediate root basicConstraints=critical,CA:TRUE
 signed version-1 localhost root '' '-key rsa.key'
-signed chain localhost intermediate ''
-signed incomplete-chain localhost intermediate ''
-signed alternative-name other root subjectAltName=DNS:localhost
+host=subjectAltName=DNS:localhost
+signed common-name localhost root basicConstraints=CA:FALSE
+signed chain localhost intermediate $host
+signed incomplete-chain localhost intermediate $host
+signed alternative-name other root $host
 signed other-host localhost root subjectAltName=DNS:other
-signed expired localhost root '' "$ec" -1
-signed signed-by-a-server localhost version-1 ''
-signed p-521 localhost root '' '-newkey ec -pkeyopt ec_paramgen_curve:P-521'
-signed rsa-pss localhost root '' '-newkey rsa-pss'
+signed expired localhost root $host "$ec" -1
+signed signed-by-a-server localhost alternative-name $host
+signed p-521 localhost root $host '-newkey ec -pkeyopt ec_paramgen_curve:P-521'
+signed rsa-pss localhost root $host '-newkey rsa-pss'
 signed client indexer root ''
 cat intermediate.crt >> chain.crt
-cat version-1.crt >> signed-by-a-server.crt
+cat alternative-name.crt >> signed-by-a-server.crt
 chmod 600 *.key
 """
-KINDS = ["self-signed", "version-1", "p-521", "chain", "incomplete-chain", "alternative-name", "other-host", "expired", "signed-by-a-server"]
+KINDS = ["self-signed", "version-1", "common-name", "p-521", "chain", "incomplete-chain", "alternative-name", "other-host", "expired", "signed-by-a-server"]
 
 
 class Bench:
@@ -128,20 +130,41 @@ class Bench:
             self.counts["refused by name" if refusal else found or "rejected by both"] += 1
         return expected
 
+    def indexer_protocol(self, changes: Settings) -> str | None:
+        """Returns the protocol with which the indexer logs in, for settings that psql rejects."""
+        location, environment = self.arguments(self.base | changes, "URL")
+        return self.attempt([*self.indexer(location), "--exit-when-caught-up"], environment)[0]
+
+
+def check_own_certificate(bench: Bench, kind: str) -> None:
+    """Checks that the server's own certificate is trusted as it is, whatever is wrong with it."""
+    for version in ("TLSv1.2", "TLSv1.3"):
+        settings = {"sslmode": "verify-full", "sslrootcert": f"{kind}.crt", "ssl_max_protocol_version": version}
+        assert bench.indexer_protocol(settings) == version, kind
+
 
 def check_certificates(bench: Bench) -> None:
     """Tries every mode with every certificate, and with the right root certificate, a wrong one and none."""
     for kind in [None, *KINDS]:
         bench.serve(kind)
         root = "self-signed.crt" if kind == "self-signed" else "root.crt"
+        is_version_1 = kind and "Version: 1 " in run("openssl", "x509", "-text", "-in", bench.home / f"{kind}.crt").stdout
         for mode in MODES:
-            protocol = bench.compare({"sslmode": mode, "sslrootcert": root})
+            # Only psql accepts an authority's signature on version 1, and a host in the common name.
+            refusal = ""
+            if is_version_1 and mode not in ("disable", "allow"):
+                refusal = "X.509 version 1"
+            elif kind in ("version-1", "common-name") and mode == "verify-full":
+                refusal = "subjectAltName"
+            protocol = bench.compare({"sslmode": mode, "sslrootcert": root}, refusal)
             if mode == "verify-full":
-                assert (protocol is not None) == (kind in ("self-signed", "version-1", "p-521", "chain", "alternative-name")), kind
+                assert (protocol is not None) == (kind in ("self-signed", "version-1", "common-name", "p-521", "chain", "alternative-name")), kind
             bench.compare({"sslmode": mode, "sslrootcert": "stranger.crt"}, sources=["variables"])
             bench.compare({"sslmode": mode}, sources=["URL"])
+        if kind:
+            check_own_certificate(bench, kind)
     bench.serve("chain")
-    assert not bench.compare({"sslmode": "verify-ca", "sslrootcert": "intermediate.crt"})
+    assert bench.indexer_protocol({"sslmode": "verify-ca", "sslrootcert": "intermediate.crt"})
     assert not bench.compare({"sslmode": "verify-full", "sslrootcert": "root.crt", "host": "127.0.0.1"})
     for version in ("TLSv1.2", "TLSv1.3"):
         assert bench.compare({"sslmode": "verify-full", "sslrootcert": "root.crt", "ssl_max_protocol_version": version}) == version
@@ -153,11 +176,11 @@ def check_certificates(bench: Bench) -> None:
 def check_server_rules(bench: Bench) -> None:
     """Tries every mode with servers that demand or forbid TLS, and with client certificates."""
     for kind in ("hostssl", "hostnossl"):
-        bench.serve("version-1", f"{kind} all all 127.0.0.1/32 trust\nlocal all all trust")
+        bench.serve("alternative-name", f"{kind} all all 127.0.0.1/32 trust\nlocal all all trust")
         for mode, root in itertools.product(MODES, ("root.crt", "stranger.crt")):
             bench.compare({"sslmode": mode, "sslrootcert": root}, sources=["URL"])
     assert bench.compare({"sslmode": "verify-full", "host": str(bench.server.directory)}) == "plain text"
-    bench.serve("version-1", "hostssl all all 127.0.0.1/32 cert")
+    bench.serve("alternative-name", "hostssl all all 127.0.0.1/32 cert")
     assert bench.compare({"sslcert": "client.crt", "sslkey": "client.key"})
     assert not bench.compare({})
     with default_files(bench.home, {"postgresql.crt": "client.crt", "postgresql.key": "client.key", "root.crt": "root.crt"}):
@@ -177,7 +200,7 @@ def default_files(home: Path, files: dict[str, str]) -> Iterator[None]:
 
 def check_other_settings(bench: Bench, closed_port: int) -> None:
     """Tries passwords, lists of hosts, and the settings that the indexer refuses."""
-    bench.serve("version-1", "host all all 127.0.0.1/32 scram-sha-256")
+    bench.serve("alternative-name", "host all all 127.0.0.1/32 scram-sha-256")
     assert bench.compare({"channel_binding": "require", "gssencmode": "disable", "client_encoding": "LATIN1", "sslsni": "0"})
     assert not bench.compare({"channel_binding": "require", "sslmode": "disable"})
     assert not bench.compare({"password": PASSWORD + "-not"})

@@ -1,13 +1,17 @@
-//! The wall clock, TCP listeners, name lookups and reserved threads that Quorate's servers and clients share.
+//! The wall clock, TCP listeners, outgoing connections and reserved threads that Quorate's servers and clients share.
 //!
 //! This crate is internal to Quorate and has no stable API.
+//!
+//! An outgoing connection takes its TLS configuration from the module `tls`, and its blocking HTTP client from `http`.
 
 #[cfg(feature = "blocking-pool")]
 pub mod blocking_pool;
+#[cfg(feature = "http")]
+pub mod http;
 #[cfg(feature = "listener")]
 pub mod listener;
-#[cfg(feature = "resolver")]
-pub mod resolver;
+#[cfg(feature = "tls")]
+pub mod tls;
 
 use quorate_types::TimestampMs;
 use std::time::{SystemTime, UNIX_EPOCH};

@@ -28,7 +28,7 @@ pub(crate) fn add_rows(
             ActionFact::Address(address, id) => writer.add_address(address, id),
             ActionFact::SystemContracts(height) => writer.add_system_accounts(height),
             ActionFact::InheritedHold(hold) => writer.add_inherited(&hold),
-            ActionFact::Action(height, place, action) => writer.add_action(height, place, *action)?,
+            ActionFact::Action(height, position, action) => writer.add_action(height, position, *action)?,
         }
     }
     Ok(())
@@ -135,12 +135,12 @@ impl<'a> Writer<'a> {
     fn add_action(
         &mut self,
         height: Height,
-        place: [usize; 3],
+        position: [usize; 3],
         mut action: Action,
     ) -> Result<(), IndexError> {
         self.identify(&mut action);
         let mut row = vec![Value::height(height)];
-        row.extend(place.map(Value::integer));
+        row.extend(position.map(Value::integer));
         row.extend([
             Value::Word(action.kind.name()),
             Value::optional_id(action.asset.map(|asset| asset.0)),

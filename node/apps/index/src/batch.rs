@@ -9,9 +9,9 @@ use quorate_types::contracts::{account_address, asset_address};
 use quorate_types::{AccountId, Address, AssetId, BlockHash, Height, ResultHash};
 use std::collections::BTreeMap;
 
-/// A block together with the hashes by which the next block refers to it.
+/// A block's height, and the hashes by which the next block refers to it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Link {
+pub(crate) struct BlockHashes {
     pub(crate) height: Height,
     pub(crate) block: BlockHash,
     pub(crate) result: ResultHash,
@@ -19,16 +19,16 @@ pub(crate) struct Link {
 
 /// A movement or a genesis balance with its position. Its resulting balances are computed when it is written.
 #[derive(Debug)]
-pub(crate) struct PlacedMovement {
+pub(crate) struct PositionedMovement {
     pub(crate) height: Height,
     /// The indexes of the transaction and of its event, or `None` for a genesis balance.
-    pub(crate) place: Option<(usize, u32)>,
+    pub(crate) position: Option<(usize, u32)>,
     pub(crate) movement: Movement,
 }
 
 /// A fact from which the indexer derives the accounts that exist without an `account_registered` event.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Implicit {
+pub(crate) enum ImplicitAccountFact {
     /// The chain parameter `open`, which allows accounts to be created without an admin, was set to this
     /// value.
     Open(bool),
@@ -48,19 +48,19 @@ pub(crate) enum ActionFact {
     SystemContracts(Height),
     /// The chain began with this hold, after a disaster recovery.
     InheritedHold(Box<HoldView>),
-    /// A block has an action. Its place is the index of its transaction, of its event, and within that event.
+    /// A block has an action. Its position is the index of its transaction, of its event, and within that event.
     Action(Height, [usize; 3], Box<Action>),
 }
 
 impl ActionFact {
     /// Returns the reserved address of an account, unless it is a wallet or a contract.
-    pub(crate) fn of_account(id: AccountId) -> Option<Self> {
+    pub(crate) fn from_account(id: AccountId) -> Option<Self> {
         let address = account_address(id);
         address.is_reserved().then_some(Self::Address(address, id.0))
     }
 
     /// Returns the reserved address of an asset, unless it is the native one.
-    pub(crate) fn of_asset(id: AssetId) -> Option<Self> {
+    pub(crate) fn from_asset(id: AssetId) -> Option<Self> {
         (id != AssetId::NATIVE).then(|| Self::Address(asset_address(id), id.0))
     }
 }
@@ -117,10 +117,10 @@ pub(crate) struct Rows {
     pub(crate) blocks: Vec<Row>,
     pub(crate) transactions: Vec<Row>,
     pub(crate) events: Vec<Row>,
-    pub(crate) movements: Vec<PlacedMovement>,
+    pub(crate) movements: Vec<PositionedMovement>,
     pub(crate) changes: Changes,
     /// The facts about accounts that exist without an `account_registered` event, in the order of the chain.
-    pub(crate) implicit: Vec<Implicit>,
+    pub(crate) implicit: Vec<ImplicitAccountFact>,
     /// The changes to collections and private records, in the order of the chain.
     pub(crate) private: Vec<PrivateChange>,
     /// The facts about actions and holds, in the order of the chain.
@@ -130,8 +130,8 @@ pub(crate) struct Rows {
 /// The rows of the blocks after `parent`, up to and including `last`.
 #[derive(Debug)]
 pub(crate) struct Batch {
-    pub(crate) parent: Link,
-    pub(crate) last: Link,
+    pub(crate) parent: BlockHashes,
+    pub(crate) last: BlockHashes,
     /// The encoded size of the blocks' transactions and contract logs.
     pub(crate) bytes: usize,
     pub(crate) rows: Rows,
@@ -139,7 +139,7 @@ pub(crate) struct Batch {
 
 impl Batch {
     /// Creates a batch without blocks.
-    pub(crate) fn after(parent: Link) -> Self {
+    pub(crate) fn after(parent: BlockHashes) -> Self {
         Self { parent, last: parent, bytes: 0, rows: Rows::default() }
     }
 

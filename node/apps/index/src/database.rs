@@ -1,6 +1,6 @@
 //! Migrates a database and writes batches to it, each exactly once.
 
-use crate::batch::{Batch, Link, Rows};
+use crate::batch::{Batch, BlockHashes, Rows};
 use crate::error::IndexError;
 use crate::location::Location;
 use crate::store::{Store, parsed};
@@ -21,7 +21,7 @@ const CLAIM_WAIT: Duration = Duration::from_secs(3);
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Position {
     pub(crate) chain: ChainId,
-    pub(crate) last: Link,
+    pub(crate) last: BlockHashes,
 }
 
 /// A connection to a database with the current schema. After an error it must be dropped.
@@ -80,7 +80,7 @@ impl<'a> Database<'a> {
         if row.is_empty() {
             return Ok(None);
         }
-        let last = Link {
+        let last = BlockHashes {
             height: Height(parsed(row.get(1))?),
             block: parsed(row.get(2))?,
             result: parsed(row.get(3))?,

@@ -3,7 +3,7 @@
 //! Blocks are always decoded from their proofs and checked against their Merkle roots and their parent's hashes. A verified
 //! signature therefore also authenticates everything that was indexed before it.
 
-use crate::batch::{Batch, Link};
+use crate::batch::{Batch, BlockHashes};
 use crate::error::IndexError;
 use crate::rows;
 use quorate_rpc_client::{Client, ClientError};
@@ -23,14 +23,14 @@ const QUIET_RETRIES: usize = 3;
 
 /// The part of a node's response for one block that the indexer reads.
 #[derive(Deserialize)]
-struct Proven {
+struct BlockResponse {
     proof: Proof,
 }
 
 fn request(node: &Client, method: &str, height: Height) -> Result<Proof, IndexError> {
     let mut retries = 0..QUIET_RETRIES;
     loop {
-        match node.call::<Proven>(method, &json!({ "height": height, "prove": true })) {
+        match node.call::<BlockResponse>(method, &json!({ "height": height, "prove": true })) {
             Ok(response) => return Ok(response.proof),
             Err(error) if error.reason() == Some("pruned") => return Err(IndexError::Pruned(height)),
             Err(ClientError::Rpc(error)) if error.retry_after().is_some() && retries.next().is_some() => {
@@ -63,13 +63,13 @@ fn fetch_block(node: &Client, height: Height, trusted: Option<&LightClient>) -> 
     };
     let executed =
         transactions.iter().zip(receipts.iter()).map(|(transaction, receipt)| (&transaction.0, &receipt.0));
-    rows::of_block(block, executed).ok_or_else(|| other("receipts that do not match their transactions"))
+    rows::from_block(block, executed).ok_or_else(|| other("receipts that do not match their transactions"))
 }
 
 type Fetched = Result<Batch, IndexError>;
 
 /// Joins the workers' blocks into batches, in order of height. The blocks before an error are still delivered.
-fn collect(workers: &[Receiver<Fetched>], parent: Link, batches: &SyncSender<Fetched>) {
+fn collect(workers: &[Receiver<Fetched>], parent: BlockHashes, batches: &SyncSender<Fetched>) {
     let mut batch = Batch::after(parent);
     let mut started = Instant::now();
     let mut failure = None;
@@ -98,7 +98,7 @@ fn collect(workers: &[Receiver<Fetched>], parent: Link, batches: &SyncSender<Fet
 pub(crate) fn fetch_range(
     clients: &[Client],
     trusted: Option<&LightClient>,
-    parent: Link,
+    parent: BlockHashes,
     last: Height,
     mut write: impl FnMut(Batch) -> Result<bool, IndexError>,
 ) -> Result<(), IndexError> {

@@ -1,6 +1,6 @@
 //! Converts the state at height 0 into rows. After a disaster recovery, that is the whole last state of the old chain.
 
-use crate::batch::{ActionFact, PlacedMovement, Rows};
+use crate::batch::{ActionFact, PositionedMovement, Rows};
 use crate::error::IndexError;
 use crate::private_data::{collection_row, record_row};
 use crate::rows::{account_row, asset_row, data_row, document_row, organisation_row};
@@ -75,15 +75,15 @@ pub(crate) fn write_rows(
     write(rows)
 }
 
-struct Entries<'a>(&'a GenesisState);
+struct GenesisReader<'a>(&'a GenesisState);
 
-impl StateReader for Entries<'_> {
+impl StateReader for GenesisReader<'_> {
     fn get(&self, key: &StateKey) -> Result<Option<StateValue>, StateError> {
         Ok(self.0.entries.get(key).cloned())
     }
 }
 
-impl Holdings for Entries<'_> {
+impl Holdings for GenesisReader<'_> {
     fn held(&self, _: AccountId) -> Result<BTreeSet<AssetId>, StateError> {
         Err(StateError::Store("the indexer does not list an account's assets".to_owned()))
     }
@@ -95,7 +95,7 @@ fn write_holds(
     mut write: impl FnMut(Rows) -> Result<(), IndexError>,
 ) -> Result<(), IndexError> {
     let unreadable = |error: StateError| IndexError::Inconsistent(error.to_string());
-    if Entries(state).code_hash(ESCROW).map_err(unreadable)?.is_none() {
+    if GenesisReader(state).code_hash(ESCROW).map_err(unreadable)?.is_none() {
         return Ok(());
     }
     let after = After { height: Height::ZERO, timestamp_ms: state.timestamp_ms };
@@ -103,7 +103,7 @@ fn write_holds(
     for entry in &state.entries {
         // The escrow lists such a hold under its payer, so its id is the value of a slot.
         let (StateKey::Slot(ESCROW, _), StateValue::Slot(id, _)) = entry else { continue };
-        let hold = HoldOf::new(*id).read(&Entries(state), after).map_err(unreadable)?;
+        let hold = HoldOf::new(*id).read(&GenesisReader(state), after).map_err(unreadable)?;
         rows.actions
             .extend(hold.filter(|hold| hold.remaining.0 > 0).map(Box::new).map(ActionFact::InheritedHold));
         if rows.actions.len() == ENTRIES_PER_PART {
@@ -122,7 +122,7 @@ fn add_holding(rows: &mut Rows, account: AccountId, asset: AssetId, amount: Amou
         movement.to = Some(account);
         movement.asset = asset;
         movement.amount = amount;
-        rows.movements.push(PlacedMovement { height: Height::ZERO, place: None, movement });
+        rows.movements.push(PositionedMovement { height: Height::ZERO, position: None, movement });
     }
 }
 
@@ -134,7 +134,7 @@ fn add_entry(rows: &mut Rows, state: &GenesisState, key: &StateKey, value: &Stat
         }
         (StateKey::Account(address), StateValue::Account(account)) => {
             rows.changes.put(&ACCOUNTS, account_row(*address, account, height));
-            rows.actions.extend(ActionFact::of_account(*address));
+            rows.actions.extend(ActionFact::from_account(*address));
             add_holding(rows, *address, AssetId::NATIVE, account.balance, false);
         }
         (StateKey::Balance(account, asset), StateValue::Balance(holding)) => {
@@ -145,7 +145,7 @@ fn add_entry(rows: &mut Rows, state: &GenesisState, key: &StateKey, value: &Stat
         }
         (StateKey::Asset(id), StateValue::Asset(asset)) => {
             rows.changes.put(&ASSETS, asset_row(*id, asset, height));
-            rows.actions.extend(ActionFact::of_asset(*id));
+            rows.actions.extend(ActionFact::from_asset(*id));
         }
         // No event reports a change of a service's entries, so their rows would go out of date.
         (StateKey::Data(namespace, _) | StateKey::DataValue(namespace, _), _)

@@ -1,6 +1,6 @@
 //! Adds the accounts that contract calls create without an `account_registered` event.
 
-use crate::batch::Implicit;
+use crate::batch::ImplicitAccountFact;
 use crate::error::IndexError;
 use crate::rows::account_row;
 use crate::store::{Change, Store};
@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 /// Inserts the accounts that the table lacks, and records the chain parameter `open`, which allows accounts
 /// to be created without an admin. Call it before applying the other changes of the same blocks, because
 /// those may update or replace these rows.
-pub(crate) fn write(store: &mut dyn Store, facts: &[Implicit]) -> Result<(), IndexError> {
+pub(crate) fn write(store: &mut dyn Store, facts: &[ImplicitAccountFact]) -> Result<(), IndexError> {
     if facts.is_empty() {
         return Ok(());
     }
@@ -20,14 +20,13 @@ pub(crate) fn write(store: &mut dyn Store, facts: &[Implicit]) -> Result<(), Ind
     let mut accounts = BTreeMap::new();
     for fact in facts {
         let (account, height, roles) = match *fact {
-            Implicit::Open(open) => {
+            ImplicitAccountFact::Open(open) => {
                 is_open = open;
                 continue;
             }
-            Implicit::Funded(account, height) if is_open => (account, height, Roles::MEMBER),
-            Implicit::Funded(account, height) | Implicit::Preinstalled(account, height) => {
-                (account, height, Roles::NONE)
-            }
+            ImplicitAccountFact::Funded(account, height) if is_open => (account, height, Roles::MEMBER),
+            ImplicitAccountFact::Funded(account, height)
+            | ImplicitAccountFact::Preinstalled(account, height) => (account, height, Roles::NONE),
         };
         accounts.entry(account).or_insert_with(|| account_row(account, &Account::new(None, roles), height));
     }

@@ -1,7 +1,7 @@
 //! Writes the table `movements` with its running balances, and the balances and supplies that result.
 
 use crate::actions::stored;
-use crate::batch::{ActionFact, Changes, PlacedMovement};
+use crate::batch::{ActionFact, Changes, PositionedMovement};
 use crate::error::IndexError;
 use crate::store::{Store, parsed};
 use crate::tables::Value::{self, Id, Null, Number};
@@ -14,7 +14,7 @@ use std::hash::Hash;
 /// that are not stored yet.
 pub(crate) fn rows(
     store: &mut dyn Store,
-    mut movements: Vec<PlacedMovement>,
+    mut movements: Vec<PositionedMovement>,
     facts: &[ActionFact],
     changes: &mut Changes,
 ) -> Result<Vec<Row>, IndexError> {
@@ -22,7 +22,7 @@ pub(crate) fn rows(
         return Ok(Vec::new());
     }
     identify(store, &mut movements, facts)?;
-    let all = || movements.iter().map(|placed| &placed.movement);
+    let all = || movements.iter().map(|positioned| &positioned.movement);
     let balance_key = |(account, asset): (AccountId, AssetId)| vec![Id(account.0), Id(asset.0)];
     let holders =
         all().flat_map(|one| one.from.into_iter().chain(one.to).map(|account| (account, one.asset)));
@@ -32,12 +32,15 @@ pub(crate) fn rows(
         amounts(store, (&ASSETS, "supply"), issued.map(|one| one.asset), |asset| vec![Id(asset.0)])?;
     let last_id: u64 = parsed(store.first_row("SELECT coalesce(max(id), 0) FROM movements")?.first())?;
     let mut rows = Vec::with_capacity(movements.len());
-    for (id, placed) in (last_id + 1..).zip(movements) {
-        let movement = &placed.movement;
+    for (id, positioned) in (last_id + 1..).zip(movements) {
+        let movement = &positioned.movement;
         let asset = movement.asset;
         let apply = |total: &mut u128, operation: fn(u128, u128) -> Option<u128>| {
             let impossible = || {
-                format!("block {} moves more of asset {asset} than the stored amounts allow", placed.height)
+                format!(
+                    "block {} moves more of asset {asset} than the stored amounts allow",
+                    positioned.height
+                )
             };
             *total =
                 operation(*total, movement.amount.0).ok_or_else(|| IndexError::Inconsistent(impossible()))?;
@@ -51,7 +54,7 @@ pub(crate) fn rows(
             Some(recipient) => apply(balances.entry((recipient, asset)).or_default(), u128::checked_add)?,
             None => apply(supplies.entry(asset).or_default(), u128::checked_sub).map(|_| Null)?,
         };
-        rows.push(row(id, placed, sender_balance, recipient_balance));
+        rows.push(row(id, positioned, sender_balance, recipient_balance));
     }
     for ((account, asset), amount) in balances {
         match amount {
@@ -88,10 +91,11 @@ pub(crate) fn amounts<K: Copy + Eq + Hash + Ord>(
 /// Replaces the Ethereum addresses that stand in for the ids of accounts and assets.
 fn identify(
     store: &mut dyn Store,
-    movements: &mut [PlacedMovement],
+    movements: &mut [PositionedMovement],
     facts: &[ActionFact],
 ) -> Result<(), IndexError> {
-    let addresses: BTreeSet<_> = movements.iter().flat_map(|placed| placed.movement.unidentified()).collect();
+    let addresses: BTreeSet<_> =
+        movements.iter().flat_map(|positioned| positioned.movement.unidentified()).collect();
     if addresses.is_empty() {
         return Ok(());
     }
@@ -101,16 +105,16 @@ fn identify(
             ids.insert(*address, Digest(*id));
         }
     }
-    for placed in movements {
-        placed.movement.identify(&|address| ids.get(&address).map(|id| id.0));
+    for positioned in movements {
+        positioned.movement.identify(&|address| ids.get(&address).map(|id| id.0));
     }
     Ok(())
 }
 
-fn row(id: u64, placed: PlacedMovement, sender_balance: Value, recipient_balance: Value) -> Row {
-    let PlacedMovement { height, place, movement } = placed;
+fn row(id: u64, positioned: PositionedMovement, sender_balance: Value, recipient_balance: Value) -> Row {
+    let PositionedMovement { height, position, movement } = positioned;
     let kind = match (movement.from, movement.to) {
-        _ if place.is_none() => "genesis",
+        _ if position.is_none() => "genesis",
         _ if movement.contract => "contract",
         (None, _) => "mint",
         (_, None) => "burn",
@@ -120,8 +124,8 @@ fn row(id: u64, placed: PlacedMovement, sender_balance: Value, recipient_balance
     vec![
         Value::integer(id),
         Value::height(height),
-        place.map_or(Null, |(transaction, _)| Value::integer(transaction)),
-        place.map_or(Null, |(_, event)| Value::integer(event)),
+        position.map_or(Null, |(transaction, _)| Value::integer(transaction)),
+        position.map_or(Null, |(_, event)| Value::integer(event)),
         Value::Word(kind),
         Id(movement.asset.0),
         Value::optional_id(movement.from.map(|account| account.0)),

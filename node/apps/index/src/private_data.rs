@@ -27,7 +27,7 @@ pub(crate) enum PrivateChangeKind {
 impl PrivateChange {
     /// Returns the change to a private data collection or record that an event reports, if any. `instruction`
     /// is the one that emitted the event.
-    pub(crate) fn of_event(
+    pub(crate) fn from_event(
         header: &Header,
         event: &Event,
         instruction: Option<&Instruction>,

@@ -3,7 +3,9 @@
 //! Events record what took effect, but omit details such as a name. Those come from the instruction that emitted the event,
 //! which is the next instruction of its kind, because events are in the order of their instructions.
 
-use crate::batch::{ActionFact, Batch, Changes, Implicit, Link, NO_ORGANISATION, PlacedMovement, Rows};
+use crate::batch::{
+    ActionFact, Batch, BlockHashes, Changes, ImplicitAccountFact, NO_ORGANISATION, PositionedMovement, Rows,
+};
 use crate::private_data::PrivateChange;
 use crate::tables::Value::{self, Bool, Bytes, Id, Null, Number, Text};
 use crate::tables::{ACCOUNTS, ASSETS, DATA_ENTRIES, DOCUMENTS, FROZEN_HOLDERS, ORGANISATIONS, Row};
@@ -105,8 +107,8 @@ pub(crate) fn of_block<'a>(
 ) -> Option<Batch> {
     let header = &block.header;
     let parent =
-        Link { height: header.height.previous(), block: header.parent, result: header.parent_result };
-    let last = Link { height: header.height, block: header.hash(), result: block.result.hash() };
+        BlockHashes { height: header.height.previous(), block: header.parent, result: header.parent_result };
+    let last = BlockHashes { height: header.height, block: header.hash(), result: block.result.hash() };
     let mut batch = Batch { last, ..Batch::after(parent) };
     batch.rows.blocks.push(vec![
         Value::height(header.height),
@@ -170,7 +172,7 @@ fn add_transaction(
         ]);
         let step = if needs_instruction(event) { Some(steps.find(|step| emits(step, event))?) } else { None };
         add_implicit(&mut rows.implicit, event, step, height);
-        rows.private.extend(PrivateChange::of_event(header, event, step.map(|step| &step.instruction)));
+        rows.private.extend(PrivateChange::from_event(header, event, step.map(|step| &step.instruction)));
         if let Some(account) = add_actions(&mut rows.actions, event, height, (index, event_index)) {
             rows.changes.update(&ACCOUNTS, vec![Id(account.0)], &[("organisation", NO_ORGANISATION)]);
         }
@@ -194,10 +196,10 @@ pub(crate) fn add_movements(
     events: &[Event],
 ) {
     for (step, movements) in Effects::of(body, events).by_step(body.account) {
-        let place = Some((index, step.event_index));
-        rows.movements.extend(movements.into_iter().map(|movement| PlacedMovement {
+        let position = Some((index, step.event_index));
+        rows.movements.extend(movements.into_iter().map(|movement| PositionedMovement {
             height,
-            place,
+            position,
             movement,
         }));
     }
@@ -257,11 +259,11 @@ pub(crate) fn add_actions(
     facts: &mut Vec<ActionFact>,
     event: &Event,
     height: Height,
-    place: (usize, usize),
+    position: (usize, usize),
 ) -> Option<AccountId> {
     facts.extend(match *event {
-        Event::AccountRegistered { account, .. } => ActionFact::of_account(account),
-        Event::AssetCreated { asset, .. } => ActionFact::of_asset(asset),
+        Event::AccountRegistered { account, .. } => ActionFact::from_account(account),
+        Event::AssetCreated { asset, .. } => ActionFact::from_asset(asset),
         _ => None,
     });
     let mut departed = None;
@@ -269,27 +271,29 @@ pub(crate) fn add_actions(
         if action.kind == ActionKind::AccountLeft {
             departed = action.from.and_then(|party| party.account);
         }
-        facts.push(ActionFact::Action(height, [place.0, place.1, index], Box::new(action)));
+        facts.push(ActionFact::Action(height, [position.0, position.1, index], Box::new(action)));
     }
     departed
 }
 
 /// Notes the accounts that an event may have created, and the chain parameter `open`, which decides their
 /// roles.
-fn add_implicit(facts: &mut Vec<Implicit>, event: &Event, step: Option<&Step>, height: Height) {
+fn add_implicit(facts: &mut Vec<ImplicitAccountFact>, event: &Event, step: Option<&Step>, height: Height) {
     match (event, step.map(|step| &step.instruction)) {
         (_, Some(Instruction::SetParameters { parameters, .. })) => {
-            facts.push(Implicit::Open(parameters.open))
+            facts.push(ImplicitAccountFact::Open(parameters.open))
         }
         (Event::ContractsSet { settings }, _) if settings.is_enabled() => {
             facts.extend(
-                PREINSTALLED.iter().map(|(address, _)| Implicit::Preinstalled(address.account(), height)),
+                PREINSTALLED
+                    .iter()
+                    .map(|(address, _)| ImplicitAccountFact::Preinstalled(address.account(), height)),
             );
         }
         (Event::ContractRan { balances, .. }, _) => {
             let funded =
                 balances.iter().filter(|one| one.before.0 == 0 && one.account.wallet_address().is_some());
-            facts.extend(funded.map(|one| Implicit::Funded(one.account, height)));
+            facts.extend(funded.map(|one| ImplicitAccountFact::Funded(one.account, height)));
         }
         _ => {}
     }

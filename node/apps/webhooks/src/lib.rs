@@ -9,32 +9,32 @@
 //!   ledger ──blocks──► worker ──message──► sender ──signed POST──► receiver
 //!     ▲                  │ cursor
 //!     │                  ▼
-//!   holds ◄──after──── service ──once a second──► data/webhooks.json
+//! retention ◄──after── service ──once a second──► data/webhooks.json
 //! ```
 //!
 //! A cursor is saved before pruning may pass it. If blocks are lost nevertheless, the target stops and reports a [`Stop`].
 //! The operator's guide is `docs/operating/webhooks.md`.
 
 mod error;
-mod holds;
 mod message;
 mod progress;
 mod read_budget;
+mod retention;
 mod retry;
 mod secret;
 mod sender;
 mod service;
-mod slot;
+mod shared_target;
 mod target;
 mod worker;
 
 pub use error::WebhookError;
-pub use holds::is_webhook;
 pub use message::Message;
 pub use progress::{Pending, Progress, SavedProgress, Stop};
+pub use retention::is_webhook;
 pub use retry::{BACKOFF_MAX, Failure, RETRY_AFTER_MAX};
 pub use secret::Secret;
 pub use sender::{RESPONSE_BYTES_MAX, Sender};
 pub use service::{Monitor, Report, Webhooks};
-pub use slot::Status;
+pub use shared_target::Status;
 pub use target::{NAME_BYTES_MAX, SECRETS_MAX, TARGETS_MAX, Target, TargetSettings};

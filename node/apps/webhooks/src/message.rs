@@ -27,7 +27,7 @@ impl Message {
     ///
     /// # Errors
     /// Fails if the notification cannot be written as JSON.
-    pub fn of_notice(chain: ChainId, notice: &Notice) -> Result<Self, serde_json::Error> {
+    pub fn from_notice(chain: ChainId, notice: &Notice) -> Result<Self, serde_json::Error> {
         let (kind, time) = match notice {
             Notice::Transaction { transaction, .. } => ("transaction.committed", transaction.timestamp_ms),
             Notice::Block { timestamp_ms, .. } => ("block.committed", *timestamp_ms),

@@ -93,7 +93,7 @@ pub struct Progress {
 impl Progress {
     /// Returns the saved progress `known` if it still applies to the webhook target's settings, or else the
     /// state at the target's start position.
-    pub(crate) fn of(target: &Target, chain: ChainId, known: Option<Self>) -> Self {
+    pub(crate) fn for_target(target: &Target, chain: ChainId, known: Option<Self>) -> Self {
         let settings = target.settings();
         let mut progress = known.filter(|known| known.is_of(target)).unwrap_or(Self {
             since: settings.since,

@@ -28,7 +28,7 @@ impl Failure {
     }
 
     /// Describes a response with a status other than 2xx. `retry_after` is that header's value, in seconds or as a date.
-    pub fn of_response(status: u16, retry_after: Option<&str>, now: SystemTime) -> Self {
+    pub fn from_response(status: u16, retry_after: Option<&str>, now: SystemTime) -> Self {
         let note =
             if (300..400).contains(&status) { ". Redirects are not followed, so update the URL" } else { "" };
         let parse = |text: &str| match text.parse() {

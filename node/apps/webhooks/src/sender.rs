@@ -4,14 +4,12 @@ use crate::message::Message;
 use crate::retry::Failure;
 use crate::secret::Secret;
 use crate::target::Target;
-use quorate_system::now;
-use quorate_system::resolver::CachingResolver;
-use quorate_tls::{CertificateError, TlsConnector};
+use quorate_system::tls::RejectedCertificate;
+use quorate_system::{http, now};
 use std::io::{self, Read};
 use std::time::{Duration, SystemTime};
 use ureq::Agent;
 use ureq::http::Uri;
-use ureq::unversioned::transport::{Connector, TcpConnector};
 
 /// The time limit of a whole attempt. The specification recommends 15 to 30 seconds.
 const TIMEOUT: Duration = Duration::from_secs(20);
@@ -19,36 +17,24 @@ const TIMEOUT: Duration = Duration::from_secs(20);
 const BODY_WAIT: Duration = Duration::from_millis(10);
 /// The maximum size of a response's headers, and the most that is read of its body, in bytes.
 pub const RESPONSE_BYTES_MAX: usize = 64 * 1024;
-/// How long the addresses of a receiver are reused.
-const ADDRESSES_FRESH_FOR: Duration = Duration::from_secs(5);
 
 /// An HTTP client for one target. It keeps its connection open between messages.
 pub struct Sender {
     agent: Agent,
     uri: Uri,
     secrets: Vec<Secret>,
-    /// Whether the target has its own certificate authority.
-    has_ca: bool,
 }
 
 impl Sender {
     /// Creates the client. It connects when the first message is sent.
     pub fn new(target: &Target) -> Self {
-        let config = Agent::config_builder()
-            .timeout_global(Some(TIMEOUT))
-            .timeout_recv_body(Some(BODY_WAIT))
-            .http_status_as_error(false)
-            .max_redirects(0)
-            .max_response_header_size(RESPONSE_BYTES_MAX)
-            // Only the target's settings decide where events go, so a proxy in the environment is ignored.
-            .proxy(None)
-            .user_agent(concat!("quorate/", env!("CARGO_PKG_VERSION")))
-            .build();
-        let connector =
-            ().chain(TcpConnector::default()).chain(TlsConnector::new(target.authorities.clone()));
-        let agent = Agent::with_parts(config, connector, CachingResolver::new(ADDRESSES_FRESH_FOR));
-        let has_ca = target.settings().ca.is_some();
-        Self { agent, uri: target.uri.clone(), secrets: target.secrets.clone(), has_ca }
+        let agent = http::agent(target.tls.clone(), |config| {
+            config
+                .timeout_global(Some(TIMEOUT))
+                .timeout_recv_body(Some(BODY_WAIT))
+                .max_response_header_size(RESPONSE_BYTES_MAX)
+        });
+        Self { agent, uri: target.uri.clone(), secrets: target.secrets.clone() }
     }
 
     /// Makes one attempt with a fresh timestamp and signature, and returns the HTTP status. Blocks for up to 20 seconds.
@@ -66,7 +52,7 @@ impl Sender {
             .header("webhook-id", &message.id)
             .header("webhook-timestamp", timestamp_s)
             .header("webhook-signature", signatures.join(" "));
-        let response = request.send(&message.body[..]).map_err(|error| describe(error, self.has_ca))?;
+        let response = request.send(&message.body[..]).map_err(describe)?;
         let (head, body) = response.into_parts();
         // The status alone decides. The body is read only so that the connection can be used again.
         let _ = io::copy(&mut body.into_reader().take(RESPONSE_BYTES_MAX as u64), &mut io::sink());
@@ -74,20 +60,16 @@ impl Sender {
             return Ok(head.status.as_u16());
         }
         let retry_after = head.headers.get("retry-after").and_then(|value| value.to_str().ok());
-        Err(Failure::of_response(head.status.as_u16(), retry_after, SystemTime::now()))
+        Err(Failure::from_response(head.status.as_u16(), retry_after, SystemTime::now()))
     }
 }
 
-fn describe(error: ureq::Error, has_ca: bool) -> Failure {
+fn describe(error: ureq::Error) -> Failure {
     Failure::new(match error {
         ureq::Error::Timeout(_) => format!("the receiver did not respond within {} s", TIMEOUT.as_secs()),
         ureq::Error::HostNotFound => "the receiver's host name was not found".to_owned(),
-        ureq::Error::Io(error) => match CertificateError::behind(&error) {
-            Some(reason) if has_ca => format!("the receiver's TLS certificate was rejected: {reason}"),
-            Some(reason) => format!(
-                "the receiver's TLS certificate was rejected: {reason}. If it is self-signed or from a \
-                 private authority, add the webhook with --receiver-ca FILE"
-            ),
+        ureq::Error::Io(error) => match RejectedCertificate::find(&error) {
+            Some(rejected) => rejected.with_remedy("--receiver-ca"),
             None => format!("the connection to the receiver failed: {error}"),
         },
         // These messages can quote the URL or the response.

@@ -1,9 +1,9 @@
 //! [`Webhooks`]: starts and stops the targets' threads, saves their cursors and reports their lag.
 
-use crate::holds;
 use crate::progress::{Progress, SavedProgress};
 use crate::read_budget::ReadBudget;
-use crate::slot::{Slot, Status};
+use crate::retention;
+use crate::shared_target::{SharedTarget, Status};
 use crate::target::Target;
 use crate::worker::{self, SharedLedger, log_stop};
 use quorate_ledger::Reader;
@@ -41,7 +41,7 @@ impl Monitor {
 }
 
 struct Running {
-    slot: Arc<Slot>,
+    shared: Arc<SharedTarget>,
     thread: Option<JoinHandle<()>>,
 }
 
@@ -93,7 +93,7 @@ impl Webhooks {
         self.running.retain(|name, running| {
             let is_kept = targets.iter().any(|target| target.name() == name);
             if !is_kept {
-                running.slot.close();
+                running.shared.close();
                 tracing::info!(webhook = name, "removed a webhook");
             }
             is_kept
@@ -107,15 +107,15 @@ impl Webhooks {
         let name = target.name().to_owned();
         let chain = self.reader.chain();
         let progress = if let Some(running) = self.running.get(&name) {
-            if !running.slot.replace(target, chain) {
+            if !running.shared.replace(target, chain) {
                 return;
             }
-            running.slot.status().progress
+            running.shared.status().progress
         } else {
             let known = self.saved.as_ref().and_then(|saved| saved.webhooks.get(&name));
-            let progress = Progress::of(&target, chain, known.cloned());
-            let slot = Arc::new(Slot::new(target, progress.clone()));
-            self.running.insert(name.clone(), Running { slot, thread: None });
+            let progress = Progress::for_target(&target, chain, known.cloned());
+            let shared = Arc::new(SharedTarget::new(target, progress.clone()));
+            self.running.insert(name.clone(), Running { shared, thread: None });
             progress
         };
         match progress.stopped {
@@ -152,7 +152,7 @@ impl Webhooks {
     }
 
     fn report(&self) -> Report {
-        let statuses = self.running.iter().map(|(name, running)| (name.clone(), running.slot.status()));
+        let statuses = self.running.iter().map(|(name, running)| (name.clone(), running.shared.status()));
         Report { webhooks: statuses.collect(), height: self.reader.durable_height() }
     }
 
@@ -164,7 +164,7 @@ impl Webhooks {
     /// Does the periodic work of webhook delivery that can fail, such as saving the cursors. A failure does
     /// not stop the node, and the work is repeated a second later.
     fn maintain(&mut self) {
-        let results = [self.save(), self.hold_blocks(), self.start_threads()];
+        let results = [self.save(), self.retain_blocks(), self.start_threads()];
         let problem = results.into_iter().find_map(Result::err);
         if let Some(problem) = problem.as_ref().filter(|_| problem != self.problem) {
             tracing::error!("{problem}");
@@ -191,12 +191,15 @@ impl Webhooks {
     }
 
     /// Retains the blocks that each target would need after a crash.
-    fn hold_blocks(&self) -> Result<(), String> {
+    fn retain_blocks(&self) -> Result<(), String> {
         let durable = self.running.iter().filter_map(|(name, running)| {
             let saved = self.saved.as_ref().and_then(|saved| saved.webhooks.get(name));
-            Some((name.clone(), Progress::of(&*running.slot.target()?, self.reader.chain(), saved.cloned())))
+            Some((
+                name.clone(),
+                Progress::for_target(&*running.shared.target()?, self.reader.chain(), saved.cloned()),
+            ))
         });
-        holds::update(&self.reader, &durable.collect()).map_err(|error| {
+        retention::update(&self.reader, &durable.collect()).map_err(|error| {
             format!("cannot protect the undelivered blocks of a webhook from pruning: {error}")
         })
     }
@@ -205,12 +208,12 @@ impl Webhooks {
         let chain = self.reader.chain();
         for running in self.running.values_mut() {
             if running.thread.as_ref().is_none_or(JoinHandle::is_finished) {
-                let slot = Arc::clone(&running.slot);
+                let shared = Arc::clone(&running.shared);
                 let ledger = Arc::clone(&self.ledger);
                 let budget = Arc::clone(&self.budget);
                 let thread = std::thread::Builder::new()
                     .name("webhook".into())
-                    .spawn(move || worker::run(&slot, &ledger, &budget, chain))
+                    .spawn(move || worker::run(&shared, &ledger, &budget, chain))
                     .map_err(|error| format!("cannot start the thread of a webhook: {error}"))?;
                 running.thread = Some(thread);
             }
@@ -245,7 +248,7 @@ impl Webhooks {
 
 impl Drop for Webhooks {
     fn drop(&mut self) {
-        self.running.values().for_each(|running| running.slot.close());
+        self.running.values().for_each(|running| running.shared.close());
         *self.ledger.write().unwrap_or_else(PoisonError::into_inner) = None;
         if let Err(problem) = self.save() {
             tracing::warn!("{problem}");

@@ -4,8 +4,9 @@ use crate::error::WebhookError;
 use crate::secret::Secret;
 use quorate_rpc_types::query_language::Filter;
 use quorate_rpc_types::search::Cursor;
-use quorate_tls::Authorities;
+use quorate_system::tls::TlsSettings;
 use quorate_types::ChainId;
+use rustls::ClientConfig;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use ureq::http::Uri;
@@ -46,7 +47,7 @@ pub struct TargetSettings {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub allow_http: bool,
     /// The PEM certificates of the authorities that may sign the receiver's certificate, instead of the public ones.
-    /// It can also be the receiver's self-signed certificate.
+    /// It can also be the receiver's own certificate.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ca: Option<String>,
 }
@@ -82,7 +83,7 @@ pub struct Target {
     origin: String,
     pub(crate) filter: Filter,
     pub(crate) secrets: Vec<Secret>,
-    pub(crate) authorities: Authorities,
+    pub(crate) tls: ClientConfig,
 }
 
 impl Target {
@@ -152,10 +153,7 @@ impl Target {
             origin: url.origin().ascii_serialization(),
             filter: settings.query.parse().map_err(|error| WebhookError(format!("{error}")))?,
             secrets: settings.secrets.iter().map(|secret| secret.parse()).collect::<Result<_, _>>()?,
-            authorities: settings
-                .ca
-                .as_deref()
-                .map_or_else(|| Ok(Authorities::public()), parse_authorities)?,
+            tls: tls_config(settings.ca.as_deref())?,
             settings,
         })
     }
@@ -212,7 +210,8 @@ fn parse_url(text: &str, allow_http: bool) -> Result<Url, WebhookError> {
     Ok(url)
 }
 
-fn parse_authorities(text: &str) -> Result<Authorities, WebhookError> {
-    Authorities::from_pem(text.as_bytes())
+fn tls_config(ca: Option<&str>) -> Result<ClientConfig, WebhookError> {
+    TlsSettings::trusting(ca.map(str::as_bytes))
+        .and_then(TlsSettings::client_config)
         .map_err(|error| WebhookError(format!("the certificate authority is invalid: {error}")))
 }

@@ -5,7 +5,7 @@ use crate::progress::{Pending, Progress, Stop};
 use crate::read_budget::ReadBudget;
 use crate::retry::Failure;
 use crate::sender::Sender;
-use crate::slot::Slot;
+use crate::shared_target::SharedTarget;
 use crate::target::Target;
 use quorate_ledger::{CommittedBlock, Reader};
 use quorate_rpc_types::query_language::Filter;
@@ -33,13 +33,13 @@ enum Next {
 }
 
 /// Delivers events until the webhook target is removed or the node stops.
-pub(crate) fn run(slot: &Slot, ledger: &SharedLedger, budget: &ReadBudget, chain: ChainId) {
-    while let Some(target) = slot.target() {
-        let worker = Worker { slot, ledger, budget, chain, sender: Sender::new(&target), target };
-        while let Some(progress) = slot.progress_of(&worker.target) {
+pub(crate) fn run(shared: &SharedTarget, ledger: &SharedLedger, budget: &ReadBudget, chain: ChainId) {
+    while let Some(target) = shared.target() {
+        let worker = Worker { shared, ledger, budget, chain, sender: Sender::new(&target), target };
+        while let Some(progress) = shared.progress_of(&worker.target) {
             let pause = worker.step(&progress).unwrap_or_else(|failure| worker.fail(&failure, &progress));
             if !pause.is_zero() {
-                slot.pause(&worker.target, pause);
+                shared.pause(&worker.target, pause);
             }
         }
     }
@@ -47,7 +47,7 @@ pub(crate) fn run(slot: &Slot, ledger: &SharedLedger, budget: &ReadBudget, chain
 
 /// Delivery with one version of a target's settings.
 struct Worker<'a> {
-    slot: &'a Slot,
+    shared: &'a SharedTarget,
     ledger: &'a SharedLedger,
     budget: &'a ReadBudget,
     chain: ChainId,
@@ -68,7 +68,7 @@ impl Worker<'_> {
         };
         match next {
             Next::Block(block) => {
-                self.slot.pause(&self.target, self.budget.charge(started, Instant::now()));
+                self.shared.pause(&self.target, self.budget.charge(started, Instant::now()));
                 self.deliver(&block, progress.cursor)?;
             }
             Next::SkipTo(height) => self.finish_block(height),
@@ -94,14 +94,14 @@ impl Worker<'_> {
                     .map_err(|error| Failure::new(format!("cannot read the state: {error}")))?;
             }
             let pending = Pending { cursor: notice.cursor(), timestamp_ms: header.timestamp_ms };
-            if !self.slot.record(&self.target, |status| status.progress.pending = Some(pending)) {
+            if !self.shared.record(&self.target, |status| status.progress.pending = Some(pending)) {
                 return Ok(());
             }
-            let message = Message::of_notice(self.chain, &notice)
+            let message = Message::from_notice(self.chain, &notice)
                 .map_err(|error| Failure::new(format!("cannot write the event as JSON: {error}")))?;
             self.sender.send(&message)?;
             let mut failures = 0;
-            self.slot.record(&self.target, |status| {
+            self.shared.record(&self.target, |status| {
                 status.delivered += 1;
                 status.progress.cursor = pending.cursor;
                 status.progress.pending = None;
@@ -117,7 +117,7 @@ impl Worker<'_> {
     }
 
     fn finish_block(&self, height: Height) {
-        self.slot.record(&self.target, |status| {
+        self.shared.record(&self.target, |status| {
             let progress = &mut status.progress;
             progress.cursor = Cursor { height, index: None };
             progress.pending = None;
@@ -129,7 +129,7 @@ impl Worker<'_> {
     /// Records a failure, and returns the delay before the next attempt.
     fn fail(&self, failure: &Failure, before: &Progress) -> Duration {
         let mut failures = 1;
-        let is_current = self.slot.record(&self.target, |status| {
+        let is_current = self.shared.record(&self.target, |status| {
             status.failed += 1;
             status.progress.failures = status.progress.failures.saturating_add(1);
             status.progress.last_error = Some(failure.cause.clone());
@@ -148,7 +148,7 @@ impl Worker<'_> {
     }
 
     fn stop(&self, stop: Stop, before: &Progress) {
-        let is_current = self.slot.record(&self.target, |status| status.progress.stopped = Some(stop));
+        let is_current = self.shared.record(&self.target, |status| status.progress.stopped = Some(stop));
         if is_current && before.stopped.is_none() {
             log_stop(self.target.name(), stop);
         }

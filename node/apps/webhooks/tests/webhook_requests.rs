@@ -29,7 +29,7 @@ fn message() -> Message {
         timestamp_ms: TimestampMs(1_700_000_000_123),
         transactions: 2,
     };
-    Message::of_notice(ChainId([0xab; 32]), &notice).unwrap()
+    Message::from_notice(ChainId([0xab; 32]), &notice).unwrap()
 }
 
 fn read_request(stream: &mut impl Read) -> std::io::Result<()> {
@@ -128,7 +128,7 @@ fn the_backoff_doubles_with_jitter_up_to_its_limit() {
 #[test]
 fn retry_after_extends_the_delay_up_to_its_limit() {
     let now = UNIX_EPOCH + Duration::from_secs(1_700_000_000);
-    let delay = |header| Failure::of_response(503, Some(header), now).delay(1, 0);
+    let delay = |header| Failure::from_response(503, Some(header), now).delay(1, 0);
     assert_eq!(delay("120"), Duration::from_secs(120));
     assert_eq!(delay("Tue, 14 Nov 2023 22:14:00 GMT"), Duration::from_secs(40));
     assert_eq!(delay("3601"), RETRY_AFTER_MAX);
@@ -198,16 +198,16 @@ fn exchange_over_tls(server: &Arc<ServerConfig>, authority: Option<&str>) -> Res
 }
 
 #[test]
-fn a_self_signed_certificate_is_accepted_only_if_it_is_the_authority_and_names_the_host() {
-    let (certificate, server) = self_signed("127.0.0.1");
-    let (other_certificate, other_server) = self_signed("books.example");
+fn a_self_signed_certificate_is_accepted_only_if_it_is_in_the_ca_setting() {
+    let (certificate, server) = self_signed("books.example");
+    let (other_certificate, _) = self_signed("books.example");
     assert_eq!(exchange_over_tls(&server, Some(&certificate)), Ok(200));
-    for (server, authority) in
-        [(&server, None), (&server, Some(&*other_certificate)), (&other_server, Some(&*other_certificate))]
-    {
-        let failure = exchange_over_tls(server, authority).unwrap_err().to_string();
-        assert!(failure.contains("TLS certificate was rejected"), "{failure}");
-        assert_eq!(failure.contains("--receiver-ca"), authority.is_none(), "{failure}");
+    for authority in [None, Some(&*other_certificate)] {
+        let failure = exchange_over_tls(&server, authority).unwrap_err().to_string();
+        assert!(
+            failure.contains("TLS certificate was rejected") && failure.contains("--receiver-ca"),
+            "{failure}"
+        );
     }
 }
 

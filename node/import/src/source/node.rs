@@ -2,6 +2,8 @@
 
 use super::bounded::Piece;
 use crate::error::{ImportError, Result};
+use quorate_system::http;
+use quorate_system::tls::TlsSettings;
 use quorate_types::text::shown;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
@@ -62,22 +64,30 @@ pub(super) fn decode<T: DeserializeOwned>(
     accept(reply.and_then(typed), method, advice)
 }
 
+fn request_failure(error: &ureq::Error) -> ImportError {
+    ImportError::Node(match (http::rejected_certificate(error), error) {
+        (Some(rejected), _) => format!("{rejected}. An import trusts only the public authorities"),
+        // The message of this error can quote the URL.
+        (None, ureq::Error::BadUri(_)) => "the URL is invalid".to_owned(),
+        (None, error) => error.to_string(),
+    })
+}
+
 impl Node {
     pub(super) fn at(url: &str) -> Self {
-        let config = ureq::Agent::config_builder()
-            .timeout_connect(Some(CONNECT_TIMEOUT))
-            .timeout_global(Some(REQUEST_TIMEOUT))
-            .http_status_as_error(false)
-            .max_redirects(0)
-            .proxy(None);
-        let agent = ureq::Agent::from(config.build());
+        let agent = TlsSettings::default().client_config().map(|tls| {
+            http::agent(tls, |config| {
+                config.timeout_connect(Some(CONNECT_TIMEOUT)).timeout_global(Some(REQUEST_TIMEOUT))
+            })
+        });
         let url = url.to_owned();
         Self(Box::new(move |request| {
             if !url.starts_with("http://") && !url.starts_with("https://") {
                 return Err(ImportError::Node("the URL must start with http:// or https://".to_owned()));
             }
+            let agent = agent.as_ref().map_err(|error| ImportError::Node(error.to_string()))?;
             let sent = agent.post(&url).content_type("application/json").send(request.to_string());
-            let response = sent.map_err(|error| ImportError::Node(error.to_string().replace(&url, "URL")))?;
+            let response = sent.map_err(|error| request_failure(&error))?;
             // Besu sends some JSON-RPC errors with the status 400.
             if !response.status().is_success() && response.status() != 400 {
                 return Err(ImportError::Node(format!("it responded with HTTP {}", response.status())));

@@ -3,15 +3,14 @@
 use crate::sso::error::SsoError;
 use crate::sso::keys::Key;
 use crate::sso::settings::{SsoSettings, is_protected};
-use quorate_tls::{Authorities, CertificateError, TlsConnector};
+use quorate_system::http;
+use quorate_system::tls::TlsSettings;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 use std::fmt::Display;
 use std::time::Duration;
 use ureq::http::Response;
-use ureq::unversioned::resolver::DefaultResolver;
-use ureq::unversioned::transport::{ConnectProxyConnector, Connector, TcpConnector};
 use ureq::{Agent, Body};
 use url::Url;
 
@@ -62,19 +61,13 @@ pub(super) struct Provider {
 impl Provider {
     /// Creates the client. `ca` is the PEM text of the certificates that replace the public authorities.
     pub(super) fn new(settings: &SsoSettings, ca: Option<&[u8]>) -> Result<Self, SsoError> {
-        let authorities = ca.map_or_else(|| Ok(Authorities::public()), Authorities::from_pem);
-        let tls = TlsConnector::new(authorities.map_err(|error| failure("ca_file", error))?);
-        let connector = ().chain(ConnectProxyConnector::default()).chain(TcpConnector::default()).chain(tls);
-        let config = Agent::config_builder()
-            .timeout_global(Some(REQUEST_TIMEOUT))
-            .http_status_as_error(false)
-            // A redirect could lead to a URL that has not been checked.
-            .max_redirects(0)
+        let tls = TlsSettings::trusting(ca).and_then(TlsSettings::client_config);
+        let tls = tls.map_err(|error| failure("ca_file", error))?;
+        let proxy = settings.proxy()?;
+        let agent = http::agent(tls, |config| {
             // Requests are minutes apart, and a firewall may have dropped an idle connection by then.
-            .max_idle_connections(0)
-            .proxy(settings.proxy()?)
-            .build();
-        let agent = Agent::with_parts(config, connector, DefaultResolver::default());
+            config.timeout_global(Some(REQUEST_TIMEOUT)).max_idle_connections(0).proxy(proxy)
+        });
         Ok(Self { agent, issuer: settings.issuer.clone() })
     }
 
@@ -136,13 +129,11 @@ pub(super) async fn blocking<T: Send + 'static>(
     tokio::task::spawn_blocking(request).await.map_err(|error| SsoError(error.to_string()))?
 }
 
-fn unanswered(url: &str, error: &ureq::Error) -> SsoError {
-    if let ureq::Error::Io(error) = error
-        && let Some(reason) = CertificateError::behind(error)
-    {
-        return failure(url, format_args!("its TLS certificate was rejected: {reason}. Check ca_file"));
+fn request_failure(url: &str, error: &ureq::Error) -> SsoError {
+    match http::rejected_certificate(error) {
+        Some(rejected) => failure(url, rejected.with_remedy("ca_file")),
+        None => failure(url, error),
     }
-    failure(url, error)
 }
 
 /// Parses a JSON response. No error quotes the body except for OAuth's error code, because it may contain tokens.
@@ -150,7 +141,7 @@ fn read<T: DeserializeOwned>(
     url: &str,
     response: Result<Response<Body>, ureq::Error>,
 ) -> Result<T, SsoError> {
-    let (head, body) = response.map_err(|error| unanswered(url, &error))?.into_parts();
+    let (head, body) = response.map_err(|error| request_failure(url, &error))?.into_parts();
     let body = body.into_with_config().limit(DOCUMENT_BYTES_MAX).read_to_vec();
     let json: Value = serde_json::from_slice(&body.map_err(|error| failure(url, error))?).unwrap_or_default();
     if !head.status.is_success() {

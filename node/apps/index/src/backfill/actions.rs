@@ -22,9 +22,11 @@ const EVENTS_PER_PAGE: usize = 100;
 
 pub(super) fn run(store: &mut dyn Store) -> Result<(), IndexError> {
     for_each_id(store, "accounts", "address", |rows, id| {
-        rows.actions.extend(ActionFact::of_account(AccountId(id.0)))
+        rows.actions.extend(ActionFact::from_account(AccountId(id.0)))
     })?;
-    for_each_id(store, "assets", "id", |rows, id| rows.actions.extend(ActionFact::of_asset(AssetId(id.0))))?;
+    for_each_id(store, "assets", "id", |rows, id| {
+        rows.actions.extend(ActionFact::from_asset(AssetId(id.0)))
+    })?;
     let vote = store.first_row(&format!(
         "SELECT height FROM events WHERE type = 'parameters_set' AND height < (SELECT height FROM chain) \
          AND CAST(data AS TEXT) LIKE '%\"rules\":{SYSTEM_CONTRACTS_VERSION}%' ORDER BY height LIMIT 1"
@@ -48,13 +50,13 @@ fn replay(store: &mut dyn Store, first: Height) -> Result<(), IndexError> {
         let mut rows = Rows::default();
         for row in page {
             let height = Height(parsed(row.first())?);
-            let place: (usize, usize) = (parsed(row.get(1))?, parsed(row.get(2))?);
-            after = format!("{height}, {}, {}", place.0, place.1);
+            let position: (usize, usize) = (parsed(row.get(1))?, parsed(row.get(2))?);
+            after = format!("{height}, {}, {}", position.0, position.1);
             match from_json(row.get(3))? {
                 Event::AccountRegistered { account, .. } | Event::AccountOrganisationSet { account, .. } => {
                     departed.remove(&account);
                 }
-                event => departed.extend(add_actions(&mut rows.actions, &event, height, place)),
+                event => departed.extend(add_actions(&mut rows.actions, &event, height, position)),
             }
         }
         write(store, rows)?;

@@ -19,7 +19,7 @@ pub(super) const SCHEMA_VERSION: u64 = 7;
 const TRANSACTIONS_PER_PAGE: usize = 100;
 
 /// A transaction's height and its index in the block.
-type Place = (u64, usize);
+type TransactionPosition = (u64, usize);
 
 pub(super) fn run(store: &mut dyn Store) -> Result<(), IndexError> {
     let dependants = store.rows(store.dependants_query())?.concat();
@@ -59,24 +59,24 @@ fn return_to_genesis(store: &mut dyn Store) -> Result<(), IndexError> {
 }
 
 fn replay(store: &mut dyn Store) -> Result<(), IndexError> {
-    let mut after: Place = (0, 0);
+    let mut after: TransactionPosition = (0, 0);
     loop {
         let transactions = store.rows(&format!(
             "SELECT height, tx_index, sender, instructions FROM transactions WHERE (height, tx_index) > {after:?} AND succeeded \
              ORDER BY height, tx_index LIMIT {TRANSACTIONS_PER_PAGE}"
         ))?;
         let Some(last) = transactions.last() else { return Ok(()) };
-        let last = place(last)?;
-        let mut events = BTreeMap::<Place, Vec<Event>>::new();
+        let last = position(last)?;
+        let mut events = BTreeMap::<TransactionPosition, Vec<Event>>::new();
         for row in store.rows(&format!(
             "SELECT height, tx_index, data FROM events WHERE (height, tx_index) > {after:?} AND (height, tx_index) <= {last:?} \
              ORDER BY height, tx_index, event_index"
         ))? {
-            events.entry(place(&row)?).or_default().push(from_json(row.get(2))?);
+            events.entry(position(&row)?).or_default().push(from_json(row.get(2))?);
         }
         let mut rows = Rows::default();
         for row in &transactions {
-            let (height, index) = place(row)?;
+            let (height, index) = position(row)?;
             let events = events.remove(&(height, index)).unwrap_or_default();
             add_movements(&mut rows, Height(height), index, &body(row)?, &events);
         }
@@ -85,7 +85,7 @@ fn replay(store: &mut dyn Store) -> Result<(), IndexError> {
     }
 }
 
-fn place(row: &[String]) -> Result<Place, IndexError> {
+fn position(row: &[String]) -> Result<TransactionPosition, IndexError> {
     Ok((parsed(row.first())?, parsed(row.get(1))?))
 }
 

@@ -2,13 +2,13 @@
 
 use super::failure::Failure;
 use super::server::{Host, Server};
-use super::tls::Mode;
+use super::tls::SslMode;
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use rand::seq::SliceRandom;
 use std::net::IpAddr;
 use std::time::Duration;
-use tokio_postgres::config::{LoadBalanceHosts, SslMode};
+use tokio_postgres::config::{LoadBalanceHosts, SslMode as DriverMode};
 use tokio_postgres::error::DbError;
 use tokio_postgres::{Client, Config, Error};
 use tokio_postgres_rustls::MakeRustlsConnect;
@@ -56,7 +56,7 @@ async fn connect_to_host(server: &Server, host: &Host) -> Result<Connected, Fail
         config.password(password);
     }
     if host.is_socket() {
-        return within(server.connect_timeout, negotiate(config, Mode::Disable, &server.tls)).await;
+        return within(server.connect_timeout, negotiate(config, SslMode::Disable, &server.tls)).await;
     }
     let mut last = Failure::unavailable("the host has no address");
     for address in in_order(server, addresses(host).await?) {
@@ -86,12 +86,12 @@ async fn within(
 ///
 /// libpq's `prefer` also drops TLS after a failed handshake, a rejected certificate or a wrong password. That would send
 /// the login in plain text to a server that has just failed a check, so the indexer stops instead.
-async fn negotiate(mut config: Config, mode: Mode, tls: &MakeRustlsConnect) -> Result<Connected, Failure> {
+async fn negotiate(mut config: Config, mode: SslMode, tls: &MakeRustlsConnect) -> Result<Connected, Failure> {
     let (first, second) = match mode {
-        Mode::Disable => (SslMode::Disable, None),
-        Mode::Allow => (SslMode::Disable, Some((SslMode::Prefer, "With TLS"))),
-        Mode::Prefer => (SslMode::Prefer, Some((SslMode::Disable, "Without TLS"))),
-        Mode::Require | Mode::VerifyCa | Mode::VerifyFull => (SslMode::Require, None),
+        SslMode::Disable => (DriverMode::Disable, None),
+        SslMode::Allow => (DriverMode::Disable, Some((DriverMode::Prefer, "With TLS"))),
+        SslMode::Prefer => (DriverMode::Prefer, Some((DriverMode::Disable, "Without TLS"))),
+        SslMode::Require | SslMode::VerifyCa | SslMode::VerifyFull => (DriverMode::Require, None),
     };
     let error = match log_in(config.ssl_mode(first), tls).await {
         Ok(connected) => return Ok(connected),
@@ -99,7 +99,7 @@ async fn negotiate(mut config: Config, mode: Mode, tls: &MakeRustlsConnect) -> R
     };
     // This function of the server reports that pg_hba.conf forbids the connection, before any password is sent.
     let is_forbidden = error.as_db_error().and_then(DbError::routine) == Some("ClientAuthentication");
-    let is_retried = is_forbidden || (mode == Mode::Allow && error.code().is_some());
+    let is_retried = is_forbidden || (mode == SslMode::Allow && error.code().is_some());
     let before = Failure::from(error);
     let Some((second, label)) = second.filter(|_| is_retried) else { return Err(before) };
     log_in(config.ssl_mode(second), tls).await.map_err(Failure::from).map_err(|after| {

@@ -1,7 +1,7 @@
 //! Explains the errors of the PostgreSQL driver, and decides whether they may pass.
 
 use crate::error::IndexError;
-use quorate_tls::CertificateError;
+use quorate_system::tls::RejectedCertificate;
 use std::error::Error;
 use tokio_postgres::error::DbError;
 
@@ -28,7 +28,7 @@ impl Failure {
         IndexError::Database { database: database.to_owned(), cause: self.cause, transient: self.transient }
     }
 
-    fn of_server(error: &DbError) -> Self {
+    fn from_server(error: &DbError) -> Self {
         let state = error.code().code();
         let advice = match state {
             "28P01" | "28000" => ". Check the user, the password and sslmode",
@@ -50,14 +50,13 @@ impl Failure {
 impl From<tokio_postgres::Error> for Failure {
     fn from(error: tokio_postgres::Error) -> Self {
         if let Some(error) = error.as_db_error() {
-            return Self::of_server(error);
+            return Self::from_server(error);
         }
         let rejected =
             |cause: &str, transient| Self { cause: cause.to_owned(), transient, is_unavailable: false };
         let Some(source) = error.source() else { return Self::unavailable(&error.to_string()) };
-        if let Some(reason) = source.downcast_ref().and_then(CertificateError::behind) {
-            let advice = "Check the host, and that sslrootcert names a file with the root certificate";
-            return rejected(&format!("the server's TLS certificate was rejected: {reason}. {advice}"), true);
+        if let Some(certificate) = RejectedCertificate::find(source) {
+            return rejected(&certificate.with_remedy("sslrootcert"), true);
         }
         // The driver reveals the kind of its errors only in their text.
         match (error.to_string().as_str(), source.to_string().as_str()) {

@@ -2,7 +2,7 @@
 
 use super::password_file;
 use super::settings::{Environment, Settings};
-use super::tls::{self, Mode};
+use super::tls::{self, SslMode};
 use crate::error::IndexError;
 use std::fmt;
 use std::net::IpAddr;
@@ -49,7 +49,7 @@ pub(crate) struct Server {
     settings: Settings,
     /// The hosts in the order in which they are tried. There is at least one.
     pub(super) hosts: Vec<Host>,
-    pub(super) mode: Mode,
+    pub(super) mode: SslMode,
     pub(super) tls: MakeRustlsConnect,
     /// The time limit for connecting and logging in at one address.
     pub(super) connect_timeout: Option<Duration>,
@@ -67,13 +67,13 @@ impl Server {
         }
         let mut config = session_config(&settings)?;
         configure_tcp(&settings, &mut config)?;
-        let mode = Mode::of(&settings, hosts.iter().all(Host::is_local))?;
-        if config.get_ssl_negotiation() == SslNegotiation::Direct && mode < Mode::Require {
+        let mode = SslMode::from_settings(&settings, hosts.iter().all(Host::is_local))?;
+        if config.get_ssl_negotiation() == SslNegotiation::Direct && mode < SslMode::Require {
             return Err(
                 settings.invalid("sslnegotiation", "is direct, which needs sslmode=require or stronger")
             );
         }
-        let mode = if hosts.iter().all(Host::is_socket) { Mode::Disable } else { mode };
+        let mode = if hosts.iter().all(Host::is_socket) { SslMode::Disable } else { mode };
         let seconds = settings.number("connect_timeout")?.unwrap_or(CONNECT_SECONDS);
         let connect_timeout = (seconds > 0).then(|| Duration::from_secs(seconds.max(2).into()));
         let tls = tls::connector(&settings, mode)?;

@@ -3,7 +3,7 @@
 
 use super::password_file;
 use super::server::Server;
-use super::tls::Mode;
+use super::tls::SslMode;
 use crate::error::IndexError;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
@@ -42,23 +42,23 @@ fn both_forms_and_the_environment_give_the_same_settings() {
         assert_eq!(server.to_string(), "the PostgreSQL database my books at a:1, ::1:5432");
         assert_eq!(server.config.get_user(), Some("ann@bank"));
         assert_eq!(server.password(&server.hosts[0]).unwrap(), br"it's \");
-        assert_eq!((server.mode, server.connect_timeout), (Mode::Require, Some(Duration::from_secs(7))));
+        assert_eq!((server.mode, server.connect_timeout), (SslMode::Require, Some(Duration::from_secs(7))));
     }
 }
 
 #[test]
 fn the_connection_string_takes_precedence_over_the_environment() {
     for (text, variables, mode) in [
-        ("host=localhost", &[][..], Mode::Prefer),
-        ("host=db", &[("PGREQUIRESSL", "1")], Mode::Require),
-        ("host=db", &[("PGREQUIRESSL", "1"), ("PGSSLMODE", "allow")], Mode::Allow),
-        ("host=db sslmode=disable", &[("PGSSLMODE", "verify-full")], Mode::Disable),
-        ("host=localhost", &[("PGSSLROOTCERT", "system")], Mode::VerifyFull),
-        ("host=/run/postgresql", &[("PGSSLMODE", "verify-ca")], Mode::Disable),
+        ("host=localhost", &[][..], SslMode::Prefer),
+        ("host=db", &[("PGREQUIRESSL", "1")], SslMode::Require),
+        ("host=db", &[("PGREQUIRESSL", "1"), ("PGSSLMODE", "allow")], SslMode::Allow),
+        ("host=db sslmode=disable", &[("PGSSLMODE", "verify-full")], SslMode::Disable),
+        ("host=localhost", &[("PGSSLROOTCERT", "system")], SslMode::VerifyFull),
+        ("host=/run/postgresql", &[("PGSSLMODE", "verify-ca")], SslMode::Disable),
         (
             "host=localhost service='' gssencmode=disable client_encoding=LATIN1",
             &[("PGSERVICE", "other")],
-            Mode::Prefer,
+            SslMode::Prefer,
         ),
     ] {
         assert_eq!(parse(text, variables).unwrap().mode, mode, "{text} {variables:?}");
@@ -68,13 +68,13 @@ fn the_connection_string_takes_precedence_over_the_environment() {
 #[test]
 fn a_server_beyond_loopback_is_verified_unless_sslmode_is_set() {
     for (text, mode) in [
-        ("host=db", Mode::VerifyFull),
-        ("host=localhost.example", Mode::VerifyFull),
-        ("host=localhost,192.0.2.1", Mode::VerifyFull),
-        ("host=localhost hostaddr=192.0.2.1", Mode::VerifyFull),
-        ("host=db sslmode=prefer", Mode::Prefer),
-        ("host=db hostaddr=127.0.0.1", Mode::Prefer),
-        ("host=/run/postgresql,127.0.0.2,::1,localhost", Mode::Prefer),
+        ("host=db", SslMode::VerifyFull),
+        ("host=localhost.example", SslMode::VerifyFull),
+        ("host=localhost,192.0.2.1", SslMode::VerifyFull),
+        ("host=localhost hostaddr=192.0.2.1", SslMode::VerifyFull),
+        ("host=db sslmode=prefer", SslMode::Prefer),
+        ("host=db hostaddr=127.0.0.1", SslMode::Prefer),
+        ("host=/run/postgresql,127.0.0.2,::1,localhost", SslMode::Prefer),
     ] {
         assert_eq!(parse(text, &[]).unwrap().mode, mode, "{text}");
     }

@@ -2,23 +2,18 @@
 
 use super::settings::Settings;
 use crate::error::IndexError;
-use quorate_input::{FileKind, pem};
-use quorate_tls::{Authorities, Check};
+use quorate_input::FileKind;
+use quorate_system::tls::{Authorities, Identity, TlsError, TlsSettings, Verification};
 use rustls::SupportedProtocolVersion;
-use rustls::crypto::aws_lc_rs::sign::any_supported_type;
-use rustls::pki_types::PrivateKeyDer;
-use rustls::pki_types::pem::PemObject;
-use rustls::sign::{CertifiedKey, SingleCertAndKey};
 use rustls::version::{TLS12, TLS13};
-use std::error::Error;
+use std::fmt::Display;
 use std::fs::File;
 use std::path::Path;
-use std::sync::Arc;
 use tokio_postgres_rustls::MakeRustlsConnect;
 
 /// The values of `sslmode`, from the weakest to the strongest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Mode {
+pub(super) enum SslMode {
     Disable,
     Allow,
     Prefer,
@@ -27,9 +22,9 @@ pub(super) enum Mode {
     VerifyFull,
 }
 
-impl Mode {
+impl SslMode {
     /// Reads `sslmode`. Unlike in libpq, the default verifies the server unless it is on this machine.
-    pub(super) fn of(settings: &Settings, is_local: bool) -> Result<Self, IndexError> {
+    pub(super) fn from_settings(settings: &Settings, is_local: bool) -> Result<Self, IndexError> {
         let words = [
             ("disable", Self::Disable),
             ("allow", Self::Allow),
@@ -45,50 +40,51 @@ impl Mode {
 }
 
 /// Reads the certificates and the key, and creates the connector.
-pub(super) fn connector(settings: &Settings, mode: Mode) -> Result<MakeRustlsConnect, IndexError> {
-    let builder = check(settings, mode)?.client(&versions(settings)?).map_err(|_| {
-        settings.invalid(
-            "ssl_max_protocol_version",
-            "must be at least TLSv1.2, and at least ssl_min_protocol_version",
-        )
-    })?;
-    let mut config = match client_certificate(settings, mode)? {
-        Some(key) => builder.with_client_cert_resolver(Arc::new(SingleCertAndKey::from(key))),
-        None => builder.with_no_client_auth(),
-    };
+pub(super) fn connector(settings: &Settings, mode: SslMode) -> Result<MakeRustlsConnect, IndexError> {
+    let (verification, authorities) = server_verification(settings, mode)?;
+    let versions = versions(settings)?;
+    let identity = client_identity(settings, mode)?;
+    let mut config =
+        TlsSettings { authorities, verification, identity, versions }.client_config().map_err(|_| {
+            settings.invalid(
+                "ssl_max_protocol_version",
+                "must be at least TLSv1.2, and at least ssl_min_protocol_version",
+            )
+        })?;
     config.alpn_protocols = vec![b"postgresql".to_vec()];
     config.enable_sni = settings.text("sslsni").is_none_or(|value| value.starts_with('1'));
     Ok(MakeRustlsConnect::new(config))
 }
 
-/// Reads the file that a setting names, and parses its content.
-fn read<T>(
-    settings: &Settings,
-    keyword: &str,
-    path: &Path,
-    parse: impl FnOnce(&[u8]) -> Result<T, Box<dyn Error>>,
-) -> Result<T, IndexError> {
+/// Reads the file that a setting names.
+fn read(settings: &Settings, keyword: &str, path: &Path) -> Result<Vec<u8>, IndexError> {
     let content = File::open(path).and_then(|file| FileKind::PEM.read_bytes(&file));
-    let parsed = content.map_err(Box::from).and_then(|content| parse(&content));
-    parsed
-        .map_err(|error| settings.invalid(keyword, &format!("file {} is unusable: {error}", path.display())))
+    content.map_err(|error| unusable(settings, keyword, path, error))
+}
+
+fn unusable(settings: &Settings, keyword: &str, path: &Path, cause: impl Display) -> IndexError {
+    settings.invalid(keyword, &format!("file {} is unusable: {cause}", path.display()))
 }
 
 /// Decides how the server's certificate is checked. If there is a root certificate, every mode checks the signer.
-fn check(settings: &Settings, mode: Mode) -> Result<Check, IndexError> {
+fn server_verification(
+    settings: &Settings,
+    mode: SslMode,
+) -> Result<(Verification, Authorities), IndexError> {
     let is_system = settings.text("sslrootcert") == Some("system");
     let file = settings.file("sslrootcert", ".postgresql/root.crt").filter(|_| !is_system);
     let authorities = match (mode, file) {
-        (Mode::Disable, _) => return Ok(Check::Nothing),
-        (_, Some(path)) => read(settings, "sslrootcert", &path, |file| Ok(Authorities::from_pem(file)?))?,
-        (Mode::VerifyFull, None) => Authorities::public(),
+        (SslMode::Disable, _) => return Ok((Verification::Nothing, Authorities::public())),
+        (_, Some(path)) => Authorities::from_pem(&read(settings, "sslrootcert", &path)?)
+            .map_err(|error| unusable(settings, "sslrootcert", &path, error))?,
+        (SslMode::VerifyFull, None) => Authorities::public(),
         _ if is_system => {
             return Err(settings.invalid("sslmode", "must be verify-full with sslrootcert=system"));
         }
-        (Mode::VerifyCa, None) => {
+        (SslMode::VerifyCa, None) => {
             return Err(settings.invalid("sslmode", "is verify-ca, which needs sslrootcert=FILE"));
         }
-        (_, None) => return Ok(Check::Nothing),
+        (_, None) => return Ok((Verification::Nothing, Authorities::public())),
     };
     let no_lists = "supplies certificate revocation lists, which are not supported. Remove it";
     if settings.text("sslcrldir").is_some() {
@@ -97,7 +93,9 @@ fn check(settings: &Settings, mode: Mode) -> Result<Check, IndexError> {
     if settings.file("sslcrl", ".postgresql/root.crl").is_some_and(|path| path.exists()) {
         return Err(settings.invalid("sslcrl", &format!("or ~/.postgresql/root.crl {no_lists}")));
     }
-    Ok(if mode == Mode::VerifyFull { Check::SignerAndHost(authorities) } else { Check::Signer(authorities) })
+    let verification =
+        if mode == SslMode::VerifyFull { Verification::SignerAndHost } else { Verification::Signer };
+    Ok((verification, authorities))
 }
 
 fn versions(settings: &Settings) -> Result<Vec<&'static SupportedProtocolVersion>, IndexError> {
@@ -113,19 +111,19 @@ fn versions(settings: &Settings) -> Result<Vec<&'static SupportedProtocolVersion
 }
 
 /// Loads the client's certificate and key. Like libpq, it goes on without them if the certificate's file does not exist.
-fn client_certificate(settings: &Settings, mode: Mode) -> Result<Option<CertifiedKey>, IndexError> {
+fn client_identity(settings: &Settings, mode: SslMode) -> Result<Option<Identity>, IndexError> {
     let is_allowed = settings.choice("sslcertmode", &[("allow", true), ("disable", false)])?.unwrap_or(true);
     let file = settings.file("sslcert", ".postgresql/postgresql.crt");
-    let Some(file) = file.filter(|path| is_allowed && mode != Mode::Disable && path.exists()) else {
+    let Some(file) = file.filter(|path| is_allowed && mode != SslMode::Disable && path.exists()) else {
         return Ok(None);
     };
-    let chain = read(settings, "sslcert", &file, |file| Ok(pem::certificates(file)?))?;
+    let chain = read(settings, "sslcert", &file)?;
     let key_file = settings.file("sslkey", ".postgresql/postgresql.key");
     let key_file =
         key_file.ok_or_else(|| settings.invalid("sslkey", "must name the key of the client certificate"))?;
-    let key = read(settings, "sslkey", &key_file, |file| {
-        Ok(any_supported_type(&PrivateKeyDer::from_pem_slice(pem::private_key(file)?.as_bytes())?)?)
-    })?;
-    // The server checks that the key matches. The check of rustls would reject a certificate of X.509 version 1.
-    Ok(Some(CertifiedKey::new(chain.into_iter().map(Into::into).collect(), key)))
+    let key = read(settings, "sslkey", &key_file)?;
+    Identity::from_pem(&chain, &key).map(Some).map_err(|error| match error {
+        TlsError::Key(_) => unusable(settings, "sslkey", &key_file, error),
+        _ => unusable(settings, "sslcert", &file, error),
+    })
 }

@@ -12,13 +12,11 @@ use hyper_util::client::legacy::Client;
 use hyper_util::client::legacy::connect::proxy::Tunnel;
 use hyper_util::client::legacy::connect::{Connect, HttpConnector};
 use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
-use quorate_input::pem;
-use rustls::pki_types::pem::PemObject;
-use rustls::pki_types::{CertificateDer, PrivateKeyDer};
-use rustls::{ClientConfig, RootCertStore};
+use quorate_system::tls::{Identity, RejectedCertificate, TlsError, TlsSettings};
+use rustls::ClientConfig;
 use std::hash::{BuildHasher, RandomState};
 use std::sync::Arc;
-use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
+use std::time::{Duration, Instant, SystemTime};
 use tokio::net::TcpStream;
 use tokio::sync::oneshot;
 
@@ -26,7 +24,7 @@ use tokio::sync::oneshot;
 /// slowest validators behind every time.
 const LINGER: Duration = Duration::from_millis(250);
 
-type Failure = Box<dyn std::error::Error + Send + Sync>;
+type BoxError = Box<dyn std::error::Error + Send + Sync>;
 type Post = hyper::Request<Full<Bytes>>;
 type Pool<C> = Client<HttpsConnector<C>, Full<Bytes>>;
 
@@ -38,25 +36,12 @@ pub(super) struct Tls {
 }
 
 impl Tls {
-    fn config(&self) -> Result<ClientConfig, Failure> {
-        let certificates = |file| {
-            pem::certificates(file).map(|all| all.into_iter().map(CertificateDer::from).collect::<Vec<_>>())
-        };
-        let mut roots = RootCertStore::empty();
-        match &self.authorities {
-            Some(file) => {
-                certificates(file)?.into_iter().try_for_each(|certificate| roots.add(certificate))?
-            }
-            None => roots.extend(webpki_roots::TLS_SERVER_ROOTS.iter().cloned()),
+    fn config(&self) -> Result<ClientConfig, TlsError> {
+        let mut settings = TlsSettings::trusting(self.authorities.as_deref())?;
+        if let Some(file) = &self.identity {
+            settings.identity = Some(Identity::from_pem(file, file)?);
         }
-        let builder =
-            ClientConfig::builder_with_provider(Arc::new(rustls::crypto::aws_lc_rs::default_provider()));
-        let builder = builder.with_safe_default_protocol_versions()?.with_root_certificates(roots);
-        let Some(file) = &self.identity else { return Ok(builder.with_no_client_auth()) };
-        Ok(builder.with_client_auth_cert(
-            certificates(file)?,
-            PrivateKeyDer::from_pem_slice(pem::private_key(file)?.as_bytes())?,
-        )?)
+        settings.client_config()
     }
 }
 
@@ -103,7 +88,7 @@ where
         .build(builder.wrap_connector(connector))
 }
 
-fn tunnel(proxy: &Proxy) -> Result<Tunnel<HttpConnector>, Failure> {
+fn tunnel(proxy: &Proxy) -> Result<Tunnel<HttpConnector>, BoxError> {
     let Proxy { host, port, authorization } = proxy;
     let url =
         if host.contains(':') { format!("http://[{host}]:{port}") } else { format!("http://{host}:{port}") };
@@ -114,7 +99,7 @@ fn tunnel(proxy: &Proxy) -> Result<Tunnel<HttpConnector>, Failure> {
     })
 }
 
-async fn forward(proxy: &Proxy, mut post: Post) -> Result<hyper::Response<Incoming>, Failure> {
+async fn forward(proxy: &Proxy, mut post: Post) -> Result<hyper::Response<Incoming>, BoxError> {
     let host = post.uri().authority().map_or("", Authority::as_str).parse()?;
     post.headers_mut().insert(HOST, host);
     if let Some(value) = &proxy.authorization {
@@ -165,7 +150,7 @@ impl TokioHost {
 }
 
 impl Connections {
-    async fn exchange(&self, request: Request) -> Result<Response, Failure> {
+    async fn exchange(&self, request: Request) -> Result<Response, BoxError> {
         let Node { url, authorization, route } = &self.nodes[request.node];
         let mut post =
             hyper::Request::post(format!("{url}{}", request.path)).header(CONTENT_TYPE, request.content_type);
@@ -184,6 +169,15 @@ impl Connections {
             Limited::new(body, RESPONSE_BYTES_MAX).collect().await?.to_bytes().into(),
         ))
     }
+}
+
+/// Describes a failed request with all of its causes, because hyper's own message names only the kind of failure.
+fn describe(error: &(dyn std::error::Error + 'static)) -> String {
+    if let Some(rejected) = RejectedCertificate::find(error) {
+        return rejected.with_remedy("tls_ca");
+    }
+    let causes = std::iter::successors(Some(error), |error| error.source());
+    causes.map(ToString::to_string).collect::<Vec<_>>().join(": ")
 }
 
 impl Host for TokioHost {
@@ -209,11 +203,7 @@ impl Host for TokioHost {
             let response =
                 tokio::time::timeout(timeout, responded).await.map_err(|_| "the request timed out")?;
             let response = response.map_err(|_| "the request was interrupted")?;
-            response.map_err(|error| {
-                let causes =
-                    std::iter::successors(Some(&*error as &dyn std::error::Error), |error| error.source());
-                causes.map(ToString::to_string).collect::<Vec<_>>().join(": ")
-            })
+            response.map_err(|error| describe(&*error))
         })
     }
 
@@ -226,8 +216,7 @@ impl Host for TokioHost {
     }
 
     fn unix_ms(&self) -> u64 {
-        u64::try_from(SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_millis())
-            .unwrap_or(u64::MAX)
+        quorate_system::now().0
     }
 
     fn random(&self) -> u64 {
@@ -299,6 +288,15 @@ mod tests {
         };
         stream.read_to_end(&mut Vec::new()).await.unwrap();
         assert!(abandoned.elapsed() >= LINGER);
+    }
+
+    #[test]
+    fn a_rejected_certificate_is_explained() {
+        let rejection = rustls::Error::from(rustls::CertificateError::UnknownIssuer);
+        // hyper-rustls wraps the I/O error of the handshake in another.
+        let error = std::io::Error::other(std::io::Error::other(rejection));
+        let message = describe(&error);
+        assert!(message.contains("no trusted authority") && message.contains("tls_ca"), "{message}");
     }
 
     #[tokio::test]

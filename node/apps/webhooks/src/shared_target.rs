@@ -31,12 +31,12 @@ impl State {
 }
 
 #[derive(Debug)]
-pub(crate) struct Slot {
+pub(crate) struct SharedTarget {
     state: Mutex<State>,
     settings_changed: Condvar,
 }
 
-impl Slot {
+impl SharedTarget {
     pub(crate) fn new(target: Target, progress: Progress) -> Self {
         let state =
             State { target: Some(Arc::new(target)), status: Status { progress, delivered: 0, failed: 0 } };
@@ -67,7 +67,7 @@ impl Slot {
         if state.target.as_ref().is_some_and(|current| current.settings() == target.settings()) {
             return false;
         }
-        state.status.progress = Progress::of(&target, chain, Some(state.status.progress.clone()));
+        state.status.progress = Progress::for_target(&target, chain, Some(state.status.progress.clone()));
         state.target = Some(Arc::new(target));
         self.settings_changed.notify_all();
         true

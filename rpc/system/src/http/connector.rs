@@ -1,8 +1,7 @@
-//! TLS for the HTTP client `ureq`, whose own connector cannot use this crate's certificate verifier.
+//! TLS for the HTTP client `ureq`, whose own connector accepts neither a rustls configuration nor a certificate verifier.
 
-use crate::verifier::{Authorities, Check};
 use rustls::pki_types::ServerName;
-use rustls::{ClientConfig, ClientConnection, DEFAULT_VERSIONS, StreamOwned};
+use rustls::{ClientConfig, ClientConnection, StreamOwned};
 use std::fmt;
 use std::io::{self, Read, Write};
 use std::sync::Arc;
@@ -14,19 +13,7 @@ use ureq::unversioned::transport::{
 
 /// A connector that encrypts the connections to `https` URLs.
 #[derive(Debug)]
-pub struct TlsConnector {
-    /// All connections share it, so that a new one can resume the session of the last.
-    config: Result<Arc<ClientConfig>, rustls::Error>,
-}
-
-impl TlsConnector {
-    /// Creates a connector that requires a certificate for the host from one of these authorities.
-    #[must_use]
-    pub fn new(authorities: Authorities) -> Self {
-        let builder = Check::SignerAndHost(authorities).client(DEFAULT_VERSIONS);
-        Self { config: builder.map(|builder| Arc::new(builder.with_no_client_auth())) }
-    }
-}
+pub(super) struct TlsConnector(pub(super) Arc<ClientConfig>);
 
 impl<Plain: Transport> Connector<Plain> for TlsConnector {
     type Out = Either<Plain, TlsTransport>;
@@ -40,7 +27,7 @@ impl<Plain: Transport> Connector<Plain> for TlsConnector {
         let host = ServerName::try_from(host.to_owned()).map_err(io::Error::other)?;
         let mut socket = TransportAdapter::new(plain.boxed(), Arc::clone(&details.current_time));
         socket.set_timeout(remaining(details.timeout, details.now, (details.current_time)()));
-        let mut connection = ClientConnection::new(self.config.clone()?, host)?;
+        let mut connection = ClientConnection::new(Arc::clone(&self.0), host)?;
         connection.complete_io(&mut socket)?;
         let buffers =
             LazyBuffers::new(details.config.input_buffer_size(), details.config.output_buffer_size());
@@ -60,7 +47,7 @@ fn remaining(timeout: NextTimeout, began: Instant, now: Instant) -> NextTimeout 
 }
 
 /// An encrypted connection to a server.
-pub struct TlsTransport {
+pub(super) struct TlsTransport {
     stream: StreamOwned<ClientConnection, TransportAdapter>,
     buffers: LazyBuffers,
 }

@@ -10,18 +10,27 @@ use ureq::http::Uri;
 use ureq::unversioned::resolver::{DefaultResolver, ResolvedSocketAddrs, Resolver};
 use ureq::unversioned::transport::{NextTimeout, time};
 
-/// A resolver that caches the last DNS result. One entry is enough, because a client has one server and follows
-/// no redirects.
-#[derive(Debug)]
-pub struct CachingResolver {
-    fresh_for: Duration,
-    last: Mutex<Option<(Instant, Vec<SocketAddr>)>>,
+/// How long a DNS result is reused. A server's new address is found after this time.
+const FRESH_FOR: Duration = Duration::from_secs(1);
+
+/// A resolver that caches the last DNS result. One entry is enough, because a busy client has only one server.
+#[derive(Debug, Default)]
+pub(super) struct CachingResolver {
+    last: Mutex<Option<Lookup>>,
 }
 
-impl CachingResolver {
-    /// Creates a resolver that reuses a result for the given time.
-    pub fn new(fresh_for: Duration) -> Self {
-        Self { fresh_for, last: Mutex::default() }
+#[derive(Debug)]
+struct Lookup {
+    uri: Uri,
+    time: Instant,
+    addresses: Vec<SocketAddr>,
+}
+
+impl Lookup {
+    fn applies_to(&self, uri: &Uri) -> bool {
+        self.time.elapsed() < FRESH_FOR
+            && self.uri.scheme() == uri.scheme()
+            && self.uri.authority() == uri.authority()
     }
 }
 
@@ -33,13 +42,13 @@ impl Resolver for CachingResolver {
         timeout: NextTimeout,
     ) -> Result<ResolvedSocketAddrs, ureq::Error> {
         let last = || self.last.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some((_, known)) = last().as_ref().filter(|(at, _)| at.elapsed() < self.fresh_for) {
+        if let Some(lookup) = last().as_ref().filter(|lookup| lookup.applies_to(uri)) {
             let mut addresses = self.empty();
-            known.iter().for_each(|address| addresses.push(*address));
+            lookup.addresses.iter().for_each(|address| addresses.push(*address));
             return Ok(addresses);
         }
         let addresses = look_up(uri, config, timeout)?;
-        *last() = Some((Instant::now(), addresses.to_vec()));
+        *last() = Some(Lookup { uri: uri.clone(), time: Instant::now(), addresses: addresses.to_vec() });
         Ok(addresses)
     }
 }
@@ -64,21 +73,28 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_answer_is_used_while_it_is_fresh() {
-        let resolver = CachingResolver::new(Duration::from_secs(1));
+    fn a_result_is_reused_for_the_same_server_while_it_is_fresh() {
+        let resolver = CachingResolver::default();
         let after = Duration::from_secs(60).into();
         let reason = ureq::Timeout::Resolve;
         let timeout = NextTimeout { after, reason, per_read: None, per_write: None };
-        let resolve =
-            || resolver.resolve(&Uri::from_static("http://127.0.0.1:7"), &Config::default(), timeout);
-        let true_one = SocketAddr::from(([127, 0, 0, 1], 7));
-        let moved = SocketAddr::from(([127, 0, 0, 2], 7));
-        // One from the future is fresh however slow this machine is.
-        *resolver.last.lock().unwrap() = Some((Instant::now() + Duration::from_hours(1), vec![moved]));
-        assert_eq!(resolve().unwrap()[..], [moved]);
-        *resolver.last.lock().unwrap() = Some((Instant::now() - resolver.fresh_for, vec![moved]));
-        assert_eq!(resolve().unwrap()[..], [true_one]);
-        assert_eq!(resolver.last.lock().unwrap().as_ref().unwrap().1, [true_one]);
+        let actual = SocketAddr::from(([127, 0, 0, 1], 7));
+        let cached = SocketAddr::from(([127, 0, 0, 2], 7));
+        // A result from the future is fresh however slow this machine is.
+        let fresh = Instant::now() + Duration::from_hours(1);
+        for (cached_url, time, expected) in [
+            ("http://127.0.0.1:7/other", fresh, cached),
+            ("http://127.0.0.1:7", Instant::now() - FRESH_FOR, actual),
+            ("http://127.0.0.2:7", fresh, actual),
+            ("https://127.0.0.1:7", fresh, actual),
+        ] {
+            let lookup = Lookup { uri: Uri::from_static(cached_url), time, addresses: vec![cached] };
+            *resolver.last.lock().unwrap() = Some(lookup);
+            let found =
+                resolver.resolve(&Uri::from_static("http://127.0.0.1:7"), &Config::default(), timeout);
+            assert_eq!(found.unwrap()[..], [expected], "{cached_url}");
+            assert_eq!(resolver.last.lock().unwrap().as_ref().unwrap().addresses, [expected]);
+        }
     }
 
     #[test]
