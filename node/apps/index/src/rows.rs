@@ -101,7 +101,7 @@ pub(crate) fn document_row(account: AccountId, digest: Digest, document: &Docume
 }
 
 /// Returns a block's rows, or `None` if a receipt does not belong to its transaction.
-pub(crate) fn of_block<'a>(
+pub(crate) fn from_block<'a>(
     block: &CertifiedHeader,
     executed: impl Iterator<Item = (&'a Transaction, &'a Receipt)>,
 ) -> Option<Batch> {

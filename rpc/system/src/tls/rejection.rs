@@ -35,7 +35,9 @@ impl RejectedCertificate {
     pub fn with_remedy(&self, ca_setting: &str) -> String {
         let pin = "the server's own certificate, which is then trusted as it is";
         match self.0 {
-            KEY_NOT_PROVEN => format!("{self}. Check the server's address, and its certificate and key"),
+            _ if self.0 == KEY_NOT_PROVEN => {
+                format!("{self}. Check the server's address, and its certificate and key")
+            }
             CertificateError::UnknownIssuer | CertificateError::BadSignature => {
                 format!("{self}. Give {ca_setting} a file with its authority's certificate, or with {pin}")
             }
@@ -46,7 +48,7 @@ impl RejectedCertificate {
 
 fn cause(error: &CertificateError) -> String {
     let cause = match error {
-        CertificateError::ApplicationVerificationFailure => {
+        _ if *error == KEY_NOT_PROVEN => {
             "the server has not proved that it has the key, or it is an RSA key of under 2,048 bits"
         }
         CertificateError::UnknownIssuer => "no trusted authority has signed it",
