@@ -140,7 +140,11 @@ def check_own_certificate(bench: Bench, kind: str) -> None:
     """Checks that the server's own certificate is trusted as it is, whatever is wrong with it."""
     for version in ("TLSv1.2", "TLSv1.3"):
         settings = {"sslmode": "verify-full", "sslrootcert": f"{kind}.crt", "ssl_max_protocol_version": version}
-        assert bench.indexer_protocol(settings) == version, kind
+        if (kind, version) == ("p-521", "TLSv1.2"):
+            # In TLS 1.2, the server needs its key's curve among the client's groups, and rustls does not offer P-521.
+            bench.compare(settings, "HandshakeFailure")
+        else:
+            assert bench.indexer_protocol(settings) == version, kind
 
 
 def check_certificates(bench: Bench) -> None:
