@@ -79,4 +79,3 @@ pub use key_kind::KeyKind;
 pub use predecessor::Predecessor;
 #[cfg(feature = "files")]
 pub use stored_key::{KeyReference, StoredKey, TokenKey};
-pub use unknown_fields::unknown_field;

@@ -24,8 +24,10 @@ impl Invalid {
         Self { line: Some(line), ..self }
     }
 
-    pub(crate) fn in_field(self, field: &str) -> Self {
-        Self { field: printable(field), ..self }
+    /// Puts a field or an index such as `[2]` before the path of the problem.
+    pub(crate) fn within(self, parent: &str) -> Self {
+        let dot = if self.field.is_empty() || self.field.starts_with('[') { "" } else { "." };
+        Self { field: format!("{}{dot}{}", printable(parent), self.field), ..self }
     }
 }
 

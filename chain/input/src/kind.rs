@@ -16,7 +16,7 @@ const PROOF_BYTES_MAX: usize = 64 * 1024 * 1024;
 const STREAM_BYTES_MAX: usize = 32 * 1024 * 1024;
 
 /// The maximum number of JSON values in most files. A parsed value can take fifty times the memory of its text.
-pub(crate) const ORDINARY_VALUES_MAX: usize = 20_000;
+const ORDINARY_VALUES_MAX: usize = 20_000;
 /// The maximum number of JSON values in a genesis document, a proof or a trust file.
 const LARGE_VALUES_MAX: usize = 2_000_000;
 
@@ -149,7 +149,7 @@ impl FileKind {
         if bytes.len() > limit { Err(too_long()) } else { Ok(bytes) }
     }
 
-    /// Reads a file as [`Self::read_bytes`] does, and decodes it from UTF-8 or UTF-16.
+    /// Reads a file as [`Self::read_bytes`] does, and decodes it from UTF-8, or from UTF-16 after a byte order mark.
     ///
     /// # Errors
     /// Fails if the file cannot be read, is too long or is not text.

@@ -121,7 +121,7 @@ impl AccountKeyFile {
             ));
         }
         let form: Form =
-            json::parse_flat(text, FileKind::KEY).map_err(|error| KeyError(error.to_string()))?;
+            json::parse_secret(text, FileKind::KEY).map_err(|error| KeyError(error.to_string()))?;
         if !["account", wanted].contains(&&*form.kind) || form.vote_record.is_some() {
             let kind = form.kind.escape_debug();
             return Err(KeyError(format!(
