@@ -1,94 +1,57 @@
 //! Certificates, revocation lists and TLS keys in PEM, and single certificates and lists in DER.
 //!
-//! The parser of rustls skips every block that it does not recognise, such as one that is indented or follows a byte order
-//! mark. This one reads each block or reports it. Text between blocks is a comment, as RFC 7468 allows.
+//! `rustls-pki-types` skips every PEM block that it does not recognise, which would silently drop an authority. So this module
+//! gives it one block at a time, and reports each block that it does not return. Text between blocks is a comment (RFC 7468).
 
 use crate::Invalid;
-use base64::Engine;
-use base64::engine::general_purpose::STANDARD;
+use der::asn1::AnyRef;
+use der::{Decode, Tag, Tagged};
 use quorate_types::text;
+use rustls_pki_types::pem::{self, PemObject, SectionKind};
 
-/// The DER tag of a sequence.
-const SEQUENCE: u8 = 0x30;
+const KEYS: [SectionKind; 3] =
+    [SectionKind::PrivateKey, SectionKind::RsaPrivateKey, SectionKind::EcPrivateKey];
+const DAMAGED: &str = "is damaged, incomplete or commented out. Copy it again, or remove it";
 
+/// One PEM block of a file.
 struct Block {
-    label: String,
+    kind: SectionKind,
+    der: Vec<u8>,
+    /// The block from its `BEGIN` line to its `END` line, without indentation.
+    text: String,
+    /// The number of the `BEGIN` line.
     line: usize,
-    base64: String,
-}
-
-impl Block {
-    fn invalid(&self, cause: &str) -> Invalid {
-        Invalid::new(format_args!("the {} block {cause}", self.label)).at_line(self.line)
-    }
-
-    fn is_certificate(&self) -> bool {
-        matches!(self.label.as_str(), "CERTIFICATE" | "X509 CERTIFICATE")
-    }
-
-    fn is_key(&self) -> bool {
-        matches!(
-            self.label.as_str(),
-            "PRIVATE KEY" | "RSA PRIVATE KEY" | "EC PRIVATE KEY" | "ENCRYPTED PRIVATE KEY"
-        )
-    }
-
-    /// Returns whether the PEM block holds public parameters, which OpenSSL writes next to keys and TLS does
-    /// not need.
-    fn is_parameters(&self) -> bool {
-        matches!(self.label.as_str(), "EC PARAMETERS" | "DH PARAMETERS")
-    }
-
-    fn der(&self) -> Result<Vec<u8>, Invalid> {
-        let der = STANDARD.decode(&self.base64).ok().filter(|der| sequence_content(der).is_some());
-        der.ok_or_else(|| self.invalid("is damaged or incomplete. Copy it again"))
-    }
 }
 
 /// Returns the DER encoding of every certificate in a file, in order. The file may also hold a key.
 ///
 /// # Errors
-/// Fails if there is no certificate, if a certificate is damaged, or if any block has damaged markers or is
-/// of an unsupported kind.
+/// Fails if there is no certificate, or if any block is damaged or of an unsupported kind.
 pub fn certificates(file: &[u8]) -> Result<Vec<Vec<u8>>, Invalid> {
-    if sequence_content(file).is_some_and(|content| content.first() == Some(&SEQUENCE)) {
+    if is_signed_der(file) {
         return Ok(vec![file.to_vec()]);
     }
-    let blocks = blocks(file)?;
-    let all = blocks
-        .iter()
-        .filter(|block| block.is_certificate())
-        .map(Block::der)
-        .collect::<Result<Vec<_>, _>>()?;
-    if all.is_empty() {
-        return Err(Invalid::new(
-            "the file contains no certificate: expected a line -----BEGIN CERTIFICATE-----",
-        ));
-    }
-    Ok(all)
+    let mut blocks = blocks(file, is_certificate_or_key)?;
+    blocks.retain(|block| block.kind == SectionKind::Certificate);
+    contents(blocks, "the file contains no certificate: expected a line -----BEGIN CERTIFICATE-----")
 }
 
 /// Returns the only private key in a file, as a PEM block that any parser reads. The file may also hold certificates.
 ///
 /// # Errors
-/// Fails unless there is exactly one key and it is unencrypted, or if any block is of an unsupported kind.
+/// Fails unless there is exactly one key and it is unencrypted, or if any block is damaged or of an unsupported kind.
 pub fn private_key(file: &[u8]) -> Result<String, Invalid> {
-    let blocks = blocks(file)?;
-    let mut keys = blocks.iter().filter(|block| block.is_key());
-    let key = keys.next().ok_or_else(|| {
-        Invalid::new("the file contains no key: expected a line -----BEGIN PRIVATE KEY-----")
-    })?;
-    if let Some(second) = keys.next() {
-        return Err(second.invalid("is a second key. Keep only the key of the certificate"));
+    let mut keys =
+        blocks(file, is_certificate_or_key)?.into_iter().filter(|block| KEYS.contains(&block.kind));
+    match (keys.next(), keys.next()) {
+        (Some(key), None) => Ok(key.text),
+        (Some(_), Some(second)) => {
+            Err(invalid(&second.text, second.line, "is a second key. Keep only the key of the certificate"))
+        }
+        (None, _) => {
+            Err(Invalid::new("the file contains no key: expected a line -----BEGIN PRIVATE KEY-----"))
+        }
     }
-    if key.label.starts_with("ENCRYPTED") || key.base64.starts_with("Proc-Type:") {
-        return Err(
-            key.invalid("is protected by a passphrase. Remove it with `openssl pkey -in FILE -out NEW`")
-        );
-    }
-    key.der()?;
-    let Block { label, base64, .. } = key;
-    Ok(format!("-----BEGIN {label}-----\n{base64}\n-----END {label}-----\n"))
 }
 
 /// Returns the DER encoding of every certificate revocation list (CRL) in a file, in order.
@@ -96,34 +59,40 @@ pub fn private_key(file: &[u8]) -> Result<String, Invalid> {
 /// # Errors
 /// Fails if there is no list, or if any block is damaged or of another kind.
 pub fn revocation_lists(file: &[u8]) -> Result<Vec<Vec<u8>>, Invalid> {
-    if sequence_content(file).is_some() {
+    if is_signed_der(file) {
         return Ok(vec![file.to_vec()]);
     }
-    let blocks = blocks_of_any_kind(file)?;
-    if let Some(other) = blocks.iter().find(|block| block.label != "X509 CRL") {
-        return Err(other.invalid("is not a revocation list. Remove it"));
+    let blocks = blocks(file, |_| true)?;
+    if let Some(other) = blocks.iter().find(|block| block.kind != SectionKind::Crl) {
+        return Err(invalid(&other.text, other.line, "is not a revocation list. Remove it"));
     }
+    contents(blocks, "the file contains no revocation list: expected a line -----BEGIN X509 CRL-----")
+}
+
+fn is_certificate_or_key(kind: SectionKind) -> bool {
+    kind == SectionKind::Certificate || KEYS.contains(&kind)
+}
+
+fn is_der(bytes: &[u8]) -> bool {
+    AnyRef::from_der(bytes).is_ok_and(|element| element.tag() == Tag::Sequence)
+}
+
+/// Checks for the outer structure of a certificate or a revocation list, which a key or a PKCS #12 file does not have.
+fn is_signed_der(bytes: &[u8]) -> bool {
+    Vec::<AnyRef<'_>>::from_der(bytes)
+        .is_ok_and(|parts| parts.first().is_some_and(|part| part.tag() == Tag::Sequence))
+}
+
+fn contents(blocks: Vec<Block>, if_empty: &str) -> Result<Vec<Vec<u8>>, Invalid> {
     if blocks.is_empty() {
-        return Err(Invalid::new(
-            "the file contains no revocation list: expected a line -----BEGIN X509 CRL-----",
-        ));
+        return Err(Invalid::new(if_empty));
     }
-    blocks.iter().map(Block::der).collect()
+    Ok(blocks.into_iter().map(|block| block.der).collect())
 }
 
-/// Returns the blocks of a file with certificates and keys.
-fn blocks(file: &[u8]) -> Result<Vec<Block>, Invalid> {
-    let blocks = blocks_of_any_kind(file)?;
-    match blocks.iter().find(|block| !(block.is_certificate() || block.is_key() || block.is_parameters())) {
-        Some(other) => Err(other.invalid(
-            "is not supported. Remove it, or convert it to a CERTIFICATE or PRIVATE KEY block with `openssl`",
-        )),
-        None => Ok(blocks),
-    }
-}
-
-fn blocks_of_any_kind(file: &[u8]) -> Result<Vec<Block>, Invalid> {
-    if sequence_content(file).is_some() {
+/// Returns all blocks of a file, except for the public parameters that OpenSSL writes next to a key.
+fn blocks(file: &[u8], is_supported: fn(SectionKind) -> bool) -> Result<Vec<Block>, Invalid> {
+    if is_der(file) {
         return Err(Invalid::new(
             "this is binary DER or PKCS #12. Convert it to PEM with `openssl x509`, `openssl pkey` or `openssl pkcs12`",
         ));
@@ -131,33 +100,36 @@ fn blocks_of_any_kind(file: &[u8]) -> Result<Vec<Block>, Invalid> {
     let text = text::read(file.to_vec()).map_err(Invalid::new)?;
     // Concatenating files leaves byte order marks in the middle, and joins two markers if a final newline is missing.
     let text = text.replace('\u{feff}', "").replace("----------BEGIN ", "-----\r-----BEGIN ");
-    let lines = text
-        .lines()
-        .zip(1..)
-        .flat_map(|(line, number)| line.split('\r').map(move |part| (part.trim(), number)));
+    let mut lines = (1..)
+        .zip(text.lines())
+        .flat_map(|(number, line)| line.split('\r').map(move |part| (number, part.trim())));
     let mut blocks = Vec::new();
-    let mut open = None::<Block>;
-    for (line, number) in lines {
-        let marker = |prefix: &str| line.strip_prefix(prefix)?.strip_suffix("-----");
-        match (&mut open, marker("-----BEGIN ")) {
-            (None, Some(label)) => {
-                open = Some(Block { label: label.to_owned(), line: number, base64: String::new() })
+    while let Some((line, begin)) = lines.find(|(_, text)| resembles_marker(text)) {
+        let mut text = format!("{begin}\n");
+        for (_, next) in lines.by_ref() {
+            text.extend([next, "\n"]);
+            if resembles_marker(next) {
+                break;
             }
-            (None, None) if resembles_marker(line) => {
-                let cause =
-                    "this BEGIN or END line is damaged or has no partner. Repair or remove the whole block";
-                return Err(Invalid::new(cause).at_line(number));
-            }
-            (None, None) => {}
-            (Some(block), _) if marker("-----END ") == Some(block.label.as_str()) => {
-                blocks.extend(open.take())
-            }
-            (Some(_), _) if resembles_marker(line) => break,
-            (Some(block), _) => block.base64.extend(line.split_whitespace()),
         }
-    }
-    if let Some(block) = open {
-        return Err(block.invalid("has no matching END line. Copy it again"));
+        let cause = match <(SectionKind, Vec<u8>)>::from_pem_slice(text.as_bytes()) {
+            Ok((_, der)) if !is_der(&der) => DAMAGED,
+            Ok((kind, der)) if is_supported(kind) => {
+                blocks.push(Block { kind, der, text, line });
+                continue;
+            }
+            Err(_) if text.contains("ENCRYPTED") => {
+                "is protected by a passphrase. Remove it with `openssl pkey -in FILE -out NEW`"
+            }
+            Err(pem::Error::NoItemsFound) if label(&text).is_none() => DAMAGED,
+            Err(pem::Error::NoItemsFound) if begin.ends_with(" PARAMETERS-----") => continue,
+            Ok(_) | Err(pem::Error::NoItemsFound) => {
+                "is not supported. Remove it, or convert it with `openssl`"
+            }
+            Err(pem::Error::MissingSectionEnd { .. }) => "has no matching END line. Copy it again",
+            Err(_) => DAMAGED,
+        };
+        return Err(invalid(&text, line, cause));
     }
     Ok(blocks)
 }
@@ -165,31 +137,27 @@ fn blocks_of_any_kind(file: &[u8]) -> Result<Vec<Block>, Invalid> {
 /// Returns whether a line is a PEM `BEGIN` or `END` marker, or was one before an editor changed it.
 fn resembles_marker(line: &str) -> bool {
     let line = line.to_ascii_uppercase();
-    ["-BEGIN ", "-END ", "BEGIN CERTIFICATE", "END CERTIFICATE"].iter().any(|part| line.contains(part))
-        && line.trim_end().ends_with(['-', '–', '—', '"', '\''])
-        || line.contains("-----BEGIN")
+    let has_keyword =
+        ["-BEGIN ", "-END ", "BEGIN CERTIFICATE", "END CERTIFICATE"].iter().any(|part| line.contains(part));
+    line.contains("-----BEGIN") || (has_keyword && line.ends_with(['-', '–', '—', '"', '\'']))
 }
 
-/// Returns the content of a DER sequence, if `der` is exactly one.
-fn sequence_content(der: &[u8]) -> Option<&[u8]> {
-    let (length, content) = match *der {
-        [SEQUENCE, length @ 0..=0x7f, ref content @ ..] | [SEQUENCE, 0x81, length, ref content @ ..] => {
-            (u32::from(length), content)
-        }
-        [SEQUENCE, 0x82, high, low, ref content @ ..] => (u32::from_be_bytes([0, 0, high, low]), content),
-        [SEQUENCE, 0x83, top, high, low, ref content @ ..] => {
-            (u32::from_be_bytes([0, top, high, low]), content)
-        }
-        _ => return None,
-    };
-    (content.len() == length as usize).then_some(content)
+/// Returns the label of a block, such as `CERTIFICATE`, unless its `BEGIN` line is damaged.
+fn label(block: &str) -> Option<&str> {
+    block.lines().next()?.strip_prefix("-----BEGIN ")?.strip_suffix("-----")
+}
+
+fn invalid(block: &str, line: usize, cause: &str) -> Invalid {
+    Invalid::new(format_args!("the {} block {cause}", label(block).unwrap_or("PEM"))).at_line(line)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use base64::Engine;
+    use base64::engine::general_purpose::STANDARD;
 
-    const DER: [u8; 6] = [SEQUENCE, 4, SEQUENCE, 2, 5, 0];
+    const DER: [u8; 6] = [0x30, 4, 0x30, 2, 5, 0];
 
     fn block(label: &str) -> String {
         format!("-----BEGIN {label}-----\n{}\n-----END {label}-----\n", STANDARD.encode(DER))
@@ -216,9 +184,9 @@ mod tests {
         for (second, expected) in [
             (block("TRUSTED CERTIFICATE"), "line 4: the TRUSTED CERTIFICATE block is not supported"),
             (block("X509 CRL"), "line 4: the X509 CRL block is not supported"),
-            (format!("#{one}"), "line 4: this BEGIN or END line"),
-            (one.replace("-----", "—–"), "line 4: this BEGIN or END line"),
-            (one.replace("-----BEGIN CERTIFICATE-----\n", ""), "line 5: this BEGIN or END line"),
+            (format!("#{one}"), "line 4: the PEM block is damaged"),
+            (one.replace("-----", "—–"), "line 4: the PEM block is damaged"),
+            (one.replace("-----BEGIN CERTIFICATE-----\n", ""), "line 5: the PEM block is damaged"),
             (
                 one.replace("-----END CERTIFICATE-----\n", "") + &one,
                 "line 4: the CERTIFICATE block has no matching",
@@ -240,6 +208,7 @@ mod tests {
         for (file, expected) in [
             (key.repeat(2).into_bytes(), "second key"),
             (block("ENCRYPTED PRIVATE KEY").into_bytes(), "passphrase"),
+            (key.replacen('\n', "\nProc-Type: 4,ENCRYPTED\n\n", 1).into_bytes(), "passphrase"),
             (block("CERTIFICATE").into_bytes(), "contains no key"),
             (DER.to_vec(), "DER"),
         ] {

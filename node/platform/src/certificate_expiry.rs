@@ -1,11 +1,11 @@
 //! Reads the expiry times of X.509 certificates, so that operators can be warned in time.
 
 use crate::files::read_bytes;
-use der::asn1::{AnyRef, GeneralizedTime, UtcTime};
-use der::{Decode, Reader, SliceReader, Tag, Tagged};
 use quorate_input::{FileKind, pem};
 use quorate_types::TimestampMs;
 use std::path::Path;
+use x509_cert::Certificate;
+use x509_cert::der::Decode;
 
 /// Operators are warned this long before a certificate expires, in milliseconds (14 days).
 pub const WARNING_MS: u64 = 14 * 86_400_000;
@@ -30,24 +30,8 @@ pub fn of_file(path: &Path, bundle: Bundle, now: TimestampMs) -> Option<Timestam
 
 /// Returns the `notAfter` time of a DER-encoded certificate (RFC 5280, section 4.1).
 pub fn of_certificate(certificate: &[u8]) -> Option<TimestampMs> {
-    let signed = *elements(AnyRef::from_der(certificate).ok()?)?.first()?;
-    // The sequences in the signed part are the algorithm, the issuer, the validity, the subject and the key.
-    let validity = elements(signed)?.into_iter().filter(|field| field.tag() == Tag::Sequence).nth(2)?;
-    let not_after = *elements(validity)?.get(1)?;
-    let since_epoch = match not_after.tag() {
-        Tag::UtcTime => not_after.decode_as::<UtcTime>().ok()?.to_unix_duration(),
-        _ => not_after.decode_as::<GeneralizedTime>().ok()?.to_unix_duration(),
-    };
-    u64::try_from(since_epoch.as_millis()).ok().map(TimestampMs)
-}
-
-fn elements(sequence: AnyRef<'_>) -> Option<Vec<AnyRef<'_>>> {
-    let mut reader = SliceReader::new(sequence.value()).ok()?;
-    let mut elements = Vec::new();
-    while !reader.is_finished() {
-        elements.push(AnyRef::decode(&mut reader).ok()?);
-    }
-    Some(elements)
+    let validity = Certificate::from_der(certificate).ok()?.tbs_certificate.validity;
+    u64::try_from(validity.not_after.to_unix_duration().as_millis()).ok().map(TimestampMs)
 }
 
 /// Logs a warning if the certificate named by `setting` expires within [`WARNING_MS`].

@@ -83,7 +83,7 @@ impl EncryptedKey {
         let salt: [u8; SALT_BYTES] = hex::decode_to_array(&self.salt).map_err(failed)?;
         let nonce: [u8; NONCE_BYTES] = hex::decode_to_array(&self.nonce).map_err(failed)?;
         let ciphertext = hex::decode(&self.ciphertext).map_err(failed)?;
-        for spelling in spellings(passphrase) {
+        for spelling in unicode_forms(passphrase) {
             let seed = cipher(&spelling, &salt, self.cost)?
                 .decrypt(&nonce.into(), Payload { msg: &ciphertext, aad: &public.0 });
             if let Some(key) = seed.ok().and_then(|seed| AccountSecret::named(public, &Zeroizing::new(seed)))
@@ -98,7 +98,7 @@ impl EncryptedKey {
 /// Returns a passphrase as it was typed, composed (NFC) and decomposed (NFD), without repetitions.
 ///
 /// A key is encrypted with the passphrase as it was typed, so that earlier releases can open it.
-fn spellings(passphrase: &str) -> Vec<Zeroizing<String>> {
+fn unicode_forms(passphrase: &str) -> Vec<Zeroizing<String>> {
     let mut all = vec![Zeroizing::new(passphrase.to_owned())];
     for spelling in [passphrase.nfc().collect(), passphrase.nfd().collect()].map(Zeroizing::new) {
         if !all.contains(&spelling) {
@@ -146,7 +146,7 @@ mod tests {
             let encrypted = EncryptedKey::new(&key, written, &[1; ENCRYPTION_RANDOM_BYTES]).unwrap();
             assert_eq!(encrypted.decrypt(typed, key.public()).unwrap().to_bytes(), key.to_bytes());
         }
-        assert_eq!(spellings("ASCII").len(), 1);
+        assert_eq!(unicode_forms("ASCII").len(), 1);
     }
 
     #[test]

@@ -1,10 +1,12 @@
 //! Reads secret and public keys in the forms that OpenSSL, key services and Ethereum wallets export.
 
 use crate::KeyError;
-use crate::der::{OCTET_STRING, kind_of_algorithm, kind_of_parameters, take};
+use crate::algorithms::{kind_of_algorithm, kind_of_parameters};
 use crate::secret::AccountSecret;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use der::asn1::{AnyRef, BitStringRef, OctetStringRef};
+use der::{Decode, Tag, TagNumber, Tagged};
 use pkcs8::{PrivateKeyInfoRef, SubjectPublicKeyInfoRef};
 use quorate_rpc_types::key_signature::kind_label;
 use quorate_types::crypto::ecdsa::{compress_p256, secp256k1_address};
@@ -44,9 +46,9 @@ pub fn import_secret(file: &[u8], kind: Option<KeyKind>) -> Result<AccountSecret
     let der = pem.as_ref().map_or(file, |der| der.as_slice());
     let key = match PrivateKeyInfoRef::try_from(der) {
         Ok(info) => match (kind_of_algorithm(&info.algorithm)?, info.private_key.as_bytes()) {
-            (KeyKind::Ed25519, mut wrapped) => {
-                let seed = take(&mut wrapped, OCTET_STRING).and_then(|seed| seed.try_into().ok());
-                AccountSecret::from_bytes(KeyKind::Ed25519, seed.ok_or_else(not_a_key)?)?
+            (KeyKind::Ed25519, wrapped) => {
+                let seed = <&OctetStringRef>::from_der(wrapped).map_err(|_| not_a_key())?.as_bytes();
+                AccountSecret::from_bytes(KeyKind::Ed25519, seed.try_into().map_err(|_| not_a_key())?)?
             }
             (curve, inner) => sec1(inner, Some(curve))?,
         },
@@ -55,6 +57,7 @@ pub fn import_secret(file: &[u8], kind: Option<KeyKind>) -> Result<AccountSecret
     check_kind(KeyKind::of(key.public()), kind).map(|()| key)
 }
 
+/// Decodes the first PEM block with a label. The parser of `rustls-pki-types` would leave copies of a secret in memory.
 fn pem_block(text: &str, label: &str) -> Option<Zeroizing<Vec<u8>>> {
     let (_, rest) = text.split_once(&format!("-----BEGIN {label}-----"))?;
     let (lines, _) = rest.split_once(&format!("-----END {label}-----"))?;
@@ -62,17 +65,23 @@ fn pem_block(text: &str, label: &str) -> Option<Zeroizing<Vec<u8>>> {
 }
 
 /// Reads the `ECPrivateKey` of RFC 5915. `curve` is given if a PKCS#8 structure surrounds it.
-fn sec1(mut der: &[u8], curve: Option<KeyKind>) -> Result<AccountSecret, KeyError> {
-    let mut fields = take(&mut der, 0x30).filter(|_| der.is_empty()).ok_or_else(not_a_key)?;
-    take(&mut fields, 0x02).filter(|version| *version == [1]).ok_or_else(not_a_key)?;
-    let scalar = take(&mut fields, OCTET_STRING).ok_or_else(not_a_key)?;
-    let parameters = take(&mut fields, 0xa0).unwrap_or_default();
-    let kind = curve.map_or_else(|| kind_of_parameters(parameters), Ok)?;
+fn sec1(der: &[u8], curve: Option<KeyKind>) -> Result<AccountSecret, KeyError> {
+    let fields = Vec::<AnyRef<'_>>::from_der(der).map_err(|_| not_a_key())?;
+    let [version, scalar, optional @ ..] = &fields[..] else { return Err(not_a_key()) };
+    if version.decode_as::<u8>() != Ok(1) || scalar.tag() != Tag::OctetString {
+        return Err(not_a_key());
+    }
+    let optional_field = |number| {
+        let tag = Tag::ContextSpecific { constructed: true, number: TagNumber(number) };
+        optional.iter().find(|field| field.tag() == tag).map(|field| field.value())
+    };
+    let kind = curve.map_or_else(|| kind_of_parameters(optional_field(0).unwrap_or_default()), Ok)?;
+    let scalar = scalar.value();
     // Old versions of OpenSSL omit leading zeros.
     let mut secret = Zeroizing::new([0; 32]);
     secret[32_usize.checked_sub(scalar.len()).ok_or_else(not_a_key)?..].copy_from_slice(scalar);
     let key = AccountSecret::from_bytes(kind, &secret)?;
-    let point = take(&mut fields, 0xa1).and_then(|mut public| take(&mut public, 0x03)?.get(1..));
+    let point = optional_field(1).and_then(|public| BitStringRef::from_der(public).ok()?.as_bytes());
     if point.is_some_and(|point| name_of_point(kind, point) != Some(key.public())) {
         return Err(KeyError("the file is damaged: its secret key does not match its public key".to_owned()));
     }

@@ -7,9 +7,9 @@
 //! feature `native`, `OpenKey` loads any such file and signs with it.
 //! `docs/building/signing-keys.md` describes the formats.
 
+mod algorithms;
 #[cfg(feature = "native")]
 mod command;
-mod der;
 mod encryption;
 mod file;
 mod import;

@@ -1,6 +1,6 @@
 //! Finds, generates and destroys key pairs in a PKCS#11 token, and signs with them.
 
-use crate::der::{OCTET_STRING, kind_of_parameters, take};
+use crate::algorithms::kind_of_parameters;
 use crate::file::Pkcs11Key;
 use crate::import::name_of_point;
 use crate::pkcs11_session::{Cause, Connection, Login};
@@ -10,6 +10,8 @@ use cryptoki::mechanism::Mechanism;
 use cryptoki::mechanism::eddsa::{EddsaParams, EddsaSignatureScheme};
 use cryptoki::object::{Attribute, AttributeType, KeyType, ObjectClass, ObjectHandle};
 use cryptoki::session::Session;
+use der::Decode;
+use der::asn1::OctetStringRef;
 use quorate_rpc_types::key_signature::{signing_input, witness_of};
 use quorate_types::PublicKey;
 use quorate_types::crypto::KeyKind;
@@ -76,7 +78,7 @@ impl Token {
             if !token.signs_as(login, name)? {
                 return Err(Cause(format!("it is not the key {name}, so it was not destroyed")));
             }
-            let mut halves = token.public_halves(&login.session, private)?;
+            let mut halves = token.matching_public_keys(&login.session, private)?;
             halves.retain(|half| token.name_of(&login.session, *half).is_ok_and(|found| found == name));
             let session = login.writable()?;
             session.destroy_object(private)?;
@@ -93,7 +95,7 @@ impl Token {
         self.connection.run(|login| {
             let private = self.private_key(login)?;
             let mut cause = Cause::from("the token has no public key with the private key's CKA_ID or label");
-            for half in self.public_halves(&login.session, private)? {
+            for half in self.matching_public_keys(&login.session, private)? {
                 cause = match self.name_of(&login.session, half) {
                     Ok(name) if self.signs_as(login, name)? => return Ok(name),
                     Ok(_) => "the public key with the same CKA_ID or label belongs to another key".into(),
@@ -166,7 +168,11 @@ impl Token {
     }
 
     /// Returns the public keys that have the `CKA_ID` of a private key, and then those that have its label.
-    fn public_halves(&self, session: &Session, private: ObjectHandle) -> Result<Vec<ObjectHandle>, Cause> {
+    fn matching_public_keys(
+        &self,
+        session: &Session,
+        private: ObjectHandle,
+    ) -> Result<Vec<ObjectHandle>, Cause> {
         let mut halves = Vec::new();
         for kind in [AttributeType::Id, AttributeType::Label] {
             for link in session.get_attributes(private, &[kind])? {
@@ -195,7 +201,7 @@ impl Token {
         let kind =
             if self.key_type == KeyType::EC { kind_of_parameters(&parameters)? } else { KeyKind::Ed25519 };
         // Tokens return the point either bare or in an OCTET STRING.
-        let unwrapped = || name_of_point(kind, take(&mut &point[..], OCTET_STRING)?);
+        let unwrapped = || name_of_point(kind, <&OctetStringRef>::from_der(&point).ok()?.as_bytes());
         name_of_point(kind, &point).or_else(unwrapped).ok_or_else(|| "its public key is invalid".into())
     }
 }

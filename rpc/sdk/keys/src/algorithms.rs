@@ -1,6 +1,7 @@
-//! The few DER structures and object identifiers that describe keys.
+//! Maps the object identifiers of algorithms and curves to kinds of keys.
 
 use crate::KeyError;
+use der::Decode;
 use pkcs8::ObjectIdentifier;
 use pkcs8::spki::AlgorithmIdentifierRef;
 use quorate_types::crypto::KeyKind;
@@ -10,20 +11,6 @@ const ELLIPTIC_CURVE: ObjectIdentifier = ObjectIdentifier::new_unwrap("1.2.840.1
 const SECP256K1: ObjectIdentifier = ObjectIdentifier::new_unwrap("1.3.132.0.10");
 const P256: ObjectIdentifier = ObjectIdentifier::new_unwrap("1.2.840.10045.3.1.7");
 const SUPPORTED: &str = "but accounts need Ed25519, secp256k1 or P-256 (prime256v1)";
-
-pub(crate) const OCTET_STRING: u8 = 0x04;
-
-/// Removes the next element from `input` if it has this tag, and returns its content.
-pub(crate) fn take<'a>(input: &mut &'a [u8], tag: u8) -> Option<&'a [u8]> {
-    let (length, rest) = match input.strip_prefix(&[tag])? {
-        [length @ 0..=0x7f, rest @ ..] | [0x81, length, rest @ ..] => (usize::from(*length), rest),
-        [0x82, high, low, rest @ ..] => (usize::from(u16::from_be_bytes([*high, *low])), rest),
-        _ => return None,
-    };
-    let (content, rest) = rest.split_at_checked(length)?;
-    *input = rest;
-    Some(content)
-}
 
 /// Returns the kind of key that an algorithm identifier names.
 pub(crate) fn kind_of_algorithm(algorithm: &AlgorithmIdentifierRef<'_>) -> Result<KeyKind, KeyError> {
@@ -35,8 +22,8 @@ pub(crate) fn kind_of_algorithm(algorithm: &AlgorithmIdentifierRef<'_>) -> Resul
 }
 
 /// Returns the kind of key that the encoded `ECParameters` of RFC 5480 name.
-pub(crate) fn kind_of_parameters(mut parameters: &[u8]) -> Result<KeyKind, KeyError> {
-    kind_of_curve(take(&mut parameters, 0x06).and_then(|oid| ObjectIdentifier::from_bytes(oid).ok()))
+pub(crate) fn kind_of_parameters(parameters: &[u8]) -> Result<KeyKind, KeyError> {
+    kind_of_curve(ObjectIdentifier::from_der(parameters).ok())
 }
 
 fn kind_of_curve(curve: Option<ObjectIdentifier>) -> Result<KeyKind, KeyError> {
