@@ -4,7 +4,7 @@
 //! changed it, and if one would change it without a trace.
 
 use super::currency_names::is_usual_currency;
-use super::decoding::{is_garbled, survives_a_guess};
+use super::decoding::is_garbled;
 use super::text::{excerpt, is_listed, plain};
 use crate::links::AccountArg;
 use quorate_rpc_client::types::idempotency::IdempotencyKey;
@@ -33,8 +33,6 @@ const MONTHS: [&str; 12] = [
 ];
 /// The words that a spreadsheet takes for truth values, and translates.
 const TRUTH_VALUES: [(bool, &str); 2] = [(true, "true wahr vrai"), (false, "false falsch faux")];
-const NAME_THE_ENCODING: &str = "The file is not Unicode, so its letters are uncertain. Save it as CSV UTF-8, or name its \
-                                 encoding, such as --encoding windows-1252";
 
 fn are_digits(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
@@ -158,7 +156,7 @@ fn spreadsheet_damage(cell: &str) -> Option<&'static str> {
     }
 }
 
-pub(super) fn reference(cell: &str, is_encoding_guessed: bool) -> Result<IdempotencyKey, String> {
+pub(super) fn reference(cell: &str) -> Result<IdempotencyKey, String> {
     let fail = |cause: &str| Err(format!("the reference {} {cause}", excerpt(cell)));
     if cell.is_empty() {
         return Err("the reference is missing".to_owned());
@@ -176,9 +174,6 @@ pub(super) fn reference(cell: &str, is_encoding_guessed: bool) -> Result<Idempot
     if cell.contains('?') || is_garbled(cell) {
         return fail("has characters that a wrong encoding has replaced. Save the original as CSV UTF-8");
     }
-    if is_encoding_guessed && !cell.is_ascii() {
-        return fail(&format!("may be misread. {NAME_THE_ENCODING}"));
-    }
     if cell.contains(|sign: char| sign.is_whitespace() && sign != ' ') {
         return fail("has a line break, a tab or a special space. Use an ordinary space");
     }
@@ -191,17 +186,14 @@ pub(super) fn reference(cell: &str, is_encoding_guessed: bool) -> Result<Idempot
 }
 
 /// Checks whether a question mark may stand for a letter that the encoding lacks. Such a file can be pure ASCII.
-pub(super) fn may_lack_letters(cell: &str, is_encoding_guessed: bool) -> bool {
-    cell.split('?').skip(1).any(|after| is_encoding_guessed || after.starts_with(char::is_alphabetic))
+pub(super) fn may_lack_letters(cell: &str, has_invalid_bytes: bool) -> bool {
+    cell.split('?').skip(1).any(|after| has_invalid_bytes || after.starts_with(char::is_alphabetic))
 }
 
-pub(super) fn memo(cell: &str, is_encoding_guessed: bool) -> Result<Bytes<MEMO_BYTES_MAX>, String> {
+pub(super) fn memo(cell: &str) -> Result<Bytes<MEMO_BYTES_MAX>, String> {
     let fail = |cause: &str| Err(format!("the memo {} {cause}", excerpt(cell)));
     if is_garbled(cell) {
         return fail("has characters that a wrong encoding has replaced. Save the original as CSV UTF-8");
-    }
-    if is_encoding_guessed && !survives_a_guess(cell) {
-        return fail(&format!("may be misread. {NAME_THE_ENCODING}"));
     }
     let text: String = cell.nfc().collect();
     let length = text.len();

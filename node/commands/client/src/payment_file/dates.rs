@@ -2,21 +2,21 @@
 
 use super::cells::month_number;
 use super::text::is_listed;
-use chrono::Datelike;
 use std::ops::Range;
+use time::OffsetDateTime;
 
 /// The words that can stand within a date, as in `1st of May`.
 const FILLERS: &str = "st nd rd th er of 年 月 日";
 
-/// A day as the number `YYYYMMDD`.
+/// A day as the number `YYYYMMDD`. It need not exist, so that a mistyped `31.04.2030` still counts as a future date.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Day(pub(super) u32);
 
 impl Day {
-    /// Returns the local day.
+    /// Returns the local day, or the day in UTC if the system has no time zone.
     pub(super) fn today() -> Self {
-        let now = chrono::Local::now();
-        Self(now.year().unsigned_abs() * 10_000 + now.month() * 100 + now.day())
+        let now = OffsetDateTime::now_local().unwrap_or_else(|_| OffsetDateTime::now_utc());
+        Self(now.year().unsigned_abs() * 10_000 + now.month() as u32 * 100 + u32::from(now.day()))
     }
 
     fn new(year: u32, month: u32, day: u32) -> Option<Self> {

@@ -1,7 +1,6 @@
 //! Turns the bytes of a payment file into text.
 
-use encoding_rs::WINDOWS_1252;
-use quorate_types::text::{self, TextError};
+use encoding_rs::{UTF_8, WINDOWS_1252};
 use std::str::FromStr;
 
 /// The first bytes of the formats that people mistake for a payment file.
@@ -11,6 +10,8 @@ const OTHER_FORMATS: [(&[u8], &str); 3] = [
     (b"\x1f\x8b", "compressed"),
 ];
 const SAVE_AGAIN: &str = "Save the payments as .xlsx, .ods or CSV";
+const ZERO_BYTES: &str = "the file has zero bytes, so it is damaged, is not text or is UTF-16 without a byte order mark. Save it \
+    as CSV UTF-8, or name its encoding, such as --encoding utf-16le";
 const ISO_20022: &str = "the file is an ISO 20022 message such as pain.001, which names bank accounts instead of this chain's \
     addresses. Export the same payment run as .xlsx or CSV, with the columns to (the payee's quorate1… address), amount \
     (InstdAmt), currency (Ccy), reference (EndToEndId) and memo (Ustrd). Do not also send the message to a bank";
@@ -31,28 +32,18 @@ impl FromStr for Encoding {
 /// The text of a file. Every line break is a line feed.
 pub(super) struct Decoded {
     pub(super) text: String,
-    /// Whether the file is not Unicode, and was read as Windows-1252 because the user named no encoding.
-    pub(super) is_guessed: bool,
+    /// Whether the text has U+FFFD in place of bytes that are invalid in its encoding.
+    pub(super) has_invalid_bytes: bool,
 }
 
-/// Decodes a file. A byte order mark takes precedence over `encoding`.
+/// Decodes a file by its byte order mark, or else with `encoding`, or else as UTF-8.
 pub(super) fn decode(bytes: &[u8], encoding: Option<Encoding>) -> Result<Decoded, String> {
     if let Some((_, format)) = OTHER_FORMATS.iter().find(|(start, _)| bytes.starts_with(start)) {
         return Err(format!("the file is {format}. {SAVE_AGAIN}"));
     }
-    let has_mark = encoding_rs::Encoding::for_bom(bytes).is_some();
-    let (text, is_guessed) = match encoding.filter(|_| !has_mark) {
-        Some(Encoding(encoding)) => (decode_as(encoding, bytes)?, false),
-        None => match text::read(bytes.to_vec()) {
-            Ok(text) => (text, false),
-            Err(TextError::CodePage { .. }) if !has_mark => (decode_as(WINDOWS_1252, bytes)?, true),
-            Err(error) => return Err(error.to_string()),
-        },
-    };
+    let (text, _, has_invalid_bytes) = encoding.map_or(UTF_8, |named| named.0).decode(bytes);
     if text.contains('\0') {
-        return Err(
-            "the file has zero bytes, so it is damaged or is not text. Save it again as CSV".to_owned()
-        );
+        return Err(ZERO_BYTES.to_owned());
     }
     if text.trim_start().starts_with('<') && text.contains("urn:iso:std:iso:20022") {
         return Err(ISO_20022.to_owned());
@@ -62,13 +53,7 @@ pub(super) fn decode(bytes: &[u8], encoding: Option<Encoding>) -> Result<Decoded
     }
     // Programs that convert line breaks twice write the first of these.
     let text = text.replace("\r\r\n", "\n").replace("\r\n", "\n").replace('\r', "\n");
-    Ok(Decoded { text, is_guessed })
-}
-
-fn decode_as(encoding: &'static encoding_rs::Encoding, bytes: &[u8]) -> Result<String, String> {
-    let text = encoding.decode_without_bom_handling_and_without_replacement(bytes);
-    text.map(String::from)
-        .ok_or_else(|| format!("the file is not valid {}. Check --encoding", encoding.name()))
+    Ok(Decoded { text, has_invalid_bytes })
 }
 
 /// Checks whether a program has lost characters of a text, or has read its UTF-8 as Windows-1252, as in `MÃ¤rz`.
@@ -78,10 +63,4 @@ pub(super) fn is_garbled(text: &str) -> bool {
     }
     let (bytes, _, is_lossy) = WINDOWS_1252.encode(text);
     text.contains(char::REPLACEMENT_CHARACTER) || (!is_lossy && str::from_utf8(&bytes).is_ok())
-}
-
-/// Checks that a text is the same in the Western and the Central European code page of Windows. The other code pages have
-/// signs or rare letters at these bytes.
-pub(super) fn survives_a_guess(text: &str) -> bool {
-    text.chars().all(|character| character.is_ascii() || "äöüÄÖÜßáâçéëíîóôú€–".contains(character))
 }

@@ -46,10 +46,10 @@ pub(super) fn has_open_label(words: &Words, today: Day) -> bool {
         words.phrases().filter(|(_, phrase)| is_label(phrase)).map(|(run, _)| (run.start, run.end)).collect();
     labels
         .into_values()
-        .any(|end| words.gap(end).contains('(') || !starts_day_that_has_come(words, end, today))
+        .any(|end| words.gap(end).contains('(') || !starts_today_or_past_date(words, end, today))
 }
 
-fn starts_day_that_has_come(words: &Words, first: usize, today: Day) -> bool {
+fn starts_today_or_past_date(words: &Words, first: usize, today: Day) -> bool {
     let index = first + (first..).take_while(|index| is_listed(LEADING_WORDS, words.plain(*index))).count();
     let text = words.quote(index..index + DATE_WORDS);
     let has_come = |date: &Date| {

@@ -54,13 +54,14 @@ impl Header {
         Ok(())
     }
 
-    pub(super) fn is_dismissed(&self, column: usize) -> bool {
+    pub(super) fn is_ignored_by_option(&self, column: usize) -> bool {
         self.dismissed.contains(&column)
     }
 
     fn assign(&mut self, role: Role, table: &Table) -> Result<(), Problem> {
-        let has_role =
-            |column: &usize| Role::of(self.record.cell(*column)) == Some(role) && !self.is_dismissed(*column);
+        let has_role = |column: &usize| {
+            Role::of(self.record.cell(*column)) == Some(role) && !self.is_ignored_by_option(*column)
+        };
         let mut candidates: Vec<_> = (0..self.record.cells.len()).filter(has_role).collect();
         if role == Role::Payee && candidates.len() > 1 {
             // "Payee" can be the person's name, and "Address" the street.

@@ -94,7 +94,7 @@ impl Column {
             None => {}
         }
         let is_index = self.index_start.is_some_and(|start| cell.parse() == Ok(row.number - start));
-        if self.doubt.is_some() || self.meaning.is_understood() || is_index {
+        if self.doubt.is_some() || self.meaning.decides_payment() || is_index {
             return None;
         }
         self.has_asset |= is_usual_currency(cell) || context.assets.iter().any(|asset| asset.has_name(cell));
@@ -193,7 +193,7 @@ impl PaymentFile {
     /// that the user has dismissed do not count.
     pub(super) fn check_ignored_columns(&mut self, sheet: &Sheet, notation: Notation, today: Day) {
         let positions =
-            sheet.ignored_columns.iter().filter(|position| !sheet.header.is_dismissed(**position));
+            sheet.ignored_columns.iter().filter(|position| !sheet.header.is_ignored_by_option(**position));
         let mut columns: Vec<_> = positions.map(|position| Column::new(&sheet.header, *position)).collect();
         if columns.is_empty() {
             return;

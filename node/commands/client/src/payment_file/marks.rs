@@ -102,7 +102,7 @@ impl Meaning {
     }
 
     /// Checks whether [`Self::mark`] accounts for every cell, so that `1` is no amount and `YES` no currency.
-    pub(super) const fn is_understood(self) -> bool {
+    pub(super) const fn decides_payment(self) -> bool {
         matches!(self, Self::Status | Self::Approval | Self::Veto | Self::ExecutionDate)
     }
 

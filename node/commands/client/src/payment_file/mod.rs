@@ -1,11 +1,12 @@
 //! Pays the rows of a CSV file or a workbook exactly once.
 //!
-//! [`PaymentFile::read`] turns the bytes into rows (`table`, from `decoding` and `records` or from `workbook`), finds their columns
-//! (`header`, `sheet`) and reads the payments (`rows`, with `cells`, `numbers` and `assets`). The rest of the file must not
-//! contradict them (`titles`, `ignored_columns`, `marks`, `totals`). Its text is split into `words`, and searched for `signals`,
-//! `currency_names` and `execution_dates` (with `dates`). [`PaymentFile::check`] compares the payments with the chain (`checks`,
-//! `payees`, `history`). Both collect [`Problem`]s instead of stopping at the first. A file without problems is then paid (`paying`)
-//! or sent for approval (`requesting`), and `report` writes the outcomes.
+//! 1. [`PaymentFile::read`] turns the bytes into a `table` of `records`, with `decoding` and `csv` or with `workbook`.
+//! 2. It finds the columns (`header`, `sheet`), and reads the payments (`rows`, with `cells`, `numbers` and `assets`).
+//! 3. The rest of the file must not contradict the payments (`titles`, `ignored_columns`, `marks`, `totals`, `invalid_bytes`). Its
+//!    text is split into `words`, and searched for `signals`, `currency_names` and `execution_dates` (with `dates`).
+//! 4. [`PaymentFile::check`] compares the payments with the chain (`checks`, `payees`, `history`).
+//! 5. Reading and checking collect [`Problem`]s. A file without any is paid (`paying`) or sent for approval (`requesting`), and
+//!    `report` writes the outcomes.
 //!
 //! No local state is kept. Each row's reference is its idempotency key, so the chain knows which rows are paid.
 
@@ -13,6 +14,7 @@ mod assets;
 mod cells;
 mod checks;
 mod column_names;
+mod csv;
 mod currency_names;
 mod dates;
 mod decoding;
@@ -21,6 +23,7 @@ mod file;
 mod header;
 mod history;
 mod ignored_columns;
+mod invalid_bytes;
 mod marks;
 mod numbers;
 mod payees;

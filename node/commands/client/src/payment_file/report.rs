@@ -4,7 +4,7 @@ use super::file::{Outcome, PaymentFile, Row};
 use crate::amounts::Unit;
 use crate::error::Error;
 use crate::links::name;
-use quorate_platform::files::{check_out, write_out};
+use quorate_platform::files::{check_output_path, write_output};
 use quorate_platform::output::table;
 use quorate_rpc_client::types::movements::display_text;
 use quorate_rpc_client::types::statement::Csv;
@@ -184,7 +184,7 @@ impl PaymentFile {
 
     /// Checks that `path` is free or has an earlier result file. A payment file never counts as one.
     pub fn check_result_path(path: &Path) -> Result<(), Error> {
-        Ok(check_out(path, is_result_file)?)
+        Ok(check_output_path(path, is_result_file)?)
     }
 
     /// Atomically writes each row's outcome and transaction as CSV.
@@ -203,7 +203,7 @@ impl PaymentFile {
             text += &self.result_cells(row, outcome_of(row)).join(separator);
             text += "\r\n";
         }
-        Ok(write_out(path, text.as_bytes(), is_result_file)?)
+        Ok(write_output(path, text.as_bytes(), is_result_file)?)
     }
 
     fn result_cells(&self, row: &Row, outcome: &Outcome) -> [String; RESULT_COLUMNS.len()] {

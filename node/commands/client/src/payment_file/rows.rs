@@ -82,19 +82,10 @@ impl PaymentFile {
         }
         self.check_titles(&sheet.titles, &mut currencies, today)?;
         self.check_ignored_columns(&sheet, notation, today);
-        if let Some(line) =
-            sheet.lines.iter().find(|line| sheet.table.is_encoding_guessed() && !line.memo.is_ascii())
-        {
-            let row = line.number;
-            let memo = excerpt(&line.memo);
-            self.warnings.push(format!(
-                "the file is read as Windows-1252, so the memo in row {row} is {memo}. If that is wrong, pass --encoding"
-            ));
-        }
         if let Some(line) = sheet
             .lines
             .iter()
-            .find(|line| cells::may_lack_letters(&line.memo, sheet.table.is_encoding_guessed()))
+            .find(|line| cells::may_lack_letters(&line.memo, sheet.table.has_invalid_bytes()))
         {
             let row = line.number;
             let memo = excerpt(&line.memo);
@@ -122,7 +113,7 @@ impl RowReader<'_, '_> {
         let payee = cells::payee(&line.payee);
         let amount = self.amount(line)?;
         let reference = self.reference(line);
-        match (payee, amount, reference, cells::memo(&line.memo, self.sheet.table.is_encoding_guessed())) {
+        match (payee, amount, reference, cells::memo(&line.memo)) {
             (Ok(payee), Ok((asset, amount)), Ok(reference), Ok(memo)) => self.file.rows.push(Row {
                 number: line.number,
                 payment: Payment::new(reference, payee.account, asset, amount, memo),
@@ -161,7 +152,7 @@ impl RowReader<'_, '_> {
     }
 
     fn reference(&mut self, line: &Line) -> Result<IdempotencyKey, String> {
-        let reference = cells::reference(&line.reference, self.sheet.table.is_encoding_guessed())?;
+        let reference = cells::reference(&line.reference)?;
         let first = *self.references.entry(folded(&reference)).or_insert(line.number);
         if first != line.number {
             let reference = excerpt(&line.reference);

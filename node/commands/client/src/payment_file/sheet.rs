@@ -3,6 +3,7 @@
 use super::column_names::Role;
 use super::file::{Options, Problem};
 use super::header::Header;
+use super::invalid_bytes;
 use super::numbers::{Notation, Number};
 use super::records::{Flag, Kind, ROW_BYTES_MAX, Record};
 use super::report::is_result_header;
@@ -46,7 +47,9 @@ impl Sheet {
     /// Reads a file, or fails with the problems that keep all its rows from being read.
     pub(super) fn read(bytes: &[u8], options: &Options) -> Result<Self, Vec<Problem>> {
         let table = Table::read(bytes, options.encoding).map_err(|problem| vec![problem])?;
-        let header = Header::find(&table, &options.ignored_columns)?;
+        let header = Header::find(&table, &options.ignored_columns);
+        invalid_bytes::check(&table, header.as_ref().ok()).map_err(|problem| vec![problem])?;
+        let header = header?;
         // Its references have apostrophes, so they would count as new ones.
         if is_result_header(&header.record.cells) {
             return Err(vec![Problem::of_file(
@@ -71,7 +74,7 @@ impl Sheet {
         for record in table.records() {
             check_size(&record).map_err(|problem| vec![problem])?;
             if record.number < header.record.number {
-                if holds_rows(&record, table.separator()) || header.has_payment(&record) {
+                if contains_rows(&record, table.separator()) || header.has_payment(&record) {
                     problems
                         .push(Problem::new(record.number, "a payment is above the header. Move it below"));
                 } else {
@@ -113,11 +116,11 @@ fn header_notes(header: &Header, filled_columns: &BTreeSet<usize>) -> Vec<Title>
     let note = |column: usize| {
         let label = column
             .checked_sub(1)
-            .filter(|before| !filled_columns.contains(before) && !header.is_dismissed(*before));
+            .filter(|before| !filled_columns.contains(before) && !header.is_ignored_by_option(*before));
         let origin = Origin::Header { row: header.record.number, column };
         Title::new(origin, &header.record.cells[label.unwrap_or(column)..=column])
     };
-    let is_ignored = |column: &usize| !header.is_used(*column) && !header.is_dismissed(*column);
+    let is_ignored = |column: &usize| !header.is_used(*column) && !header.is_ignored_by_option(*column);
     filled(&header.record).filter(is_ignored).map(note).collect()
 }
 
@@ -143,7 +146,7 @@ fn check_end(header: &Header, lines: &mut [Line], ends: &[RowEnd]) -> Option<Pro
     let last = lines.last_mut().filter(|last| last.number == end.number)?;
     let column = end.width - 1;
     let is_shortest = !others.is_empty() && others.iter().all(|other| other.length > end.length);
-    if is_shortest && !header.is_dismissed(column) {
+    if is_shortest && !header.is_ignored_by_option(column) {
         return Some(Problem::new(
             last.number,
             cut_off("its last cell is shorter than all others in that column"),
@@ -191,7 +194,7 @@ fn check_size(record: &Record) -> Result<(), Problem> {
 }
 
 /// Checks whether a cell of a CSV file contains other rows, as happens between two stray quotes.
-fn holds_rows(record: &Record, separator: Option<char>) -> bool {
+fn contains_rows(record: &Record, separator: Option<char>) -> bool {
     let Some(separator) = separator else { return false };
     let has_address = |line: &str| line.split(separator).any(|part| part.trim().parse::<AccountId>().is_ok());
     let mut cells = record.cells.iter().filter(|cell| cell.contains('\n'));
@@ -208,7 +211,7 @@ fn check_row(
     if let Some(damage) = record.damage {
         return Err(damage.to_owned());
     }
-    if holds_rows(record, separator) {
+    if contains_rows(record, separator) {
         return Err("a quoted cell contains other rows. Remove the stray quote".to_owned());
     }
     if record.number > header.record.number && is_like_total(header, record) {
@@ -227,7 +230,7 @@ fn check_row(
 fn check_flags(header: &Header, record: &Record) -> Result<(), String> {
     for &(column, flag) in &record.flags {
         let cause = match flag {
-            Flag::Struck if !header.is_dismissed(column) => {
+            Flag::Struck if !header.is_ignored_by_option(column) => {
                 "is struck through. Delete the row if it is not to be paid, and otherwise remove the line"
             }
             Flag::Volatile if header.column(Role::Reference) == Some(column) => {
@@ -293,7 +296,8 @@ fn check_shape(header: &Header, record: &Record, separator: char, is_rectangle: 
 
 /// Returns the amount together with the next cell, if the two can be one number without quotes, as `1,250.00` and `12,50` can.
 fn split_amount(header: &Header, record: &Record, separator: char) -> Option<String> {
-    let column = header.column(Role::Amount).filter(|column| record.digit_joints.contains(column))?;
+    let column =
+        header.column(Role::Amount).filter(|column| record.splits_between_digits.contains(column))?;
     let rest = record.cell(column + 1);
     let whole = format!("{}{separator}{rest}", record.cell(column));
     let is_short = rest.bytes().take_while(u8::is_ascii_digit).count() <= 3;

@@ -1,9 +1,10 @@
 //! Gives the rows of a CSV file and of a workbook one form.
 
 use super::column_names::find_header;
+use super::csv::{Records, UNCLOSED_QUOTE};
 use super::decoding::{Encoding, decode};
 use super::file::Problem;
-use super::records::{Record, Records};
+use super::records::Record;
 use super::workbook;
 use std::cmp::Reverse;
 
@@ -12,7 +13,7 @@ const SEPARATORS: [char; 4] = [',', ';', '\t', '|'];
 /// The rows of a payment file.
 pub(super) enum Table {
     /// A CSV file. Its rows are split again for each pass, because its ignored cells would take much memory.
-    Text { text: String, separator: char, is_encoding_guessed: bool },
+    Text { text: String, separator: char, has_invalid_bytes: bool },
     /// The sheet of a workbook that has the payments.
     Workbook(workbook::Sheet),
 }
@@ -25,7 +26,13 @@ impl Table {
         let decoded = decode(bytes, encoding).map_err(Problem::of_file)?;
         let (named, text) = split_separator_line(&decoded.text);
         let separator = named.unwrap_or_else(|| best_separator(text));
-        Ok(Self::Text { text: text.to_owned(), separator, is_encoding_guessed: decoded.is_guessed })
+        if text.contains('"')
+            && let Some(record) =
+                Records::new(text, separator).find(|record| record.damage == Some(UNCLOSED_QUOTE))
+        {
+            return Err(Problem::new(record.number, UNCLOSED_QUOTE));
+        }
+        Ok(Self::Text { text: text.to_owned(), separator, has_invalid_bytes: decoded.has_invalid_bytes })
     }
 
     /// Returns the rows that are not empty.
@@ -43,8 +50,8 @@ impl Table {
         }
     }
 
-    pub(super) const fn is_encoding_guessed(&self) -> bool {
-        matches!(self, Self::Text { is_encoding_guessed: true, .. })
+    pub(super) const fn has_invalid_bytes(&self) -> bool {
+        matches!(self, Self::Text { has_invalid_bytes: true, .. })
     }
 
     /// Checks whether nothing marks the end of the last cell. Some programs write no line break after the last row.

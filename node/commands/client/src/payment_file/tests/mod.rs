@@ -1,5 +1,6 @@
 //! Tests of the reader, which needs no node.
 
+mod encodings;
 mod execution_dates;
 mod statements;
 mod workbooks;
@@ -242,7 +243,7 @@ fn an_amount_is_never_repaired() {
 
 #[test]
 fn a_reference_that_a_spreadsheet_changes_is_rejected() {
-    let is_accepted = |cell: &str| cells::reference(cell, false).is_ok();
+    let is_accepted = |cell: &str| cells::reference(cell).is_ok();
     let wrong = [
         "00123",
         "1 001",
@@ -291,22 +292,6 @@ fn a_reference_that_a_spreadsheet_changes_is_rejected() {
 }
 
 #[test]
-fn a_guessed_encoding_never_decides_a_reference() {
-    let saved =
-        |rest: &[u8]| [b"to;amount;reference;memo\n", PAYEE.bech32m().as_bytes(), b";5;", rest].concat();
-    let named = |label: &str| Options { encoding: Some(label.parse().unwrap()), ..paying("EUR") };
-    for (bytes, label) in [(saved(b"M\xe4rz-A;\n"), "windows-1252"), (saved(b"M\x8arz-A;\n"), "macintosh")] {
-        assert!(problems(&read_bytes(&bytes, &paying("EUR"))).contains("--encoding"));
-        assert_eq!(found(&read_bytes(&bytes, &named(label)))[0].1, "März-A");
-    }
-    assert!(
-        problems(&read_bytes(&saved("März-A;\n".as_bytes()), &named("latin1"))).contains("wrong encoding")
-    );
-    assert_eq!(found(&read_bytes(&saved(b"A;M\xe4rz\n"), &paying("EUR")))[0].3, "März");
-    assert!(problems(&read_bytes(&saved(b"A;M\x8arz\n"), &paying("EUR"))).contains("--encoding"));
-}
-
-#[test]
 fn a_wrong_table_is_reported_with_its_row() {
     for (text, problem) in [
         ("PK\x03\x04", "the workbook is damaged"),
@@ -334,12 +319,37 @@ fn a_wrong_table_is_reported_with_its_row() {
         ("to,reference,amount\n@,A,1.50\n@,B,2.50\n@,C,12", "row 4: the file seems to be cut off"),
         ("to,amount,reference,memo\n@,5,A,\"cut", "row 2: a quote is never closed"),
         ("to,amount,reference,memo\n@,5,A,\"x\n@,5,B,y\"\n", "row 2: a quoted cell contains other rows"),
+        ("\"Title\nto,amount,reference\n@,5,A\n", "row 1: a quote is never closed"),
+        ("to,amount,reference,note\n\n@,5,A,\"x\n@,5,B,\n", "row 3: a quote is never closed"),
+        ("to,amount,reference\n@,\"12\"50,A\n", "row 2: text follows a closing quote"),
         ("to,amount (cents),reference\n@,5,A\n", "row 2: the amount is marked \"cents\""),
         ("to,amount,reference\n1.23E+63,5,A\n", "row 2: the address \"1.23E+63\" is a number"),
         ("to,amount,reference\n@q,5,A\n", "row 2: the address \"quorate1"),
     ] {
         let problems = problems(&read(text, &paying("EUR")));
         assert!(problems.starts_with(problem), "{text:?}: {problems}");
+    }
+}
+
+#[test]
+fn spaces_around_quotes_and_quotes_inside_a_cell_are_accepted() {
+    let file =
+        read("to,amount,reference,memo\n@, \"1,250.50\" , \"A\", 5\" nails\n@,5.00,B,", &paying("EUR"));
+    let expected = [(2, "A".into(), 125_050, "5\" nails".into()), (3, "B".into(), 500, String::new())];
+    assert_eq!(found(&file), expected);
+}
+
+#[test]
+fn a_stray_quote_never_hides_a_payment() {
+    let clean = "Title\nto,amount,reference,memo,note\n@,5,A,x,\"a, b\"\n@,6,B,,\n@,7,C,\"y\",z\n";
+    let with_quote = |text: &str, position| format!("{}\"{}", &text[..position], &text[position..]);
+    for second in 0..=clean.len() {
+        let once = with_quote(clean, second);
+        for text in (0..second).map(|first| with_quote(&once, first)).chain([once.clone()]) {
+            let file = read(&text, &paying("EUR"));
+            let cents: Vec<_> = file.rows.iter().map(|row| row.payment.amount.0).collect();
+            assert!(!file.problems.is_empty() || cents == [500, 600, 700], "{text}");
+        }
     }
 }
 

@@ -1,0 +1,58 @@
+//! Decides whether the bytes of a CSV file that are invalid in its encoding matter. Each of them has been decoded as U+FFFD.
+//!
+//! They matter in the cells of a payment, and where they may hide a column's name, a currency sign or a reason not to pay. A
+//! person's name or a note in an ignored column is harmless.
+
+use super::file::Problem;
+use super::header::Header;
+use super::marks::Meaning;
+use super::records::Record;
+use super::table::Table;
+use super::text::excerpt;
+use std::char::REPLACEMENT_CHARACTER;
+
+/// Parts of the known column names, signals, date labels and months that have an accent, with `?` for the accented letter.
+const ACCENTED_WORDS: &str = "empf?ng beg?nst b?n?f r?f w?hrung libell? approuv? situa??o annul? rejet? bloqu? d?bit d?j? pay? \
+    r?gl? pr?l?v ausgef?hrt ausf?hr ex?cut f?llig ?ch?ance m?r f?v ao?t d?c";
+
+/// Returns a problem for the first cell in which invalid bytes matter. `header` is `None` if no valid header was found.
+pub(super) fn check(table: &Table, header: Option<&Header>) -> Result<(), Problem> {
+    if !table.has_invalid_bytes() {
+        return Ok(());
+    }
+    for record in table.records() {
+        if let Some(column) = (0..record.cells.len()).find(|column| matters(header, &record, *column)) {
+            let message = format!(
+                "the cell {} has bytes that are not valid in the file's encoding, which is UTF-8 by default. Save the file as \
+                 CSV UTF-8, or name its encoding, such as --encoding windows-1252",
+                excerpt(record.cell(column))
+            );
+            return Err(Problem::new(record.number, message));
+        }
+    }
+    Ok(())
+}
+
+fn matters(header: Option<&Header>, record: &Record, column: usize) -> bool {
+    let cell = record.cell(column);
+    if !cell.contains(REPLACEMENT_CHARACTER) {
+        return false;
+    }
+    match header.filter(|header| record.number >= header.record.number) {
+        Some(header) if header.is_ignored_by_option(column) => false,
+        Some(header)
+            if header.is_used(column) || Meaning::of(header.record.cell(column)).decides_payment() =>
+        {
+            true
+        }
+        _ => may_hide_meaning(cell),
+    }
+}
+
+/// Checks whether a text may have a known word with an accent, or a sign such as `£` or `T€`.
+fn may_hide_meaning(text: &str) -> bool {
+    let pattern = text.to_lowercase().replace('?', " ").replace(REPLACEMENT_CHARACTER, "?");
+    let mut words = pattern.split(|sign: char| !sign.is_alphabetic() && sign != '?');
+    words.any(|word| word.contains('?') && word.len() <= 2)
+        || ACCENTED_WORDS.split(' ').any(|part| pattern.contains(part))
+}
