@@ -44,7 +44,7 @@ const _: () = assert!(DOCUMENT_BYTES_MAX == FileKind::GENESIS.bytes_max());
 struct Document {
     version: u32,
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[borsh(serialize_with = "if_any")]
+    #[borsh(serialize_with = "serialize_without_tag")]
     protocol_version: Option<u16>,
     name: Text<NAME_BYTES_MAX>,
     timestamp_ms: TimestampMs,
@@ -52,16 +52,16 @@ struct Document {
     accounts: Vec<GenesisAccount>,
     parameters: Parameters,
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[borsh(serialize_with = "if_any")]
+    #[borsh(serialize_with = "serialize_without_tag")]
     contracts: Option<ContractSettings>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[borsh(serialize_with = "if_any")]
+    #[borsh(serialize_with = "serialize_without_tag")]
     predecessor: Option<Predecessor>,
 }
 
 /// Serialises an optional field without a tag byte. The document's version determines whether the field is
 /// present, so older documents keep their chain ids.
-fn if_any<T: BorshSerialize, W: borsh::io::Write>(
+fn serialize_without_tag<T: BorshSerialize, W: borsh::io::Write>(
     field: &Option<T>,
     writer: &mut W,
 ) -> borsh::io::Result<()> {
@@ -80,9 +80,9 @@ impl Document {
         names::check("the chain's name", name)?;
         for card in &members {
             names::check("a member's name", &card.validator.name)?;
-            check_dialled(&card.address)?;
+            check_reachable(&card.address)?;
         }
-        names::check_apart(members.iter().map(|card| &*card.validator.name))?;
+        names::check_distinct(members.iter().map(|card| &*card.validator.name))?;
         let name =
             Text::new(name).map_err(|source| GenesisError::Text { what: "the chain's name", source })?;
         Ok(Self {
@@ -129,7 +129,7 @@ impl Document {
     }
 
     fn rules(&self) -> Result<u16, GenesisError> {
-        let unfit = |field: &str, what: &str| GenesisError::NotExact {
+        let invalid_field = |field: &str, what: &str| GenesisError::NotExact {
             place: format!("document.{field}"),
             what: what.to_owned(),
         };
@@ -139,7 +139,7 @@ impl Document {
         }
         if self.protocol_version.is_some() != (self.version == WITH_PROTOCOL_VERSION) {
             let what = "this field is allowed only in a genesis document of version 6, which must have it";
-            return Err(unfit("protocol_version", what));
+            return Err(invalid_field("protocol_version", what));
         }
         let unsupported = "this release cannot start a chain with this protocol version. Use the same release as the other members";
         match (&self.predecessor, self.version == SUCCESSOR) {
@@ -148,12 +148,12 @@ impl Document {
                 implied
                     .map(|(_, rules)| *rules)
                     .or(named)
-                    .ok_or_else(|| unfit("protocol_version", unsupported))
+                    .ok_or_else(|| invalid_field("protocol_version", unsupported))
             }
-            (Some(old), true) if self.accounts.is_empty() => {
-                Rules::of(old.rules).map(|_| old.rules).ok_or_else(|| unfit("predecessor", unsupported))
-            }
-            _ => Err(unfit(
+            (Some(old), true) if self.accounts.is_empty() => Rules::of(old.rules)
+                .map(|_| old.rules)
+                .ok_or_else(|| invalid_field("predecessor", unsupported)),
+            _ => Err(invalid_field(
                 "predecessor",
                 "this field is allowed only in a genesis document of version 4, which must have it and \
                  must list no accounts",
@@ -223,7 +223,7 @@ impl Genesis {
     ///
     /// # Errors
     /// Fails if this release does not support that protocol version, or if an account needs a later one.
-    pub fn by_rules(self, rules: u16) -> Result<Self, GenesisError> {
+    pub fn with_protocol_version(self, rules: u16) -> Result<Self, GenesisError> {
         if Rules::of(rules).is_none() {
             return Err(GenesisError::NotExact {
                 place: "rules".to_owned(),
@@ -251,7 +251,7 @@ impl Genesis {
     }
 
     /// Returns the protocol version with which the chain starts. Only the state has the real version of some older
-    /// successors, as [`Predecessor::names_rules`] describes.
+    /// successors, as [`Predecessor::matches_protocol_version`] describes.
     #[must_use]
     pub fn rules(&self) -> u16 {
         self.document.rules().unwrap_or(RULES_LATEST)
@@ -268,7 +268,7 @@ impl Genesis {
         // Unknown fields are left to the exact comparison, which also rejects missing ones.
         let document =
             quorate_input::json::parse_extensible(json, FileKind::GENESIS).map_err(GenesisError::invalid)?;
-        Self::exactly(document, &serde_json::from_str(json)?)
+        Self::check_exact_form(document, &serde_json::from_str(json)?)
     }
 
     /// Validates a genesis document whose JSON is already parsed. `reader` must deserialise that same JSON.
@@ -280,12 +280,12 @@ impl Genesis {
         json: &serde_json::Value,
         reader: impl serde::Deserializer<'de, Error = serde_json::Error>,
     ) -> Result<Self, GenesisError> {
-        Self::exactly(Deserialize::deserialize(reader)?, json)
+        Self::check_exact_form(Deserialize::deserialize(reader)?, json)
     }
 
-    fn exactly(document: Document, said: &serde_json::Value) -> Result<Self, GenesisError> {
+    fn check_exact_form(document: Document, written: &serde_json::Value) -> Result<Self, GenesisError> {
         document.rules()?;
-        unknown_fields::check(said, &serde_json::to_value(&document)?)?;
+        unknown_fields::check(written, &serde_json::to_value(&document)?)?;
         Self::check(document)
     }
 
@@ -386,7 +386,7 @@ pub fn is_host_port(text: &str) -> bool {
 }
 
 /// Rejects an address that a node can listen on but that peers cannot connect to.
-pub(crate) fn check_dialled(address: &str) -> Result<(), GenesisError> {
+pub(crate) fn check_reachable(address: &str) -> Result<(), GenesisError> {
     let ip = address.parse::<SocketAddr>().map(|address| address.ip());
     if !ip.is_ok_and(|ip| ip.is_unspecified()) {
         return Ok(());

@@ -105,7 +105,7 @@ impl HotKeyFiles {
     /// # Errors
     /// Fails if a key file is invalid.
     pub fn found(home: &Path) -> Result<Vec<Self>, GenesisError> {
-        Self::ending_in(home, KEY)
+        Self::with_suffix(home, KEY)
     }
 
     /// Lists the consensus keys that [`Self::retire`] has taken out of use, and whose files are not erased yet.
@@ -113,10 +113,10 @@ impl HotKeyFiles {
     /// # Errors
     /// Fails if a key file is invalid.
     pub fn retired(home: &Path) -> Result<Vec<Self>, GenesisError> {
-        Self::ending_in(home, RETIRED)
+        Self::with_suffix(home, RETIRED)
     }
 
-    fn ending_in(home: &Path, ending: &'static str) -> Result<Vec<Self>, GenesisError> {
+    fn with_suffix(home: &Path, ending: &'static str) -> Result<Vec<Self>, GenesisError> {
         let found = load(home, KeyKind::Consensus, ending, StoredKey::load)?.into_iter();
         Ok(found.map(|(id, consensus)| Self { home: home.to_owned(), id, consensus, ending }).collect())
     }

@@ -42,7 +42,7 @@ impl Inheritance {
         if Tree::build(pairs).is_ok_and(|tree| tree.root() == root.0) {
             Ok(Self { chain: of.chain, root, entries })
         } else {
-            Err(unfit(&format!("its entries do not match the state root {root}")))
+            Err(invalid_state(&format!("its entries do not match the state root {root}")))
         }
     }
 
@@ -53,8 +53,8 @@ impl Inheritance {
     /// Fails if the source cannot be read, or does not hold exactly the predecessor's last state.
     pub fn read(of: &Predecessor, mut source: impl Read) -> Result<Self, GenesisError> {
         let entries = read_entries(of, &mut source).map_err(|error| match error.kind() {
-            ErrorKind::InvalidData => unfit(&format!("it is damaged or truncated ({error})")),
-            _ => unfit(&error.to_string()),
+            ErrorKind::InvalidData => invalid_state(&format!("it is damaged or truncated ({error})")),
+            _ => invalid_state(&error.to_string()),
         })?;
         Self::new(of, entries)
     }
@@ -121,7 +121,7 @@ fn read_entries(of: &Predecessor, source: &mut impl Read) -> io::Result<BTreeMap
     Ok(entries.into_iter().collect())
 }
 
-pub(crate) fn unfit(what: &str) -> GenesisError {
+pub(crate) fn invalid_state(what: &str) -> GenesisError {
     GenesisError::NotExact {
         place: "the file is not the state that the genesis document names".to_owned(),
         what: what.to_owned(),

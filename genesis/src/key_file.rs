@@ -15,9 +15,9 @@ use std::path::Path;
 use zeroize::Zeroizing;
 
 /// The permission bits for the group and for other users. A key file must have none of them set.
-pub(crate) const OTHERS: u32 = 0o077;
+pub(crate) const FORBIDDEN_MODE: u32 = 0o077;
 /// The permission bits that a key file must not have if its group may read it.
-pub(crate) const OTHERS_IF_SHARED: u32 = OTHERS & !0o040;
+pub(crate) const FORBIDDEN_MODE_IF_SHARED: u32 = FORBIDDEN_MODE & !0o040;
 
 /// A secret key with its kind, as stored in a key file.
 #[derive(Clone, Debug)]
@@ -98,7 +98,7 @@ impl KeyFile {
     /// Fails if the file's mode grants any permission to its group or to other users, if it is no key file of
     /// this kind, or if its public and secret keys do not match.
     pub fn load(path: &Path, kind: KeyKind) -> Result<Self, GenesisError> {
-        Self::load_unless(OTHERS, path, kind)
+        Self::load_with_mode_check(FORBIDDEN_MODE, path, kind)
     }
 
     /// Reads a key from a file that its group may read, such as the known good copy that `quorate supervise`
@@ -107,10 +107,10 @@ impl KeyFile {
     /// # Errors
     /// Fails like [`Self::load`].
     pub fn load_shared(path: &Path, kind: KeyKind) -> Result<Self, GenesisError> {
-        Self::load_unless(OTHERS_IF_SHARED, path, kind)
+        Self::load_with_mode_check(FORBIDDEN_MODE_IF_SHARED, path, kind)
     }
 
-    fn load_unless(forbidden_mode: u32, path: &Path, kind: KeyKind) -> Result<Self, GenesisError> {
+    fn load_with_mode_check(forbidden_mode: u32, path: &Path, kind: KeyKind) -> Result<Self, GenesisError> {
         Self::parse(&read(forbidden_mode, path)?.0, path, kind)
     }
 
@@ -126,7 +126,7 @@ impl KeyFile {
             return Err(GenesisError::Json(serde::de::Error::custom(cause)).in_file(path));
         }
         let form: Form =
-            json::parse_flat(text, FileKind::KEY).map_err(|e| GenesisError::invalid(e).in_file(path))?;
+            json::parse_secret(text, FileKind::KEY).map_err(|e| GenesisError::invalid(e).in_file(path))?;
         check_kind(path, form.kind, kind)?;
         let mismatch =
             || GenesisError::Key(KeyFileError::Mismatch { path: path.to_owned(), public: form.public });

@@ -1,7 +1,7 @@
 //! Sets up a consortium member before genesis, with its keys, its vote log (double-sign protection) and its
 //! validator descriptor.
 
-use crate::document::{check_dialled, is_host_port};
+use crate::document::{check_reachable, is_host_port};
 use crate::error::GenesisError;
 use crate::files;
 use crate::hot_key_files::HotKeyFiles;
@@ -109,7 +109,7 @@ pub fn dialled(name: &str, address: &str) -> Result<Text<ADDRESS_BYTES_MAX>, Gen
     if !is_host_port(address) {
         return Err(GenesisError::HostPort { name: name.to_owned(), address: address.to_owned() });
     }
-    check_dialled(address)?;
+    check_reachable(address)?;
     Text::new(address).map_err(|source| GenesisError::Text { what: "the address", source })
 }
 
@@ -123,7 +123,7 @@ pub fn check_newcomer(card: &Card, next: &ValidatorSet) -> Result<(), GenesisErr
     names::check("the name", &new.name)?;
     dialled(&new.name, &card.address)?;
     let mut others = next.validators().iter().filter(|seat| seat.identity != new.identity);
-    others.try_for_each(|seat| names::check_apart([&*seat.name, &*new.name]))
+    others.try_for_each(|seat| names::check_distinct([&*seat.name, &*new.name]))
 }
 
 /// Encodes a validator descriptor as the content of `card.json`.

@@ -5,7 +5,7 @@ use crate::error::GenesisError;
 use quorate_types::text::{is_hidden, shown};
 use unicode_security::skeleton;
 
-fn bad(place: &str, what: String) -> GenesisError {
+fn invalid_name(place: &str, what: String) -> GenesisError {
     GenesisError::NotExact { place: place.to_owned(), what }
 }
 
@@ -14,19 +14,19 @@ pub(crate) fn check(what: &str, name: &str) -> Result<(), GenesisError> {
     // The first character that is displayed as an escape. A joiner in a Persian word is not.
     let escaped = name.chars().zip(shown(name).chars()).find(|(written, shown)| written != shown);
     if let Some((hidden, _)) = escaped {
-        return Err(bad(
+        return Err(invalid_name(
             what,
             format!("{name:?} contains the invisible character U+{:04X}. Remove it", u32::from(hidden)),
         ));
     }
     if name.trim() != name {
-        return Err(bad(what, format!("{name:?} begins or ends with a space. Remove it")));
+        return Err(invalid_name(what, format!("{name:?} begins or ends with a space. Remove it")));
     }
     Ok(())
 }
 
 /// Returns a normalised form of a name, which is equal for names that look alike.
-fn look(name: &str) -> String {
+fn skeleton_of(name: &str) -> String {
     skeleton(&name.to_lowercase())
         .filter(|character| !character.is_whitespace() && !is_hidden(*character))
         .collect::<String>()
@@ -34,13 +34,13 @@ fn look(name: &str) -> String {
 }
 
 /// Checks that no two of the names are equal or look alike.
-pub(crate) fn check_apart<'a>(names: impl IntoIterator<Item = &'a str>) -> Result<(), GenesisError> {
+pub(crate) fn check_distinct<'a>(names: impl IntoIterator<Item = &'a str>) -> Result<(), GenesisError> {
     let mut seen = std::collections::BTreeMap::new();
     for name in names {
-        if let Some(other) = seen.insert(look(name), name) {
+        if let Some(other) = seen.insert(skeleton_of(name), name) {
             return Err(match other == name {
                 true => GenesisError::DuplicateName(name.to_owned()),
-                false => bad(
+                false => invalid_name(
                     "two members' names",
                     format!("{other:?} and {name:?} look alike. Choose names that cannot be confused"),
                 ),
@@ -67,10 +67,10 @@ mod tests {
 
     #[test]
     fn names_that_look_alike_are_refused() {
-        assert!(check_apart(["bank-1", "bank-2", "port", "banks"]).is_ok());
+        assert!(check_distinct(["bank-1", "bank-2", "port", "banks"]).is_ok());
         for twin in ["bank-a", "Bank-A", "b\u{430}nk-a", "bank -a", "bank\u{2010}a"] {
-            assert!(check_apart(["port", "bank-a", twin]).is_err(), "{twin}");
+            assert!(check_distinct(["port", "bank-a", twin]).is_err(), "{twin}");
         }
-        assert!(check_apart(["کارها", "کار\u{200c}ها"]).is_err());
+        assert!(check_distinct(["کارها", "کار\u{200c}ها"]).is_err());
     }
 }

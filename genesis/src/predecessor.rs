@@ -24,7 +24,7 @@ pub struct Predecessor {
     /// The number of state entries after the last block.
     pub entries: u64,
     /// The protocol version after the old chain's last block, with which the new chain starts after disaster
-    /// recovery. See also [`Self::names_rules`].
+    /// recovery. See also [`Self::matches_protocol_version`].
     pub rules: u16,
     /// The names of the old chain's validators that signed a statement of their last block for disaster
     /// recovery. If the last block changed the validator set, these are from whichever of the two sets is
@@ -43,7 +43,7 @@ impl Predecessor {
     /// Returns whether the description fits a state of this protocol version. The documents of release 0.6.0 have 3 in
     /// place of 4, and stay valid.
     #[must_use]
-    pub const fn names_rules(&self, version: u16) -> bool {
+    pub const fn matches_protocol_version(&self, version: u16) -> bool {
         self.rules == version || matches!((self.rules, version), (3, 4))
     }
 

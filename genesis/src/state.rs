@@ -1,6 +1,6 @@
 //! The state that a ledger starts with.
 
-use crate::inheritance::{Inheritance, unfit};
+use crate::inheritance::{Inheritance, invalid_state};
 use crate::{Genesis, GenesisAccount, GenesisError};
 use quorate_types::codec::List;
 use quorate_types::genesis::GenesisState;
@@ -62,8 +62,11 @@ impl Genesis {
     pub fn inherit(&self, inheritance: Inheritance) -> Result<GenesisState, GenesisError> {
         let rules = inheritance.rules();
         let Inheritance { root, mut entries, .. } = inheritance;
-        if self.predecessor().is_none_or(|old| old.result.state_root != root || !old.names_rules(rules)) {
-            return Err(unfit("it has another state root or another protocol version"));
+        if self
+            .predecessor()
+            .is_none_or(|old| old.result.state_root != root || !old.matches_protocol_version(rules))
+        {
+            return Err(invalid_state("it has another state root or another protocol version"));
         }
         entries.retain(|key, _| !matches!(key, StateKey::Seat(_)));
         // Vault descriptors are signed for the old chain id, and their keys may be what was lost (P14).

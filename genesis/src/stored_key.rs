@@ -3,7 +3,7 @@
 //! Reading such a file never loads a token's library and never runs a command. `quorate_signer::MemberKey` does that.
 
 use crate::error::GenesisError;
-use crate::key_file::{self, KeyFile, OTHERS};
+use crate::key_file::{self, FORBIDDEN_MODE, KeyFile};
 use crate::key_kind::KeyKind;
 use crate::record_id::VoteRecordId;
 use quorate_input::{FileKind, json};
@@ -119,13 +119,13 @@ impl StoredKey {
     /// # Errors
     /// Fails like [`KeyFile::load`], except that an identity or consensus key may be outside its file.
     pub fn load(path: &Path, kind: KeyKind) -> Result<Self, GenesisError> {
-        let (text, owner) = key_file::read(OTHERS, path)?;
+        let (text, owner) = key_file::read(FORBIDDEN_MODE, path)?;
         if !matches!(kind, KeyKind::Identity | KeyKind::Consensus) || !key_file::names_external_key(&text) {
             return KeyFile::parse(&text, path, kind).map(Self::from);
         }
         let invalid = |cause: &str| GenesisError::Json(serde::de::Error::custom(cause)).in_file(path);
         let form: Form =
-            json::parse_flat(&text, FileKind::KEY).map_err(|e| GenesisError::invalid(e).in_file(path))?;
+            json::parse_secret(&text, FileKind::KEY).map_err(|e| GenesisError::invalid(e).in_file(path))?;
         key_file::check_kind(path, form.kind, kind)?;
         key_file::check_vote_record(path, kind, form.vote_record)?;
         check_registrable(form.public).map_err(|error| invalid(&error.to_string()))?;

@@ -53,13 +53,13 @@ fn reread(edit: impl FnOnce(&mut Value)) -> Result<Genesis, GenesisError> {
 #[test]
 fn golden_chain_id() {
     let chain = "01fed97df77b9ebda6e7977a96e830a56ea4004878656bab7c1aa7d7e68877aa";
-    assert_eq!(fixed().by_rules(1).unwrap().chain_id().to_string(), chain);
+    assert_eq!(fixed().with_protocol_version(1).unwrap().chain_id().to_string(), chain);
     assert_eq!(
-        fixed().by_rules(2).unwrap().chain_id().to_string(),
+        fixed().with_protocol_version(2).unwrap().chain_id().to_string(),
         "f7ba58d11ba405e3b02b64b0f5ebfca2a9a69bb69e41ddf07b00dc17163a752f"
     );
     assert_eq!(
-        fixed().by_rules(3).unwrap().chain_id().to_string(),
+        fixed().with_protocol_version(3).unwrap().chain_id().to_string(),
         "83c02ceeb0a42cab7794ae7b00c8dea91200e1d9e226900e1ef61889d1ce2538"
     );
     let root = fixed().to_state().result().unwrap().state_root;
@@ -206,9 +206,9 @@ fn the_first_state_has_what_the_document_says() {
     assert!(state.entries.contains_key(&StateKey::Account(second)));
     // Parameters, validators, four consensus keys, four organisations, two accounts and the native asset.
     let first = 1 + 1 + 4 + 4 + 2 + 1;
-    assert_eq!(fixed().by_rules(1).unwrap().to_state().entries.len(), first);
+    assert_eq!(fixed().with_protocol_version(1).unwrap().to_state().entries.len(), first);
     assert_eq!(
-        fixed().by_rules(2).unwrap().to_state().entries.len(),
+        fixed().with_protocol_version(2).unwrap().to_state().entries.len(),
         first + 2,
         "the rules, the known admins"
     );

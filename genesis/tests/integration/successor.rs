@@ -39,7 +39,7 @@ fn old_with(
     let accounts = vec![GenesisAccount::member(holder(), Amount(5))];
     let genesis =
         Genesis::merge(vec![card(0, 0), card(1, 1)], accounts, Parameters::default(), "old", TimestampMs(1));
-    let mut state = genesis.unwrap().by_rules(rules).unwrap().to_state();
+    let mut state = genesis.unwrap().with_protocol_version(rules).unwrap().to_state();
     let seat = SeatEntry {
         address: Text::new("burnt:1").unwrap(),
         taken_ms: TimestampMs(0),

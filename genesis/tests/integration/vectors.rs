@@ -64,7 +64,7 @@ fn the_document_and_what_follows_from_it() {
             "result": { "fields": result, "hash": result.hash() },
         })
     };
-    let mut made = shown(&genesis.clone().by_rules(1).unwrap());
-    made["by_rules_2"] = shown(&genesis.by_rules(2).unwrap());
+    let mut made = shown(&genesis.clone().with_protocol_version(1).unwrap());
+    made["by_rules_2"] = shown(&genesis.with_protocol_version(2).unwrap());
     file::check("genesis", &made);
 }

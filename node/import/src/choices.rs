@@ -1,7 +1,7 @@
 //! The operator's explicit changes to the imported state.
 
 use crate::error::{ImportError, Result, invalid};
-use crate::kinds::{HIGHEST_NONCE, Kind, is_taken, misfit_of_code};
+use crate::kinds::{HIGHEST_NONCE, Kind, is_used_by_quorate, misfit_of_code};
 use crate::values::{HexBytes, Quantity};
 use crate::work::{Account, Work};
 use quorate_input::FileKind;
@@ -120,7 +120,7 @@ impl Choices {
         })?;
         work.accounts(|Account { address, nonce, code_hash, .. }| {
             let of_code = code_hash.and_then(|hash| misfit_codes.get(&hash).copied());
-            let misfit = if is_taken(address) { Some(Kind::ReservedAddress) } else { of_code };
+            let misfit = if is_used_by_quorate(address) { Some(Kind::ReservedAddress) } else { of_code };
             if let Some(replacement) = misfit.and_then(|kind| self.groups.get(&kind)).cloned() {
                 self.replacements.entry(address).or_insert(replacement);
             }

@@ -2,7 +2,7 @@
 
 use crate::choices::Choices;
 use crate::error::{ImportError, Result, invalid};
-use crate::kinds::is_taken;
+use crate::kinds::is_used_by_quorate;
 use crate::progress::Progress;
 use crate::snapshot::Snapshot;
 use crate::survey::Survey;
@@ -124,9 +124,11 @@ impl Snapshot {
         let first = first_entries(plain, settings, survey.supply);
         let mut entries = Entries { work, progress, count: 0, first, stored_code: HashSet::new() };
         // An account at an address that Quorate uses is empty, or it would be a misfit.
-        work.accounts(|account| match choices.apply(account).filter(|account| !is_taken(account.address)) {
-            Some(account) => entries.add_account(&account, choices),
-            None => Ok(()),
+        work.accounts(|account| {
+            match choices.apply(account).filter(|account| !is_used_by_quorate(account.address)) {
+                Some(account) => entries.add_account(&account, choices),
+                None => Ok(()),
+            }
         })?;
         for &address in choices.allowlist.iter().flatten() {
             if work.row_of(address)?.is_none() {

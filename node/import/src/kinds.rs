@@ -122,7 +122,7 @@ impl Kind {
 }
 
 /// Returns whether Quorate uses an address for another purpose.
-pub(crate) fn is_taken(address: Address) -> bool {
+pub(crate) fn is_used_by_quorate(address: Address) -> bool {
     address.is_reserved() || [REGISTRY, ESCROW, SERVICE].contains(&address)
 }
 
@@ -133,7 +133,7 @@ pub(crate) fn kinds_of_account(account: &Account) -> impl Iterator<Item = Kind> 
     let is_precompile = matches!(Word::from(account.address).to_u128(), Some(0x01..=0x11 | 0x100));
     let checks = [
         (Kind::Balance, account.balance > U256::from(u128::MAX)),
-        (Kind::ReservedAddress, is_taken(account.address) && !is_empty),
+        (Kind::ReservedAddress, is_used_by_quorate(account.address) && !is_empty),
         (Kind::Nonce, account.nonce > HIGHEST_NONCE),
         (Kind::Precompile, is_precompile && is_contract),
     ];

@@ -2,7 +2,7 @@
 
 use crate::choices::Choices;
 use crate::error::{Result, invalid};
-use crate::kinds::{Kind, is_taken, kinds_of_account, kinds_of_code};
+use crate::kinds::{Kind, is_used_by_quorate, kinds_of_account, kinds_of_code};
 use crate::snapshot::Snapshot;
 use alloy_primitives::U256;
 use quorate_types::contracts::{PREINSTALLED, TRANSACTION_GAS_MAX};
@@ -78,7 +78,7 @@ impl Snapshot {
             let Some(account) = choices.apply(account) else { return Ok(()) };
             let address = account.address;
             kinds_of_account(&account).for_each(|kind| findings.add(kind, Some(address)));
-            survey.accounts += u64::from(!is_taken(address));
+            survey.accounts += u64::from(!is_used_by_quorate(address));
             if let Ok(balance) = u128::try_from(account.balance) {
                 supply += account.balance;
                 largest.insert((balance, address));
@@ -143,7 +143,7 @@ impl Snapshot {
         }
         let named: BTreeSet<_> = choices.allowlist.iter().flatten().chain(&choices.with_roles).collect();
         for &address in named {
-            if is_taken(address) {
+            if is_used_by_quorate(address) {
                 return invalid(format!(
                     "Quorate reserves the address {address}. Remove it from --accounts-allowlist and --role"
                 ));

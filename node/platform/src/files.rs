@@ -56,7 +56,7 @@ pub fn read_text(path: &Path) -> Result<String, PlatformError> {
 ///
 /// # Errors
 /// As [`read_as`].
-pub fn read_if_there(path: &Path) -> Result<Option<String>, PlatformError> {
+pub fn read_optional_text(path: &Path) -> Result<Option<String>, PlatformError> {
     read_optional(path, FileKind::OTHER)
 }
 
@@ -69,22 +69,22 @@ pub fn read_json<T: DeserializeOwned + Serialize>(path: &Path, kind: FileKind) -
 }
 
 /// Returns the directory that contains a file, which is `.` for a bare file name.
-pub fn folder_of(path: &Path) -> &Path {
+pub fn parent_directory(path: &Path) -> &Path {
     path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."))
 }
 
 /// Makes the name of a new file durable, if its directory can be synced.
-pub fn sync_name(path: &Path) -> std::io::Result<()> {
-    FsDisk.sync_dir_if_possible(folder_of(path))
+pub fn sync_parent_directory(path: &Path) -> std::io::Result<()> {
+    FsDisk.sync_dir_if_possible(parent_directory(path))
 }
 
 /// Creates a temporary file in a directory. The file is deleted unless the caller persists it. If the process
 /// is killed, the next call for that directory deletes it.
-pub fn unnamed_in(folder: &Path, mode: u32) -> std::io::Result<NamedTempFile> {
+pub fn temporary_file_in(folder: &Path, mode: u32) -> std::io::Result<NamedTempFile> {
     leftovers::file(folder, mode)
 }
 
-fn filled(mut file: NamedTempFile, bytes: &[u8]) -> std::io::Result<NamedTempFile> {
+fn write_and_sync(mut file: NamedTempFile, bytes: &[u8]) -> std::io::Result<NamedTempFile> {
     file.write_all(bytes)?;
     file.as_file().sync_all()?;
     Ok(file)
@@ -92,8 +92,8 @@ fn filled(mut file: NamedTempFile, bytes: &[u8]) -> std::io::Result<NamedTempFil
 
 /// Atomically and durably creates a file. Fails with [`ErrorKind::AlreadyExists`] if the name is taken.
 fn create(path: &Path, mode: u32, bytes: &[u8]) -> std::io::Result<()> {
-    filled(unnamed_in(folder_of(path), mode)?, bytes)?.persist_noclobber(path)?;
-    sync_name(path)
+    write_and_sync(temporary_file_in(parent_directory(path), mode)?, bytes)?.persist_noclobber(path)?;
+    sync_parent_directory(path)
 }
 
 /// Atomically and durably replaces a file that this program owns. Its permissions and any symbolic link to it
@@ -103,10 +103,10 @@ pub fn replace(path: &Path, bytes: &[u8]) -> Result<(), PlatformError> {
     // Replace the target of a symbolic link, and not the link itself.
     let place = path.canonicalize().unwrap_or_else(|_| path.to_owned());
     let write = || {
-        let directory = ownership::open_directory(folder_of(&place))?;
-        let file = unnamed_in(folder_of(&place), if place.exists() { 0o600 } else { 0o644 })?;
+        let directory = ownership::open_directory(parent_directory(&place))?;
+        let file = temporary_file_in(parent_directory(&place), if place.exists() { 0o600 } else { 0o644 })?;
         ownership::inherit(&file, &directory, place.file_name().unwrap_or_default())?;
-        filled(file, bytes)?.persist(&place)?;
+        write_and_sync(file, bytes)?.persist(&place)?;
         directory.sync_all()
     };
     write().map_err(PlatformError::file("write", path))
@@ -117,7 +117,7 @@ pub fn replace(path: &Path, bytes: &[u8]) -> Result<(), PlatformError> {
 ///
 /// # Errors
 /// Returns [`PlatformError::OutputExists`] for any other existing file.
-pub fn check_out(path: &Path, is_older: impl FnOnce(&str) -> bool) -> Result<(), PlatformError> {
+pub fn check_output_path(path: &Path, is_older: impl FnOnce(&str) -> bool) -> Result<(), PlatformError> {
     let has_content = path.metadata().is_ok_and(|there| there.is_file() && there.len() > 0);
     if !has_content || read_text(path).is_ok_and(|text| is_older(&text)) {
         Ok(())
@@ -130,17 +130,17 @@ pub fn check_out(path: &Path, is_older: impl FnOnce(&str) -> bool) -> Result<(),
 /// owner alone, and an existing one keeps its permissions.
 ///
 /// # Errors
-/// As [`check_out`], and fails if the file cannot be written.
-pub fn write_out(
+/// As [`check_output_path`], and fails if the file cannot be written.
+pub fn write_output(
     path: &Path,
     bytes: &[u8],
     is_older: impl FnOnce(&str) -> bool,
 ) -> Result<(), PlatformError> {
-    check_out(path, is_older)?;
+    check_output_path(path, is_older)?;
     write_checked(path, 0o600, bytes)
 }
 
-/// Writes an output file that has passed [`check_out`]. `mode` applies if the file is new.
+/// Writes an output file that has passed [`check_output_path`]. `mode` applies if the file is new.
 fn write_checked(path: &Path, mode: u32, bytes: &[u8]) -> Result<(), PlatformError> {
     let failed = |error| PlatformError::file("write", path)(error);
     match path.metadata() {
@@ -160,7 +160,7 @@ fn write_checked(path: &Path, mode: u32, bytes: &[u8]) -> Result<(), PlatformErr
 /// Writes a genesis document, which every user may read. It never overwrites a file that has content.
 pub fn write_genesis(genesis: &Genesis, path: &Path) -> Result<(), PlatformError> {
     let json = genesis.to_json().map_err(|error| PlatformError::in_file(path, error))?;
-    check_out(path, |_| false)?;
+    check_output_path(path, |_| false)?;
     write_checked(path, 0o644, json.as_bytes())
 }
 
@@ -176,20 +176,20 @@ mod tests {
         let place = |name: &str| folder.path().join(name);
         fs::write(place("key.json"), "secret").unwrap();
         fs::write(place("out.new"), "mine").unwrap();
-        write_out(&place("out"), b"first", |_| true).unwrap();
+        write_output(&place("out"), b"first", |_| true).unwrap();
         for (name, is_older) in [("key.json", false), ("out", false)] {
-            let error = write_out(&place(name), b"new", |_| is_older).unwrap_err().to_string();
+            let error = write_output(&place(name), b"new", |_| is_older).unwrap_err().to_string();
             assert!(error.contains(name) && error.contains("already exists"), "{error}");
         }
         assert_eq!(place("out").metadata().unwrap().mode() & 0o777, 0o600);
-        write_out(&place("out"), b"second", |text| text == "first").unwrap();
+        write_output(&place("out"), b"second", |text| text == "first").unwrap();
         let read = |name: &str| fs::read_to_string(place(name)).unwrap();
         assert_eq!(
             (read("key.json"), read("out.new"), read("out")),
             ("secret".into(), "mine".into(), "second".into())
         );
         assert_eq!(fs::read_dir(folder.path()).unwrap().count(), 3, "nothing is left over");
-        write_out(Path::new("/dev/null"), b"for nobody", |_| false).unwrap();
+        write_output(Path::new("/dev/null"), b"for nobody", |_| false).unwrap();
         assert!(!Path::new("/dev/null").is_file());
     }
 
@@ -206,8 +206,8 @@ mod tests {
     #[test]
     fn an_empty_file_is_a_place_to_write_to() {
         let file = NamedTempFile::new().unwrap();
-        write_out(file.path(), b"first", |_| false).unwrap();
-        assert!(write_out(file.path(), b"second", |_| false).is_err());
+        write_output(file.path(), b"first", |_| false).unwrap();
+        assert!(write_output(file.path(), b"second", |_| false).is_err());
         assert_eq!(fs::read_to_string(file.path()).unwrap(), "first");
     }
 

@@ -3,11 +3,11 @@
 //! The first use of this module starts a thread that handles Ctrl-C, SIGTERM and SIGHUP for the rest of the
 //! process. At a signal, the thread waits for [`uninterrupted`] work, removes all [`Temporary`] paths and exits
 //! with code 130. After a call of [`stop_flag`], the first signal only sets that flag, and the second one exits.
-//! A library, which must leave signals to its program, uses this module within [`passively`].
+//! A library, which must leave signals to its program, uses this module within [`without_signal_handlers`].
 //! After SIGKILL or a power loss, the next run cleans up instead (see [`leftovers`]).
 
 use crate::error::{ErrorContext, PlatformError};
-use crate::files::{folder_of, sync_name, unnamed_in};
+use crate::files::{parent_directory, sync_parent_directory, temporary_file_in};
 use crate::leftovers;
 use crate::signals::stop_signals;
 use std::cell::Cell;
@@ -71,7 +71,7 @@ pub fn listen() -> Result<(), PlatformError> {
 }
 
 /// Runs work in which this module installs no signal handlers. It protects the work only after a call of [`listen`].
-pub fn passively<T>(work: impl FnOnce() -> T) -> T {
+pub fn without_signal_handlers<T>(work: impl FnOnce() -> T) -> T {
     let was_passive = IS_PASSIVE.replace(true);
     let result = work();
     IS_PASSIVE.set(was_passive);
@@ -164,7 +164,8 @@ impl Temporary {
     /// Fails if the file cannot be created.
     pub fn file(directory: &Path, mode: u32) -> Result<(Self, NamedTempFile), PlatformError> {
         uninterrupted(|| {
-            let file = unnamed_in(directory, mode).map_err(PlatformError::file("write to", directory))?;
+            let file =
+                temporary_file_in(directory, mode).map_err(PlatformError::file("write to", directory))?;
             Ok((Self::register(file.path().to_owned())?, file))
         })
     }
@@ -202,7 +203,7 @@ pub fn create_file<T, E: From<PlatformError>>(
     if path.symlink_metadata().is_ok() {
         return Err(PlatformError::OutputExists(path.to_owned()).into());
     }
-    let (_registered, mut file) = Temporary::file(folder_of(path), mode)?;
+    let (_registered, mut file) = Temporary::file(parent_directory(path), mode)?;
     let written = write(file.as_file_mut())?;
     publish(file, path).map_err(PlatformError::file("write", path))?;
     Ok(written)
@@ -211,7 +212,7 @@ pub fn create_file<T, E: From<PlatformError>>(
 fn publish(file: NamedTempFile, path: &Path) -> io::Result<()> {
     file.as_file().sync_all()?;
     file.persist_noclobber(path)?;
-    sync_name(path)
+    sync_parent_directory(path)
 }
 
 #[cfg(test)]
@@ -222,7 +223,7 @@ mod tests {
     fn passive_work_installs_no_signal_handlers() {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join("file");
-        passively(|| create_file(&path, 0o600, |_| Ok::<_, PlatformError>(()))).unwrap();
+        without_signal_handlers(|| create_file(&path, 0o600, |_| Ok::<_, PlatformError>(()))).unwrap();
         assert!(path.exists());
         assert!(!*lock(&IS_LISTENING) && !IS_PASSIVE.get());
     }

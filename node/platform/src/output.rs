@@ -98,7 +98,7 @@ pub fn print_bytes(bytes: &[u8]) -> Result<bool, PlatformError> {
 ///
 /// # Errors
 /// Fails if a thread cannot be started.
-pub fn end_with_reader() -> Result<(), PlatformError> {
+pub fn exit_when_stdout_closes() -> Result<(), PlatformError> {
     let wait = || {
         let stdout = std::io::stdout();
         // Linux reports a hang-up whether or not it is requested, but macOS only on request.

@@ -10,7 +10,7 @@ use tokio::signal::unix::{Signal, SignalKind, signal};
 /// The time that a node may take to stop. Clients get five seconds of it, and the rest is for writing the store.
 pub const STOP_TIMEOUT: Duration = Duration::from_secs(25);
 /// The time that an exiting process waits for background work whose result is no longer needed.
-pub const LEFT_OVER_TIMEOUT: Duration = Duration::from_millis(200);
+pub const BACKGROUND_WORK_TIMEOUT: Duration = Duration::from_millis(200);
 
 /// Whether SIGHUP leaves this process running.
 static IS_SERVICE: AtomicBool = AtomicBool::new(false);
@@ -24,7 +24,7 @@ pub fn ignore_hangup_without_terminal() {
 
 /// Exits the process after [`STOP_TIMEOUT`], even if a thread is blocked on a disk or a stopped terminal. Everything that
 /// was acknowledged is already durable.
-pub fn end_soon() {
+pub fn exit_after_stop_timeout() {
     let wait = || {
         std::thread::sleep(STOP_TIMEOUT);
         tracing::error!(
@@ -33,7 +33,7 @@ pub fn end_soon() {
              tasks"
         );
         // Give the logging thread time to flush.
-        std::thread::sleep(LEFT_OVER_TIMEOUT);
+        std::thread::sleep(BACKGROUND_WORK_TIMEOUT);
         std::process::exit(1);
     };
     if let Err(error) = std::thread::Builder::new().name("deadline".into()).spawn(wait) {

@@ -127,7 +127,7 @@ fn parsed<T, E: de::Error>(value: Option<T>, expected: &str) -> Result<T, E> {
 }
 
 /// Reads the value of a field that is kept whole.
-fn kept<'de, M: MapAccess<'de>>(map: &mut M) -> Result<Value, M::Error> {
+fn read_whole_value<'de, M: MapAccess<'de>>(map: &mut M) -> Result<Value, M::Error> {
     let json: Box<RawValue> = map.next_value()?;
     if json.get().len() > KEPT_BYTES_MAX {
         return Err(de::Error::custom(format_args!(
@@ -291,7 +291,7 @@ impl Reader<'_> {
         match field {
             "alloc" | "accounts" => map.next_value_seed(Object { reader: self, kind: Kind::Accounts })?,
             "result" => map.next_value_seed(Object { reader: self, kind: Kind::Top })?,
-            "config" => self.document.config = kept(map)?,
+            "config" => self.document.config = read_whole_value(map)?,
             "timestamp" => {
                 let text = map.next_value::<Option<Literal>>()?;
                 self.document.timestamp =
@@ -305,7 +305,7 @@ impl Reader<'_> {
             "next" => self.document.next = map.next_value()?,
             "error" => {
                 self.document.error =
-                    Some(kept(map)?).filter(|error| !error.is_null()).as_ref().map(message_of)
+                    Some(read_whole_value(map)?).filter(|error| !error.is_null()).as_ref().map(message_of)
             }
             _ => map.next_value::<IgnoredAny>().map(drop)?,
         }
