@@ -140,8 +140,8 @@ pub use message::{EpochContext, Message, Outgoing, SealedBlock, Unsigned, Verifi
 #[cfg(debug_assertions)]
 pub use replica::Mistake;
 pub use replica::{
-    CommittedTip, Config, Effect, Halt, InFlight, Input, Lost, OVERDUE_TIMEOUTS, OldEpoch, Peer, Pending,
-    Phase, Replica,
+    CommittedTip, Config, Effect, Halt, Hint, InFlight, Input, Lost, OVERDUE_TIMEOUTS, OldEpoch, Peer,
+    Pending, Phase, Replica,
 };
 pub use time::{Now, Time};
 pub use vote_log::{DurableState, PersistId, Record};

@@ -5,16 +5,6 @@ use super::retransmission::Wait;
 use crate::time::Time;
 
 impl Replica {
-    /// Sets the minimum time in milliseconds from a primary's proposal to its next one. It is 0 at first, and applies from the
-    /// next step.
-    ///
-    /// A primary does not wait while [`Pending`](super::Pending) is `full`, nor with its first block in a view. A backup
-    /// grants the primary this much more time for pending transactions. Safety does not depend on the value, but validators
-    /// with different values may change views needlessly, so take it from the committed state (R76).
-    pub const fn set_block_interval_ms(&mut self, interval_ms: u64) {
-        self.block_interval_ms = interval_ms;
-    }
-
     /// Returns the earliest time at which this primary may propose a block that is not full.
     pub(super) fn interval_ends_at(&self) -> Time {
         let has_proposed = self.view.proposing.proposed_up_to > self.view.proposing.inherited;

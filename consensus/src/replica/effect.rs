@@ -162,6 +162,41 @@ pub enum Input {
         /// The epoch of the message.
         epoch: Epoch,
     },
+    /// A value that tunes the replica's timers from the next input on. This input never has effects.
+    Hint(Hint),
+}
+
+/// A measurement or a setting that the driver passes as [`Input::Hint`].
+///
+/// Hints are optional, and safety does not depend on them. Each holds until the next one of its kind.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Hint {
+    /// The network's round trip to the nearest validators that form a quorum with the replica, in milliseconds.
+    ///
+    /// With it, a primary keeps as many blocks in flight as the delay calls for, and the view timeout has a smaller margin for
+    /// the part of a commit that is spent on the wire (R31).
+    RoundTripMs(u64),
+    /// Whether the transport has lost contact with the current primary. Send this before an [`Input::Tick`].
+    ///
+    /// If transactions time out under an unreachable primary, the replica asks for the next view at once, which saves one
+    /// message delay (R39).
+    PrimaryUnreachable(bool),
+    /// One overdue transaction, or `None` if there is none. Send this about once per base view timeout or more often, for
+    /// example before each [`Input::Tick`].
+    ///
+    /// A transaction is overdue if the next block could include it, no [`Effect::Excuse`] has named it, and its age is at least
+    /// [`OVERDUE_TIMEOUTS`](super::OVERDUE_TIMEOUTS) base view timeouts plus [`Self::BlockIntervalMs`]. The replica suspects a
+    /// primary under which that is true of some transaction for eight base timeouts without a break, or longer after failed
+    /// views (R41).
+    ///
+    /// Until the first such hint, the replica treats the oldest transaction as overdue whenever a full block is pending.
+    Overdue(Option<TransactionId>),
+    /// The minimum time in milliseconds from a primary's proposal to its next one. It is 0 at first.
+    ///
+    /// A primary does not wait while [`Pending`] is `full`, nor with its first block in a view. A backup grants the primary
+    /// this much more time for pending transactions. Validators with different values may change views needlessly, so take it
+    /// from the committed state (R76).
+    BlockIntervalMs(u64),
 }
 
 /// An action that the replica asks its driver to perform. The driver must handle effects in the order returned.

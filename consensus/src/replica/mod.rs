@@ -74,7 +74,7 @@ mod votes;
 mod tests;
 
 pub use accessors::InFlight;
-pub use effect::{Effect, Halt, Input, Lost, OldEpoch, Peer, Pending};
+pub use effect::{Effect, Halt, Hint, Input, Lost, OldEpoch, Peer, Pending};
 #[cfg(debug_assertions)]
 pub use mistakes::Mistake;
 pub use term_limit::OVERDUE_TIMEOUTS;
@@ -276,6 +276,10 @@ impl Replica {
     pub fn step(&mut self, now: Now, input: Input) -> Vec<Effect> {
         self.now = now;
         match input {
+            Input::Hint(hint) => {
+                self.on_hint(hint);
+                return Vec::new();
+            }
             Input::Message(message) => self.on_message(message), // R1
             Input::Tick => self.on_tick(),                       // R26, R28, R29, R33
             Input::Persisted(id) => self.persisted = self.persisted.max(id), // R10–R12
@@ -306,20 +310,15 @@ impl Replica {
         std::mem::take(&mut self.out)
     }
 
-    /// Tells the replica the network's round trip to the nearest validators that form a quorum with it, in milliseconds.
-    ///
-    /// This is optional, and safety does not depend on the value. With it, a primary keeps as many blocks in flight as the
-    /// delay calls for, and the view timeout has a smaller margin for the part of a commit that is spent on the wire (R31).
-    pub const fn set_round_trip_ms(&mut self, round_trip_ms: u64) {
-        self.round_trip_ms = round_trip_ms;
-    }
-
-    /// Tells the replica whether the transport has lost contact with the current primary. Call it before an [`Input::Tick`].
-    ///
-    /// This is optional, and safety does not depend on it. If transactions time out under an unreachable primary, the replica
-    /// asks for the next view at once, which saves one message delay (R39).
-    pub fn set_primary_unreachable(&mut self, is_unreachable: bool) {
-        self.unreachable = is_unreachable.then(|| self.primary());
+    fn on_hint(&mut self, hint: Hint) {
+        match hint {
+            Hint::RoundTripMs(round_trip_ms) => self.round_trip_ms = round_trip_ms, // R31
+            Hint::PrimaryUnreachable(is_unreachable) => {
+                self.unreachable = is_unreachable.then(|| self.primary()); // R39
+            }
+            Hint::Overdue(transaction) => self.overdue = term_limit::Overdue::Reported(transaction), // R41
+            Hint::BlockIntervalMs(interval_ms) => self.block_interval_ms = interval_ms,              // R76
+        }
     }
 
     fn on_message(&mut self, message: Verified<Message>) {

@@ -8,7 +8,7 @@ use super::Replica;
 use super::hand_over::NO_TRANSACTION;
 use quorate_types::{TimestampMs, TransactionId};
 
-/// The number of base view timeouts after which a pending transaction is overdue. See [`Replica::set_overdue`].
+/// The number of base view timeouts after which a pending transaction is overdue. See [`Hint::Overdue`](super::Hint::Overdue).
 pub const OVERDUE_TIMEOUTS: u64 = 3;
 /// A primary is suspected once some transaction has been overdue throughout this many base view timeouts. The term grows
 /// while views fail without a commit, so even the slowest network makes progress.
@@ -40,21 +40,6 @@ impl Term {
 }
 
 impl Replica {
-    /// Tells the replica one overdue transaction, or that there is none. Call it about once per base view timeout or more
-    /// often, for example before each [`Input::Tick`](super::Input::Tick).
-    ///
-    /// A transaction is overdue if the next block could include it, it arrived at least [`OVERDUE_TIMEOUTS`] base view timeouts
-    /// ago, and no [`Effect::Excuse`](super::Effect::Excuse) has named it. The replica suspects a primary under which that is
-    /// true of some transaction for eight base timeouts without a break, or longer after failed views (R41).
-    ///
-    /// Add the interval of [`Self::set_block_interval_ms`] to that age.
-    ///
-    /// Safety does not depend on these reports. Until the first one, the replica treats the oldest transaction as overdue
-    /// whenever a full block is pending.
-    pub const fn set_overdue(&mut self, transaction: Option<TransactionId>) {
-        self.overdue = Overdue::Reported(transaction);
-    }
-
     /// Suspects the primary if transactions have been overdue for too long (R41).
     pub(super) fn limit_term(&mut self) {
         let overdue = match self.overdue {

@@ -2,16 +2,15 @@
 //! then is the replica notified, so that it releases its withheld messages (R10–R12).
 
 use super::host::{Alarm, Host, Output};
-use super::operation;
 use super::pool::Limits;
 use super::reply::{Committed, Reply, ReplyProof, receipt_hash};
 use super::storage::Key;
 use super::wire::{
     BLOCK_BYTES_MAX, BLOCK_OPERATIONS_MAX, CertifiedBlock, RELAY_BYTES_MAX, RELAY_OPERATIONS_MAX, Wire,
 };
-use super::{Error, Service, Storage};
+use super::{Error, Service, Storage, operation};
 use crate::message::{Message, Outgoing, SealedBlock, Unsigned, Verified};
-use crate::replica::{Effect, Input, OVERDUE_TIMEOUTS, Pending};
+use crate::replica::{Effect, Hint, Input, OVERDUE_TIMEOUTS, Pending};
 use crate::vote_log::{PersistId, Record};
 use quorate_types::codec::{List, encode};
 use quorate_types::transaction::TRANSACTION_BYTES_BEFORE_V3;
@@ -45,7 +44,8 @@ impl<S: Service, D: Storage> Host<S, D> {
         if self.replica.deadline().is_some_and(|due| due <= self.now.time) {
             self.inputs.push_back(Input::Tick);
             let overdue_ms = OVERDUE_TIMEOUTS * self.settings.timeout_base_ms;
-            self.replica.set_overdue(self.pool.overdue(self.execution.next(), self.now.time, overdue_ms));
+            let overdue = self.pool.overdue(self.execution.next(), self.now.time, overdue_ms);
+            self.inputs.push_front(Input::Hint(Hint::Overdue(overdue)));
         }
         loop {
             while let Some(input) = self.inputs.pop_front() {

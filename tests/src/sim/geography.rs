@@ -10,7 +10,7 @@ use super::random::Random;
 use super::scenario::Scenario;
 use super::wire::Wire;
 use super::world::World;
-use quorate_consensus::Message;
+use quorate_consensus::{Hint, Message};
 use quorate_types::codec::encode;
 use quorate_types::quorum::Quorum;
 use quorate_types::{Block, Transaction};
@@ -125,8 +125,8 @@ impl World {
             self.validators(node).into_iter().map(|other| geography.delay_ms([node, other])).collect();
         delays.sort_unstable();
         let needed = delays.iter().take(Quorum::of(delays.len() + 1).q() - 1).next_back();
-        if let (Some(delay_ms), Some(process)) = (needed, &mut self.nodes[node].process) {
-            process.replica.set_round_trip_ms(2 * delay_ms);
+        if let Some(delay_ms) = needed {
+            self.hint(node, Hint::RoundTripMs(2 * delay_ms));
         }
     }
 
@@ -135,9 +135,7 @@ impl World {
         let Some(geography) = &self.geography else { return };
         let is_wrong = geography.replaces_primary.is_none() && self.random.chance(10);
         let is_down = self.primary_of(node).is_some_and(|primary| self.nodes[primary].process.is_none());
-        if let Some(process) = &mut self.nodes[node].process {
-            process.replica.set_primary_unreachable(is_down != is_wrong);
-        }
+        self.hint(node, Hint::PrimaryUnreachable(is_down != is_wrong));
     }
 
     fn primary_of(&self, node: usize) -> Option<usize> {

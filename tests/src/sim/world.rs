@@ -23,7 +23,7 @@ use super::weather::Weather;
 use super::wire::Wire;
 use crate::conformance::Monitor;
 use quorate_consensus::message::EpochContext;
-use quorate_consensus::{Input, OVERDUE_TIMEOUTS, Phase};
+use quorate_consensus::{Hint, Input, OVERDUE_TIMEOUTS, Phase};
 use quorate_types::quorum::Quorum;
 use quorate_types::{Height, mistakes};
 use std::collections::BTreeMap;
@@ -338,14 +338,15 @@ impl World {
             Event::Tick { node, start } => {
                 let overdue_ms = OVERDUE_TIMEOUTS * TIMEOUT_BASE_MS + self.interval_ms(node);
                 let one = &mut self.nodes[node];
-                match &mut one.process {
+                let overdue = match &mut one.process {
                     Some(process) if start == one.start => {
                         process.tick_at = None;
                         let since_ms = self.now_ms.checked_sub(overdue_ms);
-                        process.replica.set_overdue(since_ms.and_then(|ms| process.executor.overdue(ms)));
+                        since_ms.and_then(|ms| process.executor.overdue(ms))
                     }
                     _ => return Ok(()),
-                }
+                };
+                self.hint(node, Hint::Overdue(overdue));
                 self.check_contact(node);
                 self.step(node, Input::Tick)?;
                 // Under an interval, a block can become due through the passing of time alone.
@@ -394,12 +395,19 @@ impl World {
         self.submit(to, std::slice::from_ref(wanted))
     }
 
-    pub(super) fn step(&mut self, node: usize, input: Input) -> Result<(), Violation> {
+    /// Passes a hint to a node's replica, if the node is running.
+    pub(super) fn hint(&mut self, node: usize, hint: Hint) {
         let now = self.nodes[node].now(self.now_ms);
-        let interval_ms = self.interval_ms(node);
+        if let Some(process) = &mut self.nodes[node].process {
+            assert_eq!(process.replica.step(now, Input::Hint(hint)), []);
+        }
+    }
+
+    pub(super) fn step(&mut self, node: usize, input: Input) -> Result<(), Violation> {
+        self.hint(node, Hint::BlockIntervalMs(self.interval_ms(node)));
+        let now = self.nodes[node].now(self.now_ms);
         let Some(process) = self.nodes[node].process.as_mut() else { return Ok(()) };
         let replica = &mut process.replica;
-        replica.set_block_interval_ms(interval_ms);
         let stand = |replica: &quorate_consensus::Replica| {
             ((replica.epoch(), replica.view()), replica.phase(), replica.timeout_ms())
         };

@@ -4,7 +4,7 @@ use super::fixture::*;
 use super::primary::full;
 use crate::message::Suspect;
 use crate::time::Time;
-use crate::{Effect, Input, Outgoing, Pending, SealedBlock, Unsigned};
+use crate::{Effect, Hint, Input, Outgoing, Pending, SealedBlock, Unsigned};
 use quorate_types::{Height, View};
 
 /// An interval that is longer than the view timeout. It ends, with a further timeout, before the first retransmission.
@@ -30,7 +30,7 @@ fn proposed(rig: &mut Rig, effects: Vec<Effect>) -> Option<SealedBlock> {
 fn primary() -> (Rig, SealedBlock) {
     let mut rig = Rig::new(0, 4);
     let parent = CHAIN.genesis_block();
-    rig.replica.set_block_interval_ms(INTERVAL_MS);
+    rig.hint(Hint::BlockIntervalMs(INTERVAL_MS));
     let effects = rig.step(pending());
     let first_batch = Effect::RequestBatch { parent, height: Height(1) };
     assert!(rig.settle(effects).contains(&first_batch), "the first block does not wait");
@@ -46,7 +46,7 @@ fn backup(interval_ms: u64) -> (Rig, SealedBlock) {
     let mut rig = Rig::new(1, 1);
     let block = first(0, 1);
     rig.commit(&block, &c(0, &block));
-    rig.replica.set_block_interval_ms(interval_ms);
+    rig.hint(Hint::BlockIntervalMs(interval_ms));
     assert_eq!(rig.step(pending()), []);
     assert_eq!(rig.wait(TIMEOUT_MS / 2), [sent(status(0, Some(&block), 1)), relayed(Some(WAITING))]);
     (rig, block)
@@ -74,7 +74,7 @@ fn r76_a_full_block_or_a_lowered_interval_ends_the_wait() {
     assert_eq!(rig.step(full()), [second_batch(&block)]);
     let (mut rig, block) = primary();
     assert_eq!(rig.step(pending()), []);
-    rig.replica.set_block_interval_ms(0);
+    rig.hint(Hint::BlockIntervalMs(0));
     assert_eq!(rig.step(Input::Tick), [second_batch(&block)]);
 }
 
@@ -104,9 +104,9 @@ fn r76_a_backup_suspects_the_primary_one_timeout_after_the_interval() {
 #[test]
 fn r76_a_change_of_the_interval_reaches_a_running_timer_and_leaves_it_a_whole_timeout() {
     let (mut raised, _) = backup(0);
-    raised.replica.set_block_interval_ms(INTERVAL_MS);
+    raised.hint(Hint::BlockIntervalMs(INTERVAL_MS));
     let (mut lowered, _) = backup(INTERVAL_MS);
-    lowered.replica.set_block_interval_ms(0);
+    lowered.hint(Hint::BlockIntervalMs(0));
     for rig in [&mut raised, &mut lowered] {
         assert_eq!(rig.step(Input::Tick), []);
         assert_eq!(rig.replica.deadline(), Some(Time(INTERVAL_MS + TIMEOUT_MS)));
@@ -132,7 +132,7 @@ fn r76_a_new_view_gets_no_interval_for_its_first_block_and_a_restart_a_whole_one
     rig.commit(&block, &c(0, &block));
     rig.wait(TIMEOUT_MS);
     let (mut rig, _) = rig.restart();
-    rig.replica.set_block_interval_ms(INTERVAL_MS);
+    rig.hint(Hint::BlockIntervalMs(INTERVAL_MS));
     rig.step(pending());
     assert_eq!(rig.replica.view.timer.progress, Some(rig.now.time + INTERVAL_MS + TIMEOUT_MS));
     rig.enter(&new_view_of(1, Some(&c(0, &block)), None));

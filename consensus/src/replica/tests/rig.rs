@@ -5,7 +5,7 @@ use crate::message::{Message, NewView, Newest, NewestSigned, Recall, Unsigned, v
 use crate::replica::{CommittedTip, Config, Effect, Input, Replica};
 use crate::time::{Now, Time};
 use crate::vote_log::{DurableState, PersistId, Record};
-use crate::{Outgoing, SealedBlock, Verified};
+use crate::{Hint, Outgoing, SealedBlock, Verified};
 use quorate_types::{BlockHash, CommitCertificate, Epoch, TimestampMs, ValidatorIndex};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -166,6 +166,11 @@ impl Rig {
         let effects = self.replica.step(self.now, input);
         self.note(&effects);
         effects
+    }
+
+    /// Passes a hint to the replica, and checks that it has no effects.
+    pub(super) fn hint(&mut self, hint: Hint) {
+        assert_eq!(self.step(Input::Hint(hint)), []);
     }
 
     /// Verifies a message and passes it to the replica.

@@ -1,9 +1,9 @@
 //! Tests of suspecting a primary that delays transactions or is silent (R39, R41).
 
 use super::fixture::*;
-use crate::Unsigned;
 use crate::message::Suspect;
 use crate::replica::Phase;
+use crate::{Hint, Unsigned};
 use quorate_types::{TransactionId, View};
 
 fn suspect(view: u64) -> Unsigned {
@@ -142,7 +142,7 @@ fn r58_only_its_primary_gives_a_view_up_and_a_late_commit_does_not_undo_that() {
 fn r39_a_timer_for_transactions_asks_if_the_primary_is_unreachable() {
     let mut rig = Rig::new(1, 1);
     rig.step(pending());
-    rig.replica.set_primary_unreachable(true);
+    rig.hint(Hint::PrimaryUnreachable(true));
     assert!(!rig.wait(TIMEOUT_MS / 2).contains(&sent(ask(1, 1, 0))), "not before its time");
     assert_eq!(rig.wait(TIMEOUT_MS / 2), [sent(ask(1, 1, 0))]);
 }

@@ -2,7 +2,7 @@
 
 use super::fixture::*;
 use crate::replica::term_limit::{LAG_MS, TERM_TIMEOUTS};
-use crate::{Input, Pending, Phase, SealedBlock};
+use crate::{Hint, Input, Pending, Phase, SealedBlock};
 use quorate_types::TransactionId;
 
 const TERM_MS: u64 = TERM_TIMEOUTS * TIMEOUT_MS;
@@ -32,7 +32,7 @@ fn suspects_after(rig: &mut Rig, ms: u64) -> bool {
 fn r41_serving_some_overdue_transactions_does_not_extend_the_term() {
     let mut rig = working(1);
     for byte in 1..TERM_TIMEOUTS {
-        rig.replica.set_overdue(Some(TransactionId([byte as u8; 32])));
+        rig.hint(Hint::Overdue(Some(TransactionId([byte as u8; 32]))));
         assert!(!suspects_after(&mut rig, TIMEOUT_MS));
     }
     assert!(suspects_after(&mut rig, TIMEOUT_MS));
@@ -42,7 +42,7 @@ fn r41_serving_some_overdue_transactions_does_not_extend_the_term() {
 fn r41_the_count_restarts_when_nothing_is_overdue() {
     let mut rig = working(1);
     for overdue in [Some(WAITING), None, Some(WAITING)] {
-        rig.replica.set_overdue(overdue);
+        rig.hint(Hint::Overdue(overdue));
         assert!(!suspects_after(&mut rig, TERM_MS - 1));
     }
     assert!(suspects_after(&mut rig, 1));
@@ -51,7 +51,7 @@ fn r41_the_count_restarts_when_nothing_is_overdue() {
 #[test]
 fn r41_a_primary_does_not_suspect_itself() {
     let mut primary = working(0);
-    primary.replica.set_overdue(Some(WAITING));
+    primary.hint(Hint::Overdue(Some(WAITING)));
     assert!(!suspects_after(&mut primary, 2 * TERM_MS));
 }
 
@@ -62,7 +62,7 @@ fn r41_failed_views_lengthen_the_term_and_slow_commits_do_not() {
     (0..2).for_each(|_| failing.replica.epoch.timeout.failed());
     slow.replica.epoch.timeout.committed(Some(10 * TIMEOUT_MS), 0);
     let suspects = [&mut failing, &mut slow].map(|rig| {
-        rig.replica.set_overdue(Some(WAITING));
+        rig.hint(Hint::Overdue(Some(WAITING)));
         suspects_after(rig, TERM_MS)
     });
     assert_eq!(suspects, [false, true]);
@@ -88,7 +88,7 @@ fn r32_a_commit_does_not_prolong_a_view_change() {
 #[test]
 fn r41_a_clock_that_is_set_back_does_not_extend_the_term() {
     let mut rig = working(1);
-    rig.replica.set_overdue(Some(WAITING));
+    rig.hint(Hint::Overdue(Some(WAITING)));
     rig.step(Input::Tick);
     rig.now.clock.0 -= CLOCK / 2;
     assert!(suspects_after(&mut rig, TERM_MS));
@@ -98,7 +98,7 @@ fn r41_a_clock_that_is_set_back_does_not_extend_the_term() {
 fn r41_a_full_block_counts_as_overdue_only_if_the_driver_makes_no_reports() {
     let mut silent = working(1);
     let mut reporting = working(1);
-    reporting.replica.set_overdue(None);
+    reporting.hint(Hint::Overdue(None));
     let suspects = [&mut silent, &mut reporting].map(|rig| {
         rig.step(Input::Pending(Pending::Some { oldest: Some(WAITING), full: true }));
         suspects_after(rig, TERM_MS)

@@ -2,7 +2,7 @@
 
 use super::fixture::*;
 use crate::replica::turnaround::{PROBES_MAX, SAMPLES};
-use crate::{Input, Pending, SealedBlock};
+use crate::{Hint, Input, Pending, SealedBlock};
 use quorate_types::block::transactions_root;
 use quorate_types::codec::List;
 use quorate_types::{Block, Header};
@@ -84,7 +84,7 @@ fn r60_the_allowance_follows_the_voting_time_and_grows_after_f_plus_1_suspicions
 
 #[test]
 fn r76_a_probe_may_take_one_block_interval_longer() {
-    let paced = |rig: &mut Rig| rig.replica.set_block_interval_ms(5_000);
+    let paced = |rig: &mut Rig| rig.hint(Hint::BlockIntervalMs(5_000));
     assert_eq!(Backup::new(0).suspects_after(|_| ALLOWED_MS + 5_000, paced), None);
     assert_eq!(Backup::new(0).suspects_after(|_| ALLOWED_MS + 5_001, paced), Some(MAJORITY));
 }

@@ -11,20 +11,15 @@ mod start_gate;
 
 pub(crate) use start_gate::StartGate;
 
-use super::compact_proposals;
-use super::evidence_store;
 use super::message_verifier::Judge;
 use super::vote_log_writer::Votes;
 use super::vote_tracker::VoteTracker;
+use super::{compact_proposals, evidence_store};
 use crate::mempool::transaction_cache::VerifiedTransactions;
-use crate::messages::BatchRequest;
-use crate::messages::DiskLow;
-use crate::messages::PeerNews;
-use crate::messages::SyncJob;
-use crate::messages::ValidatorKeys;
-use crate::messages::{CoreStatus, Look};
-use crate::messages::{Job, MempoolJob};
-use crate::messages::{Probe, Progress};
+use crate::messages::{
+    BatchRequest, CoreStatus, DiskLow, Job, Look, MempoolJob, PeerNews, Probe, Progress, SyncJob,
+    ValidatorKeys,
+};
 use crate::network::transaction_broadcast::TransactionSender;
 use crate::network::wire_format::Frame;
 use crate::runtime::clock;
@@ -36,7 +31,7 @@ use crate::telemetry::transaction_trace;
 use bytes::Bytes;
 use quorate_consensus::message::{EpochContext, Proposal};
 use quorate_consensus::{
-    Effect, Input, Message, Now, Outgoing, Peer, Phase, Replica, Time, Unsigned, Verified,
+    Effect, Hint, Input, Message, Now, Outgoing, Peer, Phase, Replica, Time, Unsigned, Verified,
 };
 use quorate_governance::check_trust;
 use quorate_ledger::Reader;
@@ -252,6 +247,11 @@ impl Core {
             self.measure_links();
             self.show();
         }
+    }
+
+    /// Passes a hint to the replica. A hint has no effects, so it need not wait at the start gate.
+    fn hint(&mut self, hint: Hint) {
+        self.replica.step(self.clock.now(), Input::Hint(hint));
     }
 
     async fn step(&mut self, input: Input) {

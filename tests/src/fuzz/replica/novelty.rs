@@ -72,6 +72,7 @@ pub(super) fn input_kind(input: &Input) -> u8 {
         Input::Disconnected(_) => 25,
         Input::Room(_) => 26,
         Input::Parameters { .. } => 27,
+        Input::Hint(_) => 28,
     }
 }
 

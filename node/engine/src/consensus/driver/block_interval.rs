@@ -1,7 +1,7 @@
 //! Gives the consensus core the chain's minimum block interval, which the mempool reads from the committed state (R76).
 
 use super::Core;
-use quorate_consensus::{Input, Pending};
+use quorate_consensus::{Hint, Input, Pending};
 
 impl Core {
     /// Updates the core's interval before an input that depends on it, and returns the input to pass to the core.
@@ -14,7 +14,7 @@ impl Core {
             return input;
         }
         let pacing = self.mempool_status.borrow().pacing;
-        self.replica.set_block_interval_ms(pacing.interval_ms);
+        self.hint(Hint::BlockIntervalMs(pacing.interval_ms));
         let is_paced = pacing.interval_ms > 0 && self.replica.seat() == Some(self.replica.primary());
         match input {
             Input::Pending(Pending::Some { oldest, .. }) if is_paced => {

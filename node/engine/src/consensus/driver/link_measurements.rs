@@ -5,7 +5,7 @@ use super::Core;
 use crate::messages::Probe;
 use crate::network::link_limits::{DISTANT, ValidatorLinks};
 use crate::network::wire_format::{Frame, Ids};
-use quorate_consensus::Input;
+use quorate_consensus::{Hint, Input};
 use quorate_types::codec::encode;
 use std::time::{Duration, Instant};
 
@@ -20,9 +20,10 @@ impl Core {
             return;
         }
         self.measured_at = Some(Instant::now());
-        self.replica.set_overdue(self.mempool_status.borrow().overdue);
+        let overdue = self.mempool_status.borrow().overdue;
+        self.hint(Hint::Overdue(overdue));
         let round_trip = ValidatorLinks::of(&self.outlet.network, &self.seats).round_trip();
-        self.replica.set_round_trip_ms(round_trip.as_millis() as u64);
+        self.hint(Hint::RoundTripMs(round_trip.as_millis() as u64));
         self.tempo.set_distance((round_trip >= DISTANT).then_some(round_trip));
     }
 
@@ -35,7 +36,7 @@ impl Core {
             Some(link) => link.silent_for >= UNREACHABLE_AFTER,
             None => !network.connected().contains(&key),
         });
-        self.replica.set_primary_unreachable(is_unreachable);
+        self.hint(Hint::PrimaryUnreachable(is_unreachable));
         self.step(Input::Tick).await;
     }
 
