@@ -37,6 +37,7 @@
 mod api;
 mod block_stream;
 #[cfg(test)]
+#[path = "../../../tests/cluster/mod.rs"]
 mod cluster;
 mod consensus;
 mod error;

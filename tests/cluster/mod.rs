@@ -3,6 +3,8 @@
 //! It covers everything around the consensus core except the API server. Threads and clocks are real, so a seed determines the
 //! faults but not their exact timing.
 //!
+//! It wires the engine's private parts to an in-memory network, so `quorate-engine` compiles it as a module of its unit tests.
+//!
 //! `plan.rs` chooses a Byzantine validator, greedy clients and short faults, while honest clients pay. `outages/` has two
 //! scripted tests on the same machines.
 //!

@@ -1,7 +1,7 @@
 //! The in-memory network between the cluster test's simulated machines, whose links can be cut, delayed or
 //! slowed.
 
-#[path = "../../../../p2p/tests/network/memory.rs"]
+#[path = "../../p2p/tests/network/memory.rs"]
 pub(super) mod memory;
 
 use memory::{Link, Memory};
