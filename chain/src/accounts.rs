@@ -3,7 +3,9 @@
 use super::admins::{self, is_chain_admin};
 use super::consent::set_agreed;
 use super::pending_state::{Draft, Outcome, ensure};
-use super::permission::{Act, Case, Who, acting, living, may, may_organise, permitted};
+use super::permission::{
+    Action, PermissionQuery, Relationship, acting, may, may_organise, open_account, permitted,
+};
 use super::wallets::{check_name, is_contract, is_wallet, with_effective_keys};
 use quorate_types::codec::{List, Text};
 use quorate_types::crypto::check_registrable;
@@ -11,7 +13,7 @@ use quorate_types::ids::{AccountId, OrganisationId, PublicKey};
 use quorate_types::receipt::{Event, ExecutionError};
 use quorate_types::rules::Limits;
 use quorate_types::state::{
-    ACCOUNT_KEYS_MAX, Account, AccountKey, AccountStatus, Organisation, Roles, Standing, StateKey,
+    ACCOUNT_KEYS_MAX, Account, AccountKey, AccountStatus, MembershipFlags, Organisation, Roles, StateKey,
     StateReader, StateValue, check_keys,
 };
 use quorate_types::transaction::Transaction;
@@ -60,12 +62,12 @@ pub(super) fn register<R: StateReader>(
     let acting = acting(draft, actor)?;
     let account = Account::new(organisation, roles);
     let plain = draft.parameters.open && organisation.is_none() && roles == Roles::MEMBER;
-    let plain = permitted(Act::RegisterMember, |who| who == Who::Member && plain);
+    let plain = permitted(Action::RegisterMember, |who| who == Relationship::Member && plain);
     // The account does not exist yet, so its consent cannot be required.
-    let standing = Standing { agreed: true, frozen_by_chain: false };
-    let case = Case { actor: &acting, itself: false, account: &account, standing };
-    let issues = !roles.has_restricted() || permitted(Act::SetIssuer, |who| case.is(who));
-    let managed = permitted(Act::Register, |who| case.is(who)) && issues;
+    let membership_flags = MembershipFlags { agreed: true, frozen_by_chain: false };
+    let case = PermissionQuery { actor: &acting, itself: false, account: &account, membership_flags };
+    let issues = !roles.has_restricted() || permitted(Action::SetIssuer, |who| case.is(who));
+    let managed = permitted(Action::Register, |who| case.is(who)) && issues;
     ensure(plain || managed, ExecutionError::NotPermitted)?;
     // An organisation could otherwise lock the money that a stranger's address receives (V7).
     let locks = draft.explicit_consent && draft.parameters.open && !roles.transact();
@@ -141,8 +143,8 @@ pub(super) fn set_organisation<R: StateReader>(
     organisation: OrganisationId,
     transaction: &Transaction,
 ) -> Outcome {
-    let mut account = living(draft, id)?;
-    may(draft, Act::SetOrganisation, actor, id, &account)?;
+    let mut account = open_account(draft, id)?;
+    may(draft, Action::SetOrganisation, actor, id, &account)?;
     ensure(account.organisation.is_none(), ExecutionError::NotPermitted)?;
     admins::ensure_another(draft, actor, id)?;
     open_organisation(draft, Some(organisation))?;
@@ -152,7 +154,10 @@ pub(super) fn set_organisation<R: StateReader>(
     ensure(agreed || account.nonce.0 == 0, ExecutionError::Unauthorised)?;
     if draft.rules.system_contracts && !agreed && account.status == AccountStatus::Frozen {
         // The organisation could otherwise thaw the account, because a freeze without an organisation is not recorded (V8).
-        draft.put_standing(id, Standing { frozen_by_chain: true, ..draft.standing(id)? })?;
+        draft.put_membership_flags(
+            id,
+            MembershipFlags { frozen_by_chain: true, ..draft.membership_flags(id)? },
+        )?;
     }
     account.organisation = Some(organisation);
     let bytes = account.quota.state_bytes;
@@ -173,7 +178,7 @@ pub(super) fn set_membership<R: StateReader>(
     to: Option<OrganisationId>,
 ) -> Outcome {
     admins::ensure_another(draft, id, id)?;
-    let mut account = living(draft, id)?;
+    let mut account = open_account(draft, id)?;
     // Without an organisation, an admin would be a chain admin.
     if account.roles.has(Roles::ADMIN) {
         account.roles = account.roles.differing(Roles::ADMIN) | Roles::MEMBER;
@@ -202,8 +207,8 @@ pub(super) fn set_keys<R: StateReader>(
     keys: &List<AccountKey, 0, ACCOUNT_KEYS_MAX>,
     threshold: u16,
 ) -> Outcome {
-    let mut account = living(draft, id)?;
-    may(draft, Act::SetKeys, actor, id, &account)?;
+    let mut account = open_account(draft, id)?;
+    may(draft, Action::SetKeys, actor, id, &account)?;
     check_keys(keys, threshold).map_err(|_| ExecutionError::BadKeys)?;
     keys.iter().try_for_each(|key| check_name(draft.rules, key.key))?;
     let before = std::mem::replace(&mut account.keys, keys.clone());
@@ -223,10 +228,10 @@ pub(super) fn set_roles<R: StateReader>(
     id: AccountId,
     roles: Roles,
 ) -> Outcome {
-    let mut account = living(draft, id)?;
-    may(draft, Act::SetRoles, actor, id, &account)?;
+    let mut account = open_account(draft, id)?;
+    may(draft, Action::SetRoles, actor, id, &account)?;
     if account.roles.differing(roles).has_restricted() {
-        may(draft, Act::SetIssuer, actor, id, &account)?;
+        may(draft, Action::SetIssuer, actor, id, &account)?;
     }
     if !roles.has(Roles::ADMIN) {
         admins::ensure_another(draft, actor, id)?;
@@ -243,11 +248,11 @@ pub(super) fn set_status<R: StateReader>(
     id: AccountId,
     status: AccountStatus,
 ) -> Outcome {
-    let mut account = living(draft, id)?;
+    let mut account = open_account(draft, id)?;
     let act = match status {
-        AccountStatus::Active => Act::Thaw,
-        AccountStatus::Frozen => Act::Freeze,
-        AccountStatus::Closed => Act::Close,
+        AccountStatus::Active => Action::Thaw,
+        AccountStatus::Frozen => Action::Freeze,
+        AccountStatus::Closed => Action::Close,
     };
     may(draft, act, actor, id, &account)?;
     if status == AccountStatus::Closed {
@@ -261,11 +266,11 @@ pub(super) fn set_status<R: StateReader>(
     // A dismissed account keeps the record of a chain admin's freeze until that ends.
     let ends_freeze = rules.system_contracts && status != AccountStatus::Frozen;
     if rules.record_chain_admin_freezes && (account.organisation.is_some() || ends_freeze) {
-        let standing = draft.standing(id)?;
-        let by_chain = standing.frozen_by_chain || is_chain_admin(&acting(draft, actor)?);
+        let membership_flags = draft.membership_flags(id)?;
+        let by_chain = membership_flags.frozen_by_chain || is_chain_admin(&acting(draft, actor)?);
         let frozen_by_chain = status == AccountStatus::Frozen && by_chain;
-        if standing.frozen_by_chain != frozen_by_chain {
-            draft.put_standing(id, Standing { frozen_by_chain, ..standing })?;
+        if membership_flags.frozen_by_chain != frozen_by_chain {
+            draft.put_membership_flags(id, MembershipFlags { frozen_by_chain, ..membership_flags })?;
         }
     }
     account.status = status;

@@ -51,13 +51,13 @@ pub(super) fn seen<R: StateReader>(draft: &mut Draft<'_, R>, id: AccountId) -> O
 pub(super) fn ensure_another<R: StateReader>(
     draft: &Draft<'_, R>,
     actor: AccountId,
-    ceases: AccountId,
+    loses_admin_role: AccountId,
 ) -> Outcome {
     // An actor that demotes another admin is itself an admin, so one remains.
-    if actor != ceases || !draft.rules.protect_last_admin || !is_active(draft, ceases)? {
+    if actor != loses_admin_role || !draft.rules.protect_last_admin || !is_active(draft, loses_admin_role)? {
         return Ok(());
     }
-    for other in known(draft)?.into_iter().filter(|other| *other != ceases) {
+    for other in known(draft)?.into_iter().filter(|other| *other != loses_admin_role) {
         if is_active(draft, other)? {
             return Ok(());
         }

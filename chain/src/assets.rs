@@ -4,7 +4,7 @@ use super::accounts::make;
 use super::admins::is_chain_admin;
 use super::controls;
 use super::pending_state::{Draft, Outcome, ensure};
-use super::permission::{Act, Who, acting, living, not_closed, permitted};
+use super::permission::{Action, Relationship, acting, not_closed, open_account, permitted};
 use super::wallets::{is_contract, is_system, is_zero_address};
 use quorate_types::ids::{AccountId, Amount, AssetId};
 use quorate_types::instruction::DECIMALS_MAX;
@@ -27,7 +27,7 @@ pub(super) fn transfer<R: StateReader>(
     }
     // A contract's code would not run, so it could not account for the amount (C13).
     ensure(asset != AssetId::NATIVE || !is_contract(draft, to)?, ExecutionError::NotPermitted)?;
-    give(draft, from, to, asset, amount)?;
+    credit(draft, from, to, asset, amount)?;
     draft.emit(Event::Transferred { from, to, asset, amount });
     Ok(())
 }
@@ -43,7 +43,7 @@ pub(super) fn create<R: StateReader>(draft: &mut Draft<'_, R>, issuer: AccountId
     draft.put_paid(StateKey::Asset(id), Some(StateValue::Asset(asset)), issuer, None)?;
     draft.emit(Event::AssetCreated { asset: id, issuer });
     if supply.0 > 0 {
-        give(draft, issuer, issuer, id, supply)?;
+        credit(draft, issuer, issuer, id, supply)?;
         draft.emit(Event::Minted { asset: id, to: issuer, amount: supply });
     }
     Ok(())
@@ -63,7 +63,7 @@ pub(super) fn mint<R: StateReader>(
     let supply = asset.supply.0.checked_add(amount.0).filter(|supply| *supply <= bound.0);
     asset.supply = Amount(supply.ok_or(ExecutionError::SupplyExceeded)?);
     draft.put_asset(id, asset)?;
-    give(draft, actor, to, id, amount)?;
+    credit(draft, actor, to, id, amount)?;
     draft.emit(Event::Minted { asset: id, to, amount });
     Ok(())
 }
@@ -111,7 +111,7 @@ pub(super) fn freeze_holder<R: StateReader>(
         ensure(issued_by(draft, actor, id)?.rules.freeze, ExecutionError::AgainstRules)?;
         actor
     };
-    living(draft, holder)?;
+    open_account(draft, holder)?;
     ensure(!frozen || !is_system(draft.rules, holder), ExecutionError::NotPermitted)?;
     let holding = draft.holding(holder, id)?;
     put_holding(draft, payer, holder, id, Holding { frozen, ..holding })?;
@@ -133,10 +133,10 @@ fn may_freeze<R: StateReader>(
     let asset = draft.asset(id)?.ok_or(ExecutionError::UnknownAsset)?;
     let acting = acting(draft, actor)?;
     let issues = asset.issuer == Some(actor) && acting.roles.has(Roles::ISSUER);
-    let act = if frozen { Act::FreezeHolder } else { Act::ThawHolder };
+    let act = if frozen { Action::FreezeHolder } else { Action::ThawHolder };
     let is = |who| match who {
-        Who::AssetIssuer => issues && asset.rules.freeze,
-        Who::ChainAdmin => is_chain_admin(&acting),
+        Relationship::AssetIssuer => issues && asset.rules.freeze,
+        Relationship::ChainAdmin => is_chain_admin(&acting),
         _ => false,
     };
     let why = if issues { ExecutionError::AgainstRules } else { ExecutionError::NotPermitted };
@@ -179,7 +179,7 @@ fn take<R: StateReader>(
 
 /// Credits an amount to an account, which must exist and not be closed. If this creates a balance entry,
 /// `payer` is charged for its storage.
-fn give<R: StateReader>(
+fn credit<R: StateReader>(
     draft: &mut Draft<'_, R>,
     payer: AccountId,
     to: AccountId,

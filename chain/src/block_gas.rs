@@ -3,7 +3,7 @@
 use quorate_types::contracts::{BLOCK_GAS_MAX, ContractRejection, ContractSettings, EthereumTransaction};
 use quorate_types::execution::InvalidTransaction;
 use quorate_types::parameters::Parameters;
-use quorate_types::rules::Rules;
+use quorate_types::rules::ProtocolVersion;
 use quorate_types::state::{ContractReader, StateReader};
 use quorate_types::transaction::Transaction;
 
@@ -20,7 +20,7 @@ impl BlockGas {
     pub(super) fn check<R: StateReader>(
         &mut self,
         state: &R,
-        rules: &Rules,
+        rules: &ProtocolVersion,
         parameters: &Parameters,
         transaction: &Transaction,
     ) -> Result<(), InvalidTransaction> {

@@ -6,11 +6,11 @@
 use super::policy::earliest_block_time;
 use super::transaction_validation::Admission;
 use quorate_types::block::Block;
-use quorate_types::decision::DecisionError;
+use quorate_types::decision::ProposalError;
 use quorate_types::execution::{BlockError, InvalidTransaction, Parent};
 use quorate_types::ids::{ChainId, TimestampMs, TransactionId};
 use quorate_types::parameters::Parameters;
-use quorate_types::rules::{Rules, check_form};
+use quorate_types::rules::{ProtocolVersion, check_form};
 use quorate_types::state::StateReader;
 use quorate_types::transaction::{Transaction, verify_transactions};
 
@@ -31,7 +31,7 @@ pub fn validate_block<R: StateReader>(
     block: &Block,
     authentic: impl Fn(TransactionId) -> bool,
 ) -> Result<(), BlockError> {
-    let rules = Rules::after(parent_state)?;
+    let rules = ProtocolVersion::after(parent_state)?;
     check_header(rules, parameters, parent, block)?;
     let admission = Admission::new(parent_state, parameters, block.header.timestamp_ms).by(rules).on(chain);
     let mut admission = admission.for_count(block.transactions.len());
@@ -41,7 +41,7 @@ pub fn validate_block<R: StateReader>(
         // R51: a governance proposal must be alone in its block, because it can change the rules
         // for what follows.
         if transaction.is_decision() && block.transactions.len() > 1 {
-            return Err(invalid(DecisionError::NotAlone.into()));
+            return Err(invalid(ProposalError::NotAlone.into()));
         }
         admission.admit(transaction).map_err(invalid)?;
         if rules.approvals_apply_once {
@@ -56,7 +56,7 @@ pub fn validate_block<R: StateReader>(
 }
 
 fn check_header(
-    rules: &Rules,
+    rules: &ProtocolVersion,
     parameters: &Parameters,
     parent: &Parent,
     block: &Block,
@@ -100,12 +100,12 @@ fn check_signatures(
 /// Rejects a governance proposal whose approvals are dated after this block, and so would still be valid
 /// afterwards. A validator set change that brings in new keys is exempt. This is not part of [`Admission`],
 /// because a mempool keeps such a proposal until its time has come.
-fn check_approval_times(transaction: &Transaction, at: TimestampMs) -> Result<(), DecisionError> {
+fn check_approval_times(transaction: &Transaction, at: TimestampMs) -> Result<(), ProposalError> {
     let latest = earliest_block_time(transaction);
     if latest <= at {
         return Ok(());
     }
     let decisions = transaction.body().instructions.iter().filter_map(|step| step.instruction.decision());
     let early = decisions.flat_map(|(_, approvals)| approvals.iter()).find(|one| one.time_ms == latest);
-    Err(DecisionError::Time { seat: early.map(|approval| approval.seat).unwrap_or_default() })
+    Err(ProposalError::Time { seat: early.map(|approval| approval.seat).unwrap_or_default() })
 }

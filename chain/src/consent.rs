@@ -3,14 +3,14 @@
 use super::pending_state::{Draft, Outcome};
 use quorate_types::ids::AccountId;
 use quorate_types::state::membership::{has_consented, is_marked, mark_slot};
-use quorate_types::state::{Standing, StateError, StateReader};
+use quorate_types::state::{MembershipFlags, StateError, StateReader};
 use quorate_types::transaction::Transaction;
 
 /// Records whether an account has agreed to being managed by its organisation, and removes its mark.
 pub(super) fn set_agreed<R: StateReader>(draft: &mut Draft<'_, R>, id: AccountId, agreed: bool) -> Outcome {
-    let standing = draft.standing(id)?;
-    if standing.agreed != agreed {
-        draft.put_standing(id, Standing { agreed, ..standing })?;
+    let membership_flags = draft.membership_flags(id)?;
+    if membership_flags.agreed != agreed {
+        draft.put_membership_flags(id, MembershipFlags { agreed, ..membership_flags })?;
     }
     Ok(draft.put_registry_value(mark_slot(id), 0)?)
 }

@@ -2,7 +2,7 @@
 
 use super::engine::{Call, ContractEngine, Effects, Environment, Run, RunResult, call_of};
 use super::links::put_link;
-use super::pending_state::{Draft, Outcome, Stop};
+use super::pending_state::{Abort, Draft, Outcome};
 use super::write_back::{install_system_contracts, write_back};
 use super::{registry_calls, service_calls};
 use quorate_types::block::Header;
@@ -14,7 +14,7 @@ use quorate_types::ids::{AccountId, Digest, Height, TimestampMs};
 use quorate_types::instruction::Instruction;
 use quorate_types::parameters::Parameters;
 use quorate_types::receipt::{Event, ExecutionError};
-use quorate_types::rules::{Rules, gas_work, minimum_work};
+use quorate_types::rules::{ProtocolVersion, gas_work, minimum_work};
 use quorate_types::service::Services;
 use quorate_types::state::{
     ContractReader, StateError, StateKey, StateReader, StateValue, preinstalled_entries,
@@ -90,7 +90,7 @@ pub(super) fn run<R: StateReader>(
         let limit = instruction.gas_limit().unwrap_or_default();
         draft.contracts.extra_work += gas_work(run.gas_spent.min(limit)).saturating_sub(minimum_work(limit));
         gas_used = run.gas_used;
-        Err(Stop::Failed(match run.result {
+        Err(Abort::Failed(match run.result {
             RunResult::Success(effects) => return succeed(draft, actor, gas_used, effects),
             RunResult::Reverted(data) => {
                 revert_data = data[..data.len().min(REVERT_BYTES_MAX)].to_vec();
@@ -103,7 +103,7 @@ pub(super) fn run<R: StateReader>(
             RunResult::Fault => ExecutionError::EngineFault,
         }))
     });
-    if matches!(outcome, Err(Stop::Failed(_))) {
+    if matches!(outcome, Err(Abort::Failed(_))) {
         let revert_data = Bytes::new(revert_data).unwrap_or_default();
         draft.contracts.failure = Some(Event::ContractFailed { gas_used, revert_data });
     }
@@ -186,10 +186,11 @@ pub fn check_effects<R: StateReader>(
     actor: AccountId,
     effects: &Effects,
 ) -> Result<Option<ExecutionError>, StateError> {
-    let mut draft = Draft::new(state, Rules::after(state)?, parameters, Height::ZERO, TimestampMs::ZERO, 1)?;
+    let mut draft =
+        Draft::new(state, ProtocolVersion::after(state)?, parameters, Height::ZERO, TimestampMs::ZERO, 1)?;
     match write_back(&mut draft, actor, &effects.accounts) {
         Ok(_) => Ok(None),
-        Err(Stop::Failed(error)) => Ok(Some(error)),
-        Err(Stop::State(error)) => Err(error),
+        Err(Abort::Failed(error)) => Ok(Some(error)),
+        Err(Abort::State(error)) => Err(error),
     }
 }

@@ -2,7 +2,9 @@
 //! hashes.
 
 use super::pending_state::{Draft, Outcome, ensure};
-use super::permission::{Act, Case, Who, acting, living, permitted, standing_for};
+use super::permission::{
+    Action, PermissionQuery, Relationship, acting, membership_flags_for, open_account, permitted,
+};
 use super::wallets::is_system;
 use quorate_types::codec::Bytes;
 use quorate_types::ids::{AccountId, Digest};
@@ -16,15 +18,15 @@ type Value = Bytes<DATA_VALUE_BYTES_MAX>;
 /// Maximum size in bytes of a data value that is stored together with its metadata. From protocol
 /// version 2, longer values get a separate entry. Shorter ones stay readable for releases that know
 /// only version 1.
-pub(super) const TOGETHER_BYTES_MAX: usize = 1_024;
+pub(super) const INLINE_BYTES_MAX: usize = 1_024;
 
 /// A data entry as it is stored under its key: either complete, or without its separately stored value.
-enum Found {
+enum StoredEntry {
     Whole(DataEntry),
     Head(DataHead),
 }
 
-impl Found {
+impl StoredEntry {
     fn owner(&self) -> AccountId {
         match self {
             Self::Whole(entry) => entry.owner,
@@ -40,10 +42,14 @@ impl Found {
     }
 }
 
-fn entry<R: StateReader>(draft: &Draft<'_, R>, namespace: AccountId, key: &Key) -> Outcome<Option<Found>> {
+fn entry<R: StateReader>(
+    draft: &Draft<'_, R>,
+    namespace: AccountId,
+    key: &Key,
+) -> Outcome<Option<StoredEntry>> {
     match draft.get(&StateKey::Data(namespace, key.clone()))? {
-        Some(StateValue::Data(entry)) => Ok(Some(Found::Whole(entry))),
-        Some(StateValue::DataHead(head)) => Ok(Some(Found::Head(head))),
+        Some(StateValue::Data(entry)) => Ok(Some(StoredEntry::Whole(entry))),
+        Some(StateValue::DataHead(head)) => Ok(Some(StoredEntry::Head(head))),
         _ => Ok(None),
     }
 }
@@ -51,7 +57,7 @@ fn entry<R: StateReader>(draft: &Draft<'_, R>, namespace: AccountId, key: &Key) 
 /// Fails unless the actor may perform this operation on a data entry with the given owner.
 fn may<R: StateReader>(
     draft: &Draft<'_, R>,
-    act: Act,
+    act: Action,
     actor: AccountId,
     namespace: AccountId,
     owner: AccountId,
@@ -67,15 +73,17 @@ fn may<R: StateReader>(
         _ => return Err(ExecutionError::NotDataOwner.into()),
     };
     let actor_entry = acting(draft, actor)?;
-    let case = Case {
+    let case = PermissionQuery {
         actor: &actor_entry,
         itself: false,
         account: &closed,
-        standing: standing_for(draft, act, owner, &closed)?,
+        membership_flags: membership_flags_for(draft, act, owner, &closed)?,
     };
     let is = |who| match who {
-        Who::NamespaceOfClosed => actor == namespace,
-        Who::AdminOfClosed => case.is(Who::OrganisationAdmin) || case.is(Who::ChainAdmin),
+        Relationship::NamespaceOfClosed => actor == namespace,
+        Relationship::AdminOfClosed => {
+            case.is(Relationship::OrganisationAdmin) || case.is(Relationship::ChainAdmin)
+        }
         _ => false,
     };
     ensure(permitted(act, is), ExecutionError::NotDataOwner)
@@ -89,7 +97,7 @@ pub(super) fn put<R: StateReader>(
     value: &Value,
 ) -> Outcome {
     let before = entry(draft, namespace, key)?;
-    may(draft, Act::PutData, actor, namespace, before.as_ref().map_or(namespace, Found::owner))?;
+    may(draft, Action::PutData, actor, namespace, before.as_ref().map_or(namespace, StoredEntry::owner))?;
     let entry = DataEntry { owner: actor, payer: actor, value: value.clone(), height: draft.height };
     store(draft, namespace, key, before, Some(entry))?;
     draft.emit(Event::DataPut { namespace, key: key.clone() });
@@ -120,17 +128,17 @@ fn store<R: StateReader>(
     draft: &mut Draft<'_, R>,
     namespace: AccountId,
     key: &Key,
-    before: Option<Found>,
+    before: Option<StoredEntry>,
     entry: Option<DataEntry>,
 ) -> Outcome {
     let place = StateKey::Data(namespace, key.clone());
-    let apart = StateKey::DataValue(namespace, key.clone());
-    let paid = before.as_ref().map(Found::payer);
+    let value_key = StateKey::DataValue(namespace, key.clone());
+    let paid = before.as_ref().map(StoredEntry::payer);
     let payer = entry.as_ref().map(|entry| entry.payer).or(paid).unwrap_or(namespace);
     let mut value = None;
-    let was_apart = matches!(before, Some(Found::Head(_)));
+    let was_separate = matches!(before, Some(StoredEntry::Head(_)));
     let entry = entry.map(|entry| {
-        if !draft.rules.store_long_values_separately || entry.value.len() <= TOGETHER_BYTES_MAX {
+        if !draft.rules.store_long_values_separately || entry.value.len() <= INLINE_BYTES_MAX {
             return StateValue::Data(entry);
         }
         let DataEntry { owner, payer, value: bytes, height } = entry;
@@ -140,8 +148,8 @@ fn store<R: StateReader>(
         StateValue::DataHead(DataHead { owner, payer, height, digest, length })
     });
     draft.put_paid(place, entry, payer, paid)?;
-    if was_apart || value.is_some() {
-        draft.put_paid(apart, value, payer, paid.filter(|_| was_apart))?;
+    if was_separate || value.is_some() {
+        draft.put_paid(value_key, value, payer, paid.filter(|_| was_separate))?;
     }
     Ok(())
 }
@@ -153,7 +161,7 @@ pub(super) fn delete<R: StateReader>(
     key: &Key,
 ) -> Outcome {
     let found = entry(draft, namespace, key)?.ok_or(ExecutionError::UnknownData)?;
-    may(draft, Act::DeleteData, actor, namespace, found.owner())?;
+    may(draft, Action::DeleteData, actor, namespace, found.owner())?;
     store(draft, namespace, key, Some(found), None)?;
     draft.emit(Event::DataDeleted { namespace, key: key.clone() });
     Ok(())
@@ -167,18 +175,20 @@ pub(super) fn transfer<R: StateReader>(
     to: AccountId,
 ) -> Outcome {
     let found = entry(draft, namespace, key)?.ok_or(ExecutionError::UnknownData)?;
-    may(draft, Act::TransferData, actor, namespace, found.owner())?;
-    living(draft, to)?;
+    may(draft, Action::TransferData, actor, namespace, found.owner())?;
+    open_account(draft, to)?;
     // The payer stays the same until the new owner writes the entry, so that nobody can fill
     // another account's quota.
     let place = StateKey::Data(namespace, key.clone());
     match found {
-        Found::Head(head) => draft.put(place, Some(StateValue::DataHead(DataHead { owner: to, ..head })))?,
-        Found::Whole(entry) => {
+        StoredEntry::Head(head) => {
+            draft.put(place, Some(StateValue::DataHead(DataHead { owner: to, ..head })))?
+        }
+        StoredEntry::Whole(entry) => {
             let entry = DataEntry { owner: to, ..entry };
-            if draft.rules.store_long_values_separately && entry.value.len() > TOGETHER_BYTES_MAX {
+            if draft.rules.store_long_values_separately && entry.value.len() > INLINE_BYTES_MAX {
                 // Version 1 wrote this entry. Storing its value separately makes later transfers cheaper.
-                store(draft, namespace, key, Some(Found::Whole(entry.clone())), Some(entry))?;
+                store(draft, namespace, key, Some(StoredEntry::Whole(entry.clone())), Some(entry))?;
             } else {
                 draft.put(place, Some(StateValue::Data(entry)))?;
             }
@@ -211,8 +221,8 @@ pub(super) fn require<R: StateReader>(
     digest: Option<Digest>,
 ) -> Outcome {
     let found = entry(draft, namespace, key)?.map(|found| match found {
-        Found::Whole(entry) => Digest(*blake3::hash(&entry.value).as_bytes()),
-        Found::Head(head) => head.digest,
+        StoredEntry::Whole(entry) => Digest(*blake3::hash(&entry.value).as_bytes()),
+        StoredEntry::Head(head) => head.digest,
     });
     ensure(found == digest, ExecutionError::ConditionData)
 }

@@ -7,7 +7,7 @@ use quorate_types::instruction::Instruction;
 use quorate_types::receipt::{Event, ExecutionError};
 use quorate_types::state::{StateKey, StateReader, StateValue};
 use quorate_types::transaction::Transaction;
-use quorate_types::validator::SeatChange;
+use quorate_types::validator::ValidatorSetChange;
 
 /// Executes one instruction for the account `actor`.
 #[allow(clippy::too_many_lines, reason = "one short arm for each instruction")]
@@ -83,7 +83,10 @@ pub(super) fn execute_step<R: StateReader>(
         }
         Instruction::NameAdmin { account, approvals: _ } => accounts::name_admin(draft, actor, *account),
         Instruction::ChangeSeat { leaves, card, approvals: _, presence: _ } => {
-            governance_proposals::change_seat(draft, SeatChange { leaves: *leaves, card: card.as_deref() })
+            governance_proposals::change_seat(
+                draft,
+                ValidatorSetChange { leaves: *leaves, card: card.as_deref() },
+            )
         }
         Instruction::RequireTimeBefore { time_ms } => {
             ensure(draft.timestamp_ms < *time_ms, ExecutionError::ConditionTime)

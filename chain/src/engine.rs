@@ -12,7 +12,7 @@ use quorate_types::instruction::Instruction;
 use quorate_types::parameters::Parameters;
 use quorate_types::receipt::{Event, ExecutionError};
 use quorate_types::registry::Setting;
-use quorate_types::rules::Rules;
+use quorate_types::rules::ProtocolVersion;
 use quorate_types::service::{Service, Services};
 use quorate_types::state::{StateError, StateReader, code_bytes_max};
 
@@ -94,7 +94,7 @@ impl Environment {
     /// # Errors
     /// Fails if this release does not support the version, or if the state cannot be read.
     pub fn under<R: StateReader + ?Sized>(mut self, version: u16, state: &R) -> Result<Self, StateError> {
-        let rules = Rules::known(version)?;
+        let rules = ProtocolVersion::known(version)?;
         self.charges_for_code = rules.charge_for_code;
         self.code_bytes_limit = if rules.system_contracts { code_bytes_max(state)? } else { CODE_BYTES_MAX };
         Ok(self)

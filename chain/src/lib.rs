@@ -8,7 +8,7 @@
 //! none of them takes effect, and the receipt names the failed instruction and the reason.
 //!
 //! `dispatch.rs` passes each instruction to the module of its subject, which changes the draft of the next state in
-//! `pending_state.rs`. [`Rules`] holds the costs and switches of each protocol version, and [`RIGHTS`] lists the permissions.
+//! `pending_state.rs`. [`ProtocolVersion`] holds the costs and switches of each protocol version, and [`RIGHTS`] lists the permissions.
 
 // Protocol rule R6.
 
@@ -44,21 +44,21 @@ pub use block_validation::validate_block;
 pub use contract_steps::check_effects;
 pub use engine::{AccountChange, Call, ContractEngine, Effects, Environment, Run, RunResult};
 pub use native_calls::simulate_native_call;
-pub use permission::{Act, RIGHTS, Right, Who};
+pub use permission::{Action, RIGHTS, Relationship, Right};
 pub use policy::{check_policy, earliest_block_time};
 pub use service_calls::check_operations;
 pub use transaction_validation::Admission;
 pub use write_accounting::{EXCESS_MAX, WRITTEN_PER_BYTE, excess};
 
 use dispatch::execute_step;
-use pending_state::{Draft, Outcome, Stop};
+use pending_state::{Abort, Draft, Outcome};
 use quorate_types::block::Block;
 use quorate_types::codec::List;
 use quorate_types::execution::Executed;
 use quorate_types::ids::AccountId;
 use quorate_types::parameters::Parameters;
 use quorate_types::receipt::{ExecutionError, Receipt, ReceiptStatus};
-use quorate_types::rules::{Rules, refundable_work};
+use quorate_types::rules::{ProtocolVersion, refundable_work};
 use quorate_types::state::{StateError, StateReader};
 use quorate_types::transaction::Transaction;
 
@@ -101,7 +101,7 @@ fn draft_of<'a, R: StateReader>(
 ) -> Result<Draft<'a, R>, StateError> {
     let header = &block.header;
     let count = block.transactions.len();
-    let rules = Rules::known(header.version)?;
+    let rules = ProtocolVersion::known(header.version)?;
     Draft::new(parent_state, rules, parameters, header.height, header.timestamp_ms, count)
 }
 
@@ -170,8 +170,8 @@ fn count_debits<R: StateReader>(
 fn payer<R: StateReader>(draft: &Draft<'_, R>, transaction: &Transaction) -> Result<AccountId, StateError> {
     let body = transaction.body();
     let Some(sponsor) = body.sponsor else { return Ok(body.account) };
-    let looks = draft.rules.recheck_sponsor && draft.authority_changed;
-    let pays = !looks || transaction_validation::may_still_act(draft, transaction, sponsor)?;
+    let rechecks_sponsor = draft.rules.recheck_sponsor && draft.authority_changed;
+    let pays = !rechecks_sponsor || transaction_validation::may_still_act(draft, transaction, sponsor)?;
     Ok(if pays { sponsor } else { body.account })
 }
 
@@ -212,8 +212,8 @@ fn execute_steps<R: StateReader>(
             .and_then(|()| execute_step(draft, body.actor(step), &step.instruction, transaction))
         {
             Ok(()) => {}
-            Err(Stop::Failed(error)) => return Ok(Err((position, error))),
-            Err(Stop::State(error)) => return Err(error),
+            Err(Abort::Failed(error)) => return Ok(Err((position, error))),
+            Err(Abort::State(error)) => return Err(error),
         }
     }
     Ok(Ok(()))

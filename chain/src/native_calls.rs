@@ -5,7 +5,7 @@ use super::pending_state::Draft;
 use super::{registry_calls, service_calls};
 use quorate_types::contracts::{REGISTRY, SERVICE};
 use quorate_types::ids::{ChainId, Height, TimestampMs};
-use quorate_types::rules::Rules;
+use quorate_types::rules::ProtocolVersion;
 use quorate_types::state::{ContractReader, StateError, StateKey, StateReader, StateValue};
 
 /// A state of any type, in the sized form that a [`Draft`] needs.
@@ -33,13 +33,13 @@ pub fn simulate_native_call(
     environment: &Environment,
     call: &Call<'_>,
 ) -> Result<Option<Run>, StateError> {
-    if !matches!(call.to, Some(REGISTRY | SERVICE)) || !Rules::after(state)?.system_contracts {
+    if !matches!(call.to, Some(REGISTRY | SERVICE)) || !ProtocolVersion::after(state)?.system_contracts {
         return Ok(None);
     }
     let parameters = state.parameters()?;
     let time = TimestampMs(environment.timestamp.saturating_add(1).saturating_mul(1_000));
     let parent = AnyState(state);
-    let mut draft = Draft::new(&parent, Rules::after(state)?, &parameters, Height::ZERO, time, 1)?;
+    let mut draft = Draft::new(&parent, ProtocolVersion::after(state)?, &parameters, Height::ZERO, time, 1)?;
     let actor = state.address_owner(call.sender)?.unwrap_or_else(|| call.sender.account());
     if call.to == Some(REGISTRY) {
         return registry_calls::run(&mut draft, actor, call, &[actor]).map(Some);

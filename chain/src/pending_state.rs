@@ -6,37 +6,37 @@ use quorate_types::codec::encode;
 use quorate_types::ids::{AccountId, Amount, AssetId, ChainId, Height, OrganisationId, TimestampMs};
 use quorate_types::parameters::Parameters;
 use quorate_types::receipt::{Event, ExecutionError};
-use quorate_types::rules::{Limits, Rules};
+use quorate_types::rules::{Limits, ProtocolVersion};
 use quorate_types::state::membership::{explicit_consent, is_independent, member_has_consented};
 use quorate_types::state::{
-    Account, Asset, Changes, Holding, HoldingNote, Organisation, RulesEntry, Standing, StateError, StateKey,
-    StateReader, StateValue,
+    Account, Asset, Changes, Holding, HoldingNote, MembershipFlags, Organisation, RulesEntry, StateError,
+    StateKey, StateReader, StateValue,
 };
 use quorate_types::{contracts::REGISTRY, ids::Word};
 use std::hash::BuildHasher;
 
 /// The reason why an instruction ends early.
-pub(super) enum Stop {
+pub(super) enum Abort {
     /// The instruction failed, and the receipt reports this error.
     Failed(ExecutionError),
     /// The state could not be read, so the instruction's outcome is unknown.
     State(StateError),
 }
 
-impl From<ExecutionError> for Stop {
+impl From<ExecutionError> for Abort {
     fn from(error: ExecutionError) -> Self {
         Self::Failed(error)
     }
 }
 
-impl From<StateError> for Stop {
+impl From<StateError> for Abort {
     fn from(error: StateError) -> Self {
         Self::State(error)
     }
 }
 
 /// The result of executing an instruction, or a part of one.
-pub(super) type Outcome<T = ()> = Result<T, Stop>;
+pub(super) type Outcome<T = ()> = Result<T, Abort>;
 
 pub(super) fn ensure(holds: bool, error: ExecutionError) -> Outcome {
     if holds { Ok(()) } else { Err(error.into()) }
@@ -62,7 +62,7 @@ struct Undo {
 /// The working state while a block executes: the parent's state plus the block's changes so far.
 pub(super) struct Draft<'a, R> {
     parent: &'a R,
-    pub(super) rules: &'static Rules,
+    pub(super) rules: &'static ProtocolVersion,
     pub(super) parameters: &'a Parameters,
     pub(super) height: Height,
     pub(super) timestamp_ms: TimestampMs,
@@ -100,7 +100,7 @@ impl<R: StateReader> StateReader for Draft<'_, R> {
 impl<'a, R: StateReader> Draft<'a, R> {
     pub(super) fn new(
         parent: &'a R,
-        rules: &'static Rules,
+        rules: &'static ProtocolVersion,
         parameters: &'a Parameters,
         height: Height,
         timestamp_ms: TimestampMs,
@@ -274,17 +274,22 @@ impl<'a, R: StateReader> Draft<'a, R> {
         }
     }
 
-    pub(super) fn standing(&self, id: AccountId) -> Result<Standing, StateError> {
+    pub(super) fn membership_flags(&self, id: AccountId) -> Result<MembershipFlags, StateError> {
         match self.get(&StateKey::Standing(id))? {
-            Some(StateValue::Standing(standing)) => Ok(standing),
-            _ => Ok(Standing::default()),
+            Some(StateValue::Standing(membership_flags)) => Ok(membership_flags),
+            _ => Ok(MembershipFlags::default()),
         }
     }
 
-    /// Stores an account's `Standing`, the flags that limit its organisation's power over it. No quota is
+    /// Stores an account's `MembershipFlags`, the flags that limit its organisation's power over it. No quota is
     /// charged, because an account has at most one, and an exhausted quota must not prevent a freeze.
-    pub(super) fn put_standing(&mut self, id: AccountId, standing: Standing) -> Result<(), StateError> {
-        let value = (standing != Standing::default()).then_some(StateValue::Standing(standing));
+    pub(super) fn put_membership_flags(
+        &mut self,
+        id: AccountId,
+        membership_flags: MembershipFlags,
+    ) -> Result<(), StateError> {
+        let value = (membership_flags != MembershipFlags::default())
+            .then_some(StateValue::Standing(membership_flags));
         self.put(StateKey::Standing(id), value)
     }
 

@@ -10,11 +10,11 @@ use super::wallets::{is_contract, is_system, is_wallet};
 use quorate_types::ids::{AccountId, OrganisationId};
 use quorate_types::receipt::ExecutionError;
 use quorate_types::state::membership::{has_consented, has_inactive_organisation, holds_office, is_marked};
-use quorate_types::state::{Account, AccountStatus, Roles, Standing, StateReader};
+use quorate_types::state::{Account, AccountStatus, MembershipFlags, Roles, StateReader};
 
 /// An operation that requires a permission.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Act {
+pub enum Action {
     /// Create, freeze, unfreeze, close or reopen an organisation.
     Organisations,
     /// Create an account that has an organisation, or roles other than `member`.
@@ -55,7 +55,7 @@ pub enum Act {
 
 /// The relationship of the acting account to the account, asset or data entry that an operation affects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Who {
+pub enum Relationship {
     /// The affected account itself.
     Itself,
     /// Any account that can send transactions, whether or not it has the role `member`, if the chain
@@ -89,53 +89,81 @@ pub enum Who {
 #[derive(Clone, Copy, Debug)]
 pub struct Right {
     /// The operation that the row permits.
-    pub act: Act,
+    pub act: Action,
     /// A description of the operation, for display.
     pub what: &'static str,
     /// The accounts that may perform the operation. Matching one of them is sufficient.
-    pub who: &'static [Who],
+    pub who: &'static [Relationship],
 }
 
-const fn right(act: Act, what: &'static str, who: &'static [Who]) -> Right {
+const fn right(act: Action, what: &'static str, who: &'static [Relationship]) -> Right {
     Right { act, what, who }
 }
 
 /// The permissions from protocol version 2 on, as `quorate genesis rights` prints them. An account may
 /// perform one of these operations only if the table lists it.
 pub static RIGHTS: [Right; 18] = [
-    right(Act::Organisations, "create, freeze, close or reopen an organisation", &[Who::ChainAdmin]),
-    right(Act::Register, "create an account", &[Who::OrganisationAdmin, Who::ChainAdmin]),
-    right(Act::RegisterMember, "create a member without an organisation", &[Who::Member, Who::ChainAdmin]),
-    right(Act::SetOrganisation, "assign an account without an organisation to one", &[Who::ChainAdmin]),
     right(
-        Act::SetKeys,
+        Action::Organisations,
+        "create, freeze, close or reopen an organisation",
+        &[Relationship::ChainAdmin],
+    ),
+    right(
+        Action::Register,
+        "create an account",
+        &[Relationship::OrganisationAdmin, Relationship::ChainAdmin],
+    ),
+    right(
+        Action::RegisterMember,
+        "create a member without an organisation",
+        &[Relationship::Member, Relationship::ChainAdmin],
+    ),
+    right(
+        Action::SetOrganisation,
+        "assign an account without an organisation to one",
+        &[Relationship::ChainAdmin],
+    ),
+    right(
+        Action::SetKeys,
         "replace an account's keys",
-        &[Who::Itself, Who::OrganisationAdminAbove, Who::ChainAdmin],
+        &[Relationship::Itself, Relationship::OrganisationAdminAbove, Relationship::ChainAdmin],
     ),
     right(
-        Act::SetRoles,
+        Action::SetRoles,
         "change an account's roles, except for issuer",
-        &[Who::OrganisationAdmin, Who::ChainAdmin],
+        &[Relationship::OrganisationAdmin, Relationship::ChainAdmin],
     ),
-    right(Act::SetIssuer, "grant or revoke the issuer role", &[Who::ChainAdmin]),
-    right(Act::Freeze, "freeze an account", &[Who::OrganisationAdmin, Who::ChainAdmin]),
-    right(Act::Thaw, "unfreeze an account", &[Who::OrganisationAdminWhoFroze, Who::ChainAdmin]),
+    right(Action::SetIssuer, "grant or revoke the issuer role", &[Relationship::ChainAdmin]),
+    right(Action::Freeze, "freeze an account", &[Relationship::OrganisationAdmin, Relationship::ChainAdmin]),
     right(
-        Act::Close,
-        "close an account that holds no assets",
-        &[Who::Itself, Who::OrganisationAdmin, Who::ChainAdmin],
+        Action::Thaw,
+        "unfreeze an account",
+        &[Relationship::OrganisationAdminWhoFroze, Relationship::ChainAdmin],
     ),
-    right(Act::Spend, "transfer or burn an account's assets", &[Who::Itself]),
-    right(Act::CreateAsset, "create an asset", &[Who::Issuer]),
-    right(Act::Mint, "mint an asset", &[Who::AssetIssuer]),
-    right(Act::FreezeHolder, "freeze a holder of an asset", &[Who::AssetIssuer]),
-    right(Act::ThawHolder, "unfreeze a holder of an asset", &[Who::AssetIssuer, Who::ChainAdmin]),
-    right(Act::PutData, "write a data entry", &[Who::Owner, Who::NamespaceOfClosed]),
-    right(Act::DeleteData, "delete a data entry", &[Who::Owner, Who::NamespaceOfClosed, Who::AdminOfClosed]),
-    right(Act::TransferData, "transfer a data entry to another account", &[Who::Owner]),
+    right(
+        Action::Close,
+        "close an account that holds no assets",
+        &[Relationship::Itself, Relationship::OrganisationAdmin, Relationship::ChainAdmin],
+    ),
+    right(Action::Spend, "transfer or burn an account's assets", &[Relationship::Itself]),
+    right(Action::CreateAsset, "create an asset", &[Relationship::Issuer]),
+    right(Action::Mint, "mint an asset", &[Relationship::AssetIssuer]),
+    right(Action::FreezeHolder, "freeze a holder of an asset", &[Relationship::AssetIssuer]),
+    right(
+        Action::ThawHolder,
+        "unfreeze a holder of an asset",
+        &[Relationship::AssetIssuer, Relationship::ChainAdmin],
+    ),
+    right(Action::PutData, "write a data entry", &[Relationship::Owner, Relationship::NamespaceOfClosed]),
+    right(
+        Action::DeleteData,
+        "delete a data entry",
+        &[Relationship::Owner, Relationship::NamespaceOfClosed, Relationship::AdminOfClosed],
+    ),
+    right(Action::TransferData, "transfer a data entry to another account", &[Relationship::Owner]),
 ];
 
-impl Who {
+impl Relationship {
     /// Returns a description of the accounts that this value stands for, for display.
     #[must_use]
     pub const fn words(self) -> &'static str {
@@ -161,7 +189,7 @@ impl Who {
 
 /// Returns whether the permissions table allows an operation. `is` tests whether the actor belongs
 /// to one of the table's categories of accounts.
-pub(super) fn permitted(act: Act, is: impl Fn(Who) -> bool) -> bool {
+pub(super) fn permitted(act: Action, is: impl Fn(Relationship) -> bool) -> bool {
     RIGHTS.iter().any(|right| right.act == act && right.who.iter().any(|who| is(*who)))
 }
 
@@ -179,25 +207,25 @@ pub(super) fn acting<R: StateReader>(draft: &Draft<'_, R>, actor: AccountId) -> 
 }
 
 /// Returns an account's standing, in which `agreed` tells whether its organisation may perform an operation on it (V7, V8).
-pub(super) fn standing_for<R: StateReader>(
+pub(super) fn membership_flags_for<R: StateReader>(
     draft: &Draft<'_, R>,
-    act: Act,
+    act: Action,
     id: AccountId,
     account: &Account,
-) -> Outcome<Standing> {
+) -> Outcome<MembershipFlags> {
     let has_consented = has_consented(draft, id, account)?;
     let agreed = match act {
         // A suspended office may lack the role `issuer`, which otherwise protects its keys (V11).
-        Act::SetKeys => has_consented && !holds_office(draft, id)?,
+        Action::SetKeys => has_consented && !holds_office(draft, id)?,
         _ if has_consented || draft.parameters.open => has_consented,
-        Act::Freeze | Act::Thaw if draft.explicit_consent => true,
+        Action::Freeze | Action::Thaw if draft.explicit_consent => true,
         _ => account.nonce.0 > 0 || is_marked(draft, id)?,
     };
-    Ok(Standing { agreed, ..draft.standing(id)? })
+    Ok(MembershipFlags { agreed, ..draft.membership_flags(id)? })
 }
 
 /// Returns an account, or fails if it does not exist or is closed.
-pub(super) fn living<R: StateReader>(draft: &Draft<'_, R>, id: AccountId) -> Outcome<Account> {
+pub(super) fn open_account<R: StateReader>(draft: &Draft<'_, R>, id: AccountId) -> Outcome<Account> {
     let account = draft.account_entry(id)?.ok_or(ExecutionError::UnknownAccount)?;
     not_closed(&account)?;
     Ok(account)
@@ -209,24 +237,24 @@ pub(super) fn not_closed(account: &Account) -> Outcome {
 }
 
 /// The inputs of a permission check: the acting account and the account that its operation affects.
-pub(super) struct Case<'a> {
+pub(super) struct PermissionQuery<'a> {
     pub(super) actor: &'a Account,
     /// Whether the acting account is the affected account itself.
     pub(super) itself: bool,
     pub(super) account: &'a Account,
-    /// The result of [`standing_for`].
-    pub(super) standing: Standing,
+    /// The result of [`membership_flags_for`].
+    pub(super) membership_flags: MembershipFlags,
 }
 
-impl Case<'_> {
-    pub(super) fn is(&self, who: Who) -> bool {
-        let organisation = is_admin_of(self.actor, self.account.organisation) && self.standing.agreed;
+impl PermissionQuery<'_> {
+    pub(super) fn is(&self, who: Relationship) -> bool {
+        let organisation = is_admin_of(self.actor, self.account.organisation) && self.membership_flags.agreed;
         match who {
-            Who::Itself => self.itself,
-            Who::ChainAdmin => is_chain_admin(self.actor),
-            Who::OrganisationAdmin => organisation,
-            Who::OrganisationAdminAbove => organisation && !self.account.roles.has_restricted(),
-            Who::OrganisationAdminWhoFroze => organisation && !self.standing.frozen_by_chain,
+            Relationship::Itself => self.itself,
+            Relationship::ChainAdmin => is_chain_admin(self.actor),
+            Relationship::OrganisationAdmin => organisation,
+            Relationship::OrganisationAdminAbove => organisation && !self.account.roles.has_restricted(),
+            Relationship::OrganisationAdminWhoFroze => organisation && !self.membership_flags.frozen_by_chain,
             _ => false,
         }
     }
@@ -235,7 +263,7 @@ impl Case<'_> {
 /// Fails unless the acting account may perform this operation on the given account.
 pub(super) fn may<R: StateReader>(
     draft: &mut Draft<'_, R>,
-    act: Act,
+    act: Action,
     actor: AccountId,
     id: AccountId,
     account: &Account,
@@ -248,14 +276,17 @@ pub(super) fn may<R: StateReader>(
         );
     }
     if is_wallet(draft.rules, id) {
-        let is_freeze = matches!(act, Act::Freeze | Act::Thaw) && !is_system(draft.rules, id);
-        ensure(is_freeze || (act != Act::SetKeys && !is_contract(draft, id)?), ExecutionError::NotPermitted)?;
+        let is_freeze = matches!(act, Action::Freeze | Action::Thaw) && !is_system(draft.rules, id);
+        ensure(
+            is_freeze || (act != Action::SetKeys && !is_contract(draft, id)?),
+            ExecutionError::NotPermitted,
+        )?;
     }
-    let case = Case {
+    let case = PermissionQuery {
         actor: &acting,
         itself: actor == id,
         account,
-        standing: standing_for(draft, act, id, account)?,
+        membership_flags: membership_flags_for(draft, act, id, account)?,
     };
     ensure(permitted(act, |who| case.is(who)), ExecutionError::NotPermitted)?;
     let records_admin = draft.rules.protect_last_admin && is_chain_admin(&acting);
@@ -265,15 +296,15 @@ pub(super) fn may<R: StateReader>(
 /// Returns whether the actor may perform this operation on an account under protocol version 1, which does
 /// not use the permissions table.
 fn permitted_in_version_1(
-    act: Act,
+    act: Action,
     actor: &Account,
     itself: bool,
     organisation: Option<OrganisationId>,
 ) -> bool {
     let manages = is_chain_admin(actor) || is_admin_of(actor, organisation);
     match act {
-        Act::SetKeys | Act::Close => itself || manages,
-        Act::SetIssuer => is_chain_admin(actor),
+        Action::SetKeys | Action::Close => itself || manages,
+        Action::SetIssuer => is_chain_admin(actor),
         _ => manages,
     }
 }
@@ -281,8 +312,8 @@ fn permitted_in_version_1(
 /// Fails unless the actor may create organisations and change their status.
 pub(super) fn may_organise<R: StateReader>(draft: &mut Draft<'_, R>, actor: AccountId) -> Outcome {
     let acting = acting(draft, actor)?;
-    let is = |who| who == Who::ChainAdmin && is_chain_admin(&acting);
-    ensure(permitted(Act::Organisations, is), ExecutionError::NotPermitted)?;
+    let is = |who| who == Relationship::ChainAdmin && is_chain_admin(&acting);
+    ensure(permitted(Action::Organisations, is), ExecutionError::NotPermitted)?;
     if draft.rules.protect_last_admin { admins::seen(draft, actor) } else { Ok(()) }
 }
 

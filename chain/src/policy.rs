@@ -6,7 +6,7 @@
 use quorate_types::contracts::{
     BASE_GAS, ContractRejection, EthereumTransaction, INIT_CODE_BYTES_MAX, SERVICE,
 };
-use quorate_types::decision::{Decision, DecisionError};
+use quorate_types::decision::{GovernanceProposal, ProposalError};
 use quorate_types::execution::InvalidTransaction;
 use quorate_types::ids::TimestampMs;
 use quorate_types::instruction::Instruction;
@@ -32,8 +32,8 @@ pub fn check_policy<R: StateReader>(
     current: &Parameters,
 ) -> Result<(), InvalidTransaction> {
     for step in transaction.body().instructions.iter() {
-        if let Some((Decision::Parameters(wanted, _), _)) = step.instruction.decision() {
-            wanted.check_change(current).map_err(DecisionError::from)?;
+        if let Some((GovernanceProposal::Parameters(wanted, _), _)) = step.instruction.decision() {
+            wanted.check_change(current).map_err(ProposalError::from)?;
         }
         check_intrinsic_gas(state, &step.instruction)?;
     }
@@ -50,8 +50,9 @@ pub fn check_policy<R: StateReader>(
 #[must_use]
 pub fn earliest_block_time(transaction: &Transaction) -> TimestampMs {
     let decisions = transaction.body().instructions.iter().filter_map(|step| step.instruction.decision());
-    let repeatable = decisions
-        .filter(|(decision, _)| !matches!(decision, Decision::Seat(change) if change.card.is_some()));
+    let repeatable = decisions.filter(
+        |(decision, _)| !matches!(decision, GovernanceProposal::Seat(change) if change.card.is_some()),
+    );
     let times = repeatable.flat_map(|(_, approvals)| approvals.iter().map(|approval| approval.time_ms));
     times.max().unwrap_or_default()
 }

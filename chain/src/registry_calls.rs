@@ -7,8 +7,8 @@ use super::consent::set_agreed;
 use super::controls::count_office;
 use super::engine::{Call, Effects, Run, RunResult};
 use super::links::put_link;
-use super::pending_state::{Draft, Stop, ensure};
-use super::permission::{acting, is_admin_of, living};
+use super::pending_state::{Abort, Draft, ensure};
+use super::permission::{acting, is_admin_of, open_account};
 use super::slots::write_slot;
 use super::write_back::install_service;
 use quorate_types::codec::{Bytes, List};
@@ -29,12 +29,12 @@ use quorate_types::state::{
 /// The reason why a call of the registry fails.
 enum Failure {
     /// A released error code fits, or the state cannot be read.
-    Stopped(Stop),
+    Stopped(Abort),
     /// The call reverts with the error of `Registry.sol` that has this signature.
     Reverted(&'static str),
 }
 
-impl<T: Into<Stop>> From<T> for Failure {
+impl<T: Into<Abort>> From<T> for Failure {
     fn from(stop: T) -> Self {
         Self::Stopped(stop.into())
     }
@@ -83,8 +83,8 @@ pub(super) fn run<R: StateReader>(
     let result = match logged {
         Ok(log) => RunResult::Success(Effects { logs: log.into_iter().collect(), ..Effects::default() }),
         Err(Failure::Reverted(error)) => RunResult::Reverted(selector(error).to_vec()),
-        Err(Failure::Stopped(Stop::Failed(error))) => RunResult::Refused(error),
-        Err(Failure::Stopped(Stop::State(error))) => return Err(error),
+        Err(Failure::Stopped(Abort::Failed(error))) => RunResult::Refused(error),
+        Err(Failure::Stopped(Abort::State(error))) => return Err(error),
     };
     Ok(Run::new(gas, gas, result))
 }
@@ -167,7 +167,7 @@ fn move_account<R: StateReader>(
 }
 
 fn dismiss<R: StateReader>(draft: &mut Draft<'_, R>, actor: AccountId, id: AccountId) -> Logged {
-    let account = living(draft, id)?;
+    let account = open_account(draft, id)?;
     require(account.organisation.is_some(), "WrongOrganisation()")?;
     require(!has_consented(draft, id, &account)?, "AgreementMissing()")?;
     let admin = acting(draft, actor)?;

@@ -2,14 +2,14 @@
 
 use super::data::put_for_service;
 use super::engine::{Call, Effects, Run, RunResult, call_of};
-use super::pending_state::{Draft, Stop};
+use super::pending_state::{Abort, Draft};
 use quorate_types::codec::{Bytes, List};
 use quorate_types::contracts::{BASE_GAS, ContractRejection, Log, SERVICE, encode_call};
 use quorate_types::execution::InvalidTransaction;
 use quorate_types::ids::{AccountId, Address, Word};
 use quorate_types::instruction::Instruction;
 use quorate_types::receipt::ExecutionError;
-use quorate_types::rules::{Rules, intrinsic_gas};
+use quorate_types::rules::{ProtocolVersion, intrinsic_gas};
 use quorate_types::service::invocation::{self, Invoked};
 use quorate_types::service::{Error, Operation, Payment, Services};
 use quorate_types::state::{StateError, StateReader};
@@ -47,8 +47,8 @@ pub(super) fn run<R: StateReader>(
         invocation::execute(service, &*draft, draft.timestamp_ms, gas, &operation)?;
     let result = match put_for_service(draft, caller, writes) {
         Ok(()) => reply.map_or_else(|error| failure(&error), success),
-        Err(Stop::Failed(error)) => RunResult::Refused(error),
-        Err(Stop::State(error)) => return Err(error),
+        Err(Abort::Failed(error)) => RunResult::Refused(error),
+        Err(Abort::State(error)) => return Err(error),
     };
     ended(BASE_GAS + gas_used, result)
 }
@@ -79,7 +79,7 @@ fn failure(error: &Error) -> RunResult {
 pub fn check_operations<R: StateReader>(
     services: &Services,
     state: &R,
-    rules: &Rules,
+    rules: &ProtocolVersion,
     transaction: &Transaction,
 ) -> Result<(), InvalidTransaction> {
     let body = transaction.body();

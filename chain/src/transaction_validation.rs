@@ -8,7 +8,7 @@ use quorate_types::execution::InvalidTransaction;
 use quorate_types::ids::{AccountId, ChainId, Nonce, OrganisationId, PublicKey, TimestampMs};
 use quorate_types::instruction::Instruction;
 use quorate_types::parameters::Parameters;
-use quorate_types::rules::{Limits, Rules};
+use quorate_types::rules::{Limits, ProtocolVersion};
 use quorate_types::state::membership::is_independent;
 use quorate_types::state::{Account, AccountStatus, Organisation, StateError, StateReader};
 use quorate_types::transaction::Transaction;
@@ -21,7 +21,7 @@ use quorate_types::transaction::Transaction;
 pub struct Admission<'a, R> {
     state: &'a R,
     /// The protocol version, or `None` if it has not been read from the state yet.
-    rules: Option<&'static Rules>,
+    rules: Option<&'static ProtocolVersion>,
     /// The chain id for verifying validators' approvals of governance proposals. If it is `None`, governance
     /// proposals are rejected.
     chain: Option<ChainId>,
@@ -72,7 +72,7 @@ impl<'a, R: StateReader> Admission<'a, R> {
     /// Sets the protocol version, which saves reading it from the state. `rules` must be the state's own
     /// version.
     #[must_use]
-    pub const fn by(mut self, rules: &'static Rules) -> Self {
+    pub const fn by(mut self, rules: &'static ProtocolVersion) -> Self {
         self.rules = Some(rules);
         self
     }
@@ -86,8 +86,8 @@ impl<'a, R: StateReader> Admission<'a, R> {
     }
 
     /// Returns the protocol version of the next block.
-    fn rules(&mut self) -> Result<&'static Rules, StateError> {
-        let rules = self.rules.map_or_else(|| Rules::after(self.state), Ok)?;
+    fn rules(&mut self) -> Result<&'static ProtocolVersion, StateError> {
+        let rules = self.rules.map_or_else(|| ProtocolVersion::after(self.state), Ok)?;
         Ok(*self.rules.insert(rules))
     }
 
@@ -234,7 +234,7 @@ impl<'a, R: StateReader> Admission<'a, R> {
 /// returned without its organisation (V7).
 fn active<R: StateReader>(
     state: &R,
-    rules: &Rules,
+    rules: &ProtocolVersion,
     id: AccountId,
 ) -> Result<(Account, Option<Organisation>), InvalidTransaction> {
     let mut account = state.account_entry(id)?.ok_or(InvalidTransaction::UnknownAccount(id))?;

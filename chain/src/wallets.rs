@@ -7,22 +7,22 @@ use quorate_types::contracts::{ESCROW, REGISTRY, SERVICE};
 use quorate_types::crypto::check_registrable;
 use quorate_types::ids::{AccountId, PublicKey};
 use quorate_types::receipt::ExecutionError;
-use quorate_types::rules::Rules;
+use quorate_types::rules::ProtocolVersion;
 use quorate_types::state::{Account, StateError, StateReader};
 
 /// Returns whether the account has an Ethereum address, either as a wallet's account or as a contract.
-pub(super) fn is_wallet(rules: &Rules, id: AccountId) -> bool {
+pub(super) fn is_wallet(rules: &ProtocolVersion, id: AccountId) -> bool {
     rules.key_names && id.wallet_address().is_some()
 }
 
 /// Returns whether the account is that of the Ethereum address 0.
-pub(super) fn is_zero_address(rules: &Rules, id: AccountId) -> bool {
+pub(super) fn is_zero_address(rules: &ProtocolVersion, id: AccountId) -> bool {
     is_wallet(rules, id) && id.0.ends_with(&[0; 20])
 }
 
 /// Returns whether the account is that of the registry, the escrow or the service (V5).
 #[inline]
-pub(super) fn is_system(rules: &Rules, id: AccountId) -> bool {
+pub(super) fn is_system(rules: &ProtocolVersion, id: AccountId) -> bool {
     rules.system_contracts && matches!(id.wallet_address(), Some(REGISTRY | ESCROW | SERVICE))
 }
 
@@ -36,12 +36,12 @@ pub(super) fn is_contract<R: StateReader>(draft: &Draft<'_, R>, id: AccountId) -
 
 /// Removes the keys that an account with an Ethereum address stored before protocol version 3, because only
 /// that address's key acts for it.
-pub(super) fn with_effective_keys(rules: &Rules, id: AccountId, account: Account) -> Account {
+pub(super) fn with_effective_keys(rules: &ProtocolVersion, id: AccountId, account: Account) -> Account {
     if is_wallet(rules, id) { Account { keys: List::default(), threshold: 1, ..account } } else { account }
 }
 
 /// Fails unless the key's 32-byte identifier (its name) can be an account id or an account key.
-pub(super) fn check_name(rules: &Rules, name: PublicKey) -> Outcome {
+pub(super) fn check_name(rules: &ProtocolVersion, name: PublicKey) -> Outcome {
     if rules.key_names {
         return quorate_types::crypto::check_key_name(name).map_err(|_| ExecutionError::WeakKey.into());
     }

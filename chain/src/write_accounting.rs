@@ -40,20 +40,20 @@ const PLAIN_ACCOUNT: u64 = 33 + 95;
 /// The size in bytes of one account key with its weight.
 const ACCOUNT_KEY: u64 = 34;
 /// The size in bytes of an organisation's state key and value, excluding its name.
-const NAMELESS: u64 = 33 + 30;
-const ORGANISATION: u64 = entry(NAMELESS + 64);
+const ORGANISATION_WITHOUT_NAME: u64 = 33 + 30;
+const ORGANISATION: u64 = entry(ORGANISATION_WITHOUT_NAME + 64);
 const ASSET: u64 = entry(33 + 89);
 /// The bytes written to disk for an asset balance: its entry, the note that names its payer, and its entry in
 /// the index of holdings.
 const HOLDING: u64 = entry(65 + 18) + entry(65 + 34) + 72;
-/// The bytes written to disk for an account's `Standing` entry, the flags that limit its organisation's power
+/// The bytes written to disk for an account's `MembershipFlags` entry, the flags that limit its organisation's power
 /// over it.
-const STANDING: u64 = entry(33 + 3);
+const MEMBERSHIP_FLAGS: u64 = entry(33 + 3);
 /// The size in bytes of the state entry that records (anchors) a document's hash, excluding its metadata.
 const DOCUMENT: u64 = 65 + 29;
 /// The bytes written for a validator set change: the largest possible set, and the entries for the
 /// changed validator.
-const SEATS: u64 =
+const VALIDATOR_SET_CHANGE: u64 =
     entry(14 + VALIDATORS_MAX as u64 * (4 + NAME_BYTES_MAX as u64 + 129)) + entry(340) + entry(42);
 /// The bytes written to disk for the state entry that links a reserved Ethereum address to its account or
 /// asset.
@@ -88,10 +88,10 @@ const fn account(keys: usize) -> u64 {
 pub fn excess<R: StateReader>(state: &R, transaction: &Transaction, enough: u64) -> Result<u64, StateError> {
     let free = WRITTEN_PER_BYTE * transaction.bytes().len() as u64;
     // Most transactions stay within their allowance in any state, so the state is not read for them.
-    if written(&mut Largest { own: None }, transaction, free)? <= free {
+    if written(&mut WorstCaseSizes { own: None }, transaction, free)? <= free {
         return Ok(0);
     }
-    let mut held = Held { state, seen: BTreeSet::new() };
+    let mut held = ActualSizes { state, seen: BTreeSet::new() };
     Ok(written(&mut held, transaction, free.saturating_add(enough))?.saturating_sub(free))
 }
 
@@ -99,12 +99,12 @@ pub fn excess<R: StateReader>(state: &R, transaction: &Transaction, enough: u64)
 /// it with the actual writes.
 #[cfg(test)]
 pub(super) fn written_at_most<R: StateReader>(state: &R, transaction: &Transaction) -> u64 {
-    written(&mut Held { state, seen: BTreeSet::new() }, transaction, u64::MAX).unwrap()
+    written(&mut ActualSizes { state, seen: BTreeSet::new() }, transaction, u64::MAX).unwrap()
 }
 
 /// An estimator of the bytes written to disk for existing state entries that a transaction changes but does
 /// not contain.
-trait Entries {
+trait EntrySizes {
     /// Returns the bytes written when an account changes.
     fn account(&mut self, id: AccountId) -> Result<u64, StateError>;
 
@@ -114,12 +114,12 @@ trait Entries {
     /// Returns the bytes written for a data entry or for the account that pays for its storage, as `what`
     /// selects. An entry that the acting account does not own is not counted, although the step can overwrite
     /// or delete it if its owner is closed.
-    fn data(&mut self, actor: AccountId, key: StateKey, what: Of) -> Result<u64, StateError>;
+    fn data(&mut self, actor: AccountId, key: StateKey, what: ChangedEntry) -> Result<u64, StateError>;
 }
 
 /// The state entry whose disk writes are to be counted when a data entry changes.
 #[derive(Clone, Copy)]
-enum Of {
+enum ChangedEntry {
     /// The data entry itself.
     Itself,
     /// The account that paid for the entry, and whose quota is refunded.
@@ -127,13 +127,13 @@ enum Of {
 }
 
 /// An estimator of disk writes that assumes the maximum size for every entry, and so does not read the state.
-struct Largest {
+struct WorstCaseSizes {
     /// The first account that was counted. It is the sender, which most steps change again, so it
     /// is counted only once.
     own: Option<AccountId>,
 }
 
-impl Entries for Largest {
+impl EntrySizes for WorstCaseSizes {
     fn account(&mut self, id: AccountId) -> Result<u64, StateError> {
         if self.own == Some(id) {
             return Ok(0);
@@ -147,21 +147,21 @@ impl Entries for Largest {
         Ok(if bytes == 0 { 0 } else { bytes + ORGANISATION })
     }
 
-    fn data(&mut self, _: AccountId, _: StateKey, what: Of) -> Result<u64, StateError> {
+    fn data(&mut self, _: AccountId, _: StateKey, what: ChangedEntry) -> Result<u64, StateError> {
         Ok(match what {
-            Of::Itself => entry(DATA + (DATA_KEY_BYTES_MAX + DATA_VALUE_BYTES_MAX) as u64),
-            Of::Payer => account(ACCOUNT_KEYS_MAX) + ORGANISATION,
+            ChangedEntry::Itself => entry(DATA + (DATA_KEY_BYTES_MAX + DATA_VALUE_BYTES_MAX) as u64),
+            ChangedEntry::Payer => account(ACCOUNT_KEYS_MAX) + ORGANISATION,
         })
     }
 }
 
 /// An estimator of disk writes that reads the actual sizes from the state, and counts each entry once.
-struct Held<'a, R> {
+struct ActualSizes<'a, R> {
     state: &'a R,
     seen: BTreeSet<StateKey>,
 }
 
-impl<R: StateReader> Entries for Held<'_, R> {
+impl<R: StateReader> EntrySizes for ActualSizes<'_, R> {
     fn account(&mut self, id: AccountId) -> Result<u64, StateError> {
         if !self.seen.insert(StateKey::Account(id)) {
             return Ok(0);
@@ -175,7 +175,7 @@ impl<R: StateReader> Entries for Held<'_, R> {
         Ok(self.account(id)? + if first { ORGANISATION } else { 0 })
     }
 
-    fn data(&mut self, actor: AccountId, key: StateKey, what: Of) -> Result<u64, StateError> {
+    fn data(&mut self, actor: AccountId, key: StateKey, what: ChangedEntry) -> Result<u64, StateError> {
         let (payer, rewritten) = match self.state.get(&key)? {
             Some(StateValue::Data(found)) if found.owner == actor => (found.payer, found.value.len()),
             Some(StateValue::DataHead(found)) if found.owner == actor => (found.payer, 0),
@@ -183,15 +183,21 @@ impl<R: StateReader> Entries for Held<'_, R> {
         };
         let StateKey::Data(_, name) = &key else { return Ok(0) };
         match what {
-            Of::Itself => Ok(entry(DATA + (name.len() + rewritten) as u64) + entry(DATA + name.len() as u64)),
-            Of::Payer => self.payer(payer),
+            ChangedEntry::Itself => {
+                Ok(entry(DATA + (name.len() + rewritten) as u64) + entry(DATA + name.len() as u64))
+            }
+            ChangedEntry::Payer => self.payer(payer),
         }
     }
 }
 
 /// Returns the bytes that a transaction makes a node write, including its own. Counting stops once
 /// the sum exceeds `enough`.
-fn written<E: Entries>(entries: &mut E, transaction: &Transaction, enough: u64) -> Result<u64, StateError> {
+fn written<E: EntrySizes>(
+    entries: &mut E,
+    transaction: &Transaction,
+    enough: u64,
+) -> Result<u64, StateError> {
     let body = transaction.body();
     let mut written = transaction.bytes().len() as u64 + TRANSACTION + entries.payer(body.account)?;
     if let Some(sponsor) = body.sponsor {
@@ -209,25 +215,27 @@ fn written<E: Entries>(entries: &mut E, transaction: &Transaction, enough: u64) 
 /// Returns the bytes written to disk for the state entries that one instruction changes, including both new
 /// and existing data.
 #[allow(clippy::too_many_lines, reason = "one short arm for each instruction")]
-fn by_step<E: Entries>(
+fn by_step<E: EntrySizes>(
     entries: &mut E,
     actor: AccountId,
     instruction: &Instruction,
 ) -> Result<u64, StateError> {
     let data = |namespace: &AccountId, key: &_| StateKey::Data(*namespace, Clone::clone(key));
     Ok(match instruction {
-        Instruction::RegisterOrganisation { name, .. } => entry(NAMELESS + name.len() as u64),
+        Instruction::RegisterOrganisation { name, .. } => {
+            entry(ORGANISATION_WITHOUT_NAME + name.len() as u64)
+        }
         Instruction::SetOrganisationStatus { .. } => ORGANISATION,
         Instruction::RegisterAccount { .. } => account(0) + entries.payer(actor)?,
         Instruction::SetAccountKeys { keys, .. } => account(keys.len()) + ORGANISATION,
         Instruction::SetAccountRoles { account, .. } | Instruction::SetAccountStatus { account, .. } => {
-            entries.account(*account)? + STANDING
+            entries.account(*account)? + MEMBERSHIP_FLAGS
         }
         Instruction::SetAccountOrganisation { account, .. } => {
-            entries.account(*account)? + ORGANISATION + STANDING
+            entries.account(*account)? + ORGANISATION + MEMBERSHIP_FLAGS
         }
         Instruction::SetParameters { .. } => entry(200),
-        Instruction::ChangeSeat { .. } => SEATS,
+        Instruction::ChangeSeat { .. } => VALIDATOR_SET_CHANGE,
         Instruction::NameAdmin { account, .. } => entries.account(*account)? + entry(300),
         Instruction::Transfer { to, asset, .. } => {
             let holdings = if *asset == AssetId::NATIVE { 0 } else { 2 * HOLDING };
@@ -244,15 +252,17 @@ fn by_step<E: Entries>(
         }
         Instruction::PutData { namespace, key, value } => {
             let new = entry(DATA + (key.len() + value.len()) as u64) + key.len() as u64 + HISTORY;
-            new + entries.payer(actor)? + entries.data(actor, data(namespace, key), Of::Payer)?
+            new + entries.payer(actor)? + entries.data(actor, data(namespace, key), ChangedEntry::Payer)?
         }
         Instruction::DeleteData { namespace, key } => {
-            let gone = 3 * (DATA + key.len() as u64) + HISTORY;
-            gone + entries.payer(actor)? + entries.data(actor, data(namespace, key), Of::Payer)?
+            let removal_bytes = 3 * (DATA + key.len() as u64) + HISTORY;
+            removal_bytes
+                + entries.payer(actor)?
+                + entries.data(actor, data(namespace, key), ChangedEntry::Payer)?
         }
         Instruction::TransferData { namespace, key, .. } => {
-            let told = key.len() as u64 + 3 * HISTORY;
-            told + entries.data(actor, data(namespace, key), Of::Itself)?
+            let history_bytes = key.len() as u64 + 3 * HISTORY;
+            history_bytes + entries.data(actor, data(namespace, key), ChangedEntry::Itself)?
         }
         Instruction::AnchorDocument { metadata, .. } => {
             entry(DOCUMENT + metadata.len() as u64) + entries.payer(actor)?

@@ -90,7 +90,7 @@ impl Evidence {
     /// Returns [`Invalid::Epoch`] if a message is not from the epoch of `context`, [`Invalid::Signature`] if a
     /// signature is invalid, and [`Invalid::Contradiction`] if the messages do not conflict.
     pub fn verify(&self, context: &EpochContext) -> Result<ValidatorIndex, Invalid> {
-        let context = context.judge();
+        let context = context.verifier();
         let contradict = match self {
             Self::Proposals(a, b) => {
                 context.one(Domain::Proposal, a.payload.epoch, a)?;

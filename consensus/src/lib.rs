@@ -124,13 +124,13 @@
 //! position in the validator set, a *record* is the vote log or one of its entries, *rules* is the protocol
 //! version, and a *body* is a block with its transactions.
 
+pub mod disaster_recovery;
 pub mod evidence;
 pub mod fetched;
 pub mod message;
+pub mod readiness;
+pub mod recovery_schedule;
 pub mod replica;
-pub mod roll_call;
-pub mod rota;
-pub mod seal;
 pub mod service;
 mod time;
 pub mod vote_log;
@@ -138,7 +138,7 @@ pub mod vote_log;
 pub use evidence::{Evidence, EvidenceKind};
 pub use message::{EpochContext, Message, Outgoing, SealedBlock, Unsigned, Verified};
 #[cfg(debug_assertions)]
-pub use replica::Mistake;
+pub use replica::InjectedBug;
 pub use replica::{
     CommittedTip, Config, Effect, Halt, Hint, InFlight, Input, Lost, OVERDUE_TIMEOUTS, OldEpoch, Peer,
     Pending, Phase, Replica,

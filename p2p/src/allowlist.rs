@@ -52,11 +52,11 @@ impl Task {
         if self.peers.key(&peer).is_none() {
             return;
         }
-        let lasts = self.refusals.refuse(Instant::now(), peer);
+        let lasts = self.bans.refuse(Instant::now(), peer);
         self.peers.refuse(peer, why);
         self.swarm.behaviour_mut().allowed.disallow_peer(peer);
         self.end_session(key);
-        count(&self.counters.refusals);
+        count(&self.counters.bans);
         tracing::warn!(
             peer = %key,
             why,
@@ -68,7 +68,7 @@ impl Task {
 
     /// Readmits the peers whose bans have expired.
     pub(crate) fn readmit(&mut self) {
-        for peer in self.refusals.expire(Instant::now()) {
+        for peer in self.bans.expire(Instant::now()) {
             self.peers.readmit(&peer);
             // The peer may have been removed from the allowlist during its ban.
             if self.peers.key(&peer).is_some() {

@@ -12,7 +12,7 @@ const REFUSAL_MAX: Duration = Duration::from_secs(3_600);
 const REMEMBERED: Duration = Duration::from_secs(2 * 3_600);
 
 #[derive(Debug)]
-struct Refusal {
+struct Ban {
     lasts: Duration,
     until: Instant,
     over: bool,
@@ -20,17 +20,17 @@ struct Refusal {
 
 /// The current and recent bans of peers.
 #[derive(Debug, Default)]
-pub(crate) struct Refusals {
+pub(crate) struct Bans {
     /// The last ban of each peer. Only admitted peers can be banned, which bounds the map's size.
-    by_peer: HashMap<PeerId, Refusal>,
+    by_peer: HashMap<PeerId, Ban>,
 }
 
-impl Refusals {
+impl Bans {
     /// Bans a peer from `now` on, and returns the duration of the ban.
     pub(crate) fn refuse(&mut self, now: Instant, peer: PeerId) -> Duration {
         let before = self.by_peer.get(&peer);
         let lasts = before.map_or(REFUSAL_FIRST, |before| (before.lasts * 2).min(REFUSAL_MAX));
-        self.by_peer.insert(peer, Refusal { lasts, until: now + lasts, over: false });
+        self.by_peer.insert(peer, Ban { lasts, until: now + lasts, over: false });
         lasts
     }
 
@@ -52,21 +52,21 @@ mod tests {
 
     #[test]
     fn each_refusal_is_longer_up_to_the_longest_and_all_is_forgotten() {
-        let mut refusals = Refusals::default();
+        let mut bans = Bans::default();
         let mut now = Instant::now();
         let peer = PeerId::random();
         let mut expected = REFUSAL_FIRST;
         for _ in 0..12 {
-            assert_eq!(refusals.refuse(now, peer), expected);
-            assert!(refusals.expire(now + expected - Duration::from_millis(1)).is_empty());
+            assert_eq!(bans.refuse(now, peer), expected);
+            assert!(bans.expire(now + expected - Duration::from_millis(1)).is_empty());
             now += expected;
-            assert_eq!(refusals.expire(now), [peer]);
-            assert!(refusals.expire(now).is_empty(), "told once");
+            assert_eq!(bans.expire(now), [peer]);
+            assert!(bans.expire(now).is_empty(), "told once");
             expected = (expected * 2).min(REFUSAL_MAX);
         }
         assert_eq!(expected, REFUSAL_MAX);
-        assert!(refusals.expire(now + REMEMBERED).is_empty());
-        assert!(refusals.by_peer.is_empty());
-        assert_eq!(refusals.refuse(now, peer), REFUSAL_FIRST, "it starts anew");
+        assert!(bans.expire(now + REMEMBERED).is_empty());
+        assert!(bans.by_peer.is_empty());
+        assert_eq!(bans.refuse(now, peer), REFUSAL_FIRST, "it starts anew");
     }
 }

@@ -24,12 +24,12 @@ pub(crate) struct Closing<M> {
     /// Whether the swarm has accepted the connection and polled it.
     is_used: bool,
     /// The timer for `CLOSE_TIMEOUT`, which starts at the first attempt to close.
-    patience: Option<Pin<Box<Sleep>>>,
+    close_timer: Option<Pin<Box<Sleep>>>,
 }
 
 impl<M: Unpin> Closing<M> {
     pub(crate) const fn new(muxer: M) -> Self {
-        Self { muxer, is_used: false, patience: None }
+        Self { muxer, is_used: false, close_timer: None }
     }
 
     fn used(&mut self) -> Pin<&mut M> {
@@ -57,8 +57,8 @@ impl<M: StreamMuxer + Unpin> StreamMuxer for Closing<M> {
         if let closed @ Poll::Ready(_) = Pin::new(&mut self.muxer).poll_close(cx) {
             return closed;
         }
-        let patience = self.patience.get_or_insert_with(|| Box::pin(sleep(CLOSE_TIMEOUT)));
-        patience.as_mut().poll(cx).map(Ok)
+        let close_timer = self.close_timer.get_or_insert_with(|| Box::pin(sleep(CLOSE_TIMEOUT)));
+        close_timer.as_mut().poll(cx).map(Ok)
     }
 
     fn poll(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Result<StreamMuxerEvent, M::Error>> {

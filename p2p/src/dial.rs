@@ -22,7 +22,7 @@ use tokio::time::timeout;
 /// when a node with another key has answered.
 pub const OTHER_KEY: &str = "another node answers there, with another network key";
 /// The interval at which the dialler checks for peers that are due to be dialled.
-pub(crate) const LOOK_EVERY: Duration = Duration::from_millis(50);
+pub(crate) const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// The initial delay between two dials of a peer.
 const PAUSE_MIN: Duration = Duration::from_millis(100);
 /// The number of dials of a new peer before the delay starts to double. A validator adopts its new

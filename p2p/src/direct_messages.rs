@@ -113,7 +113,7 @@ impl Sender {
         }
     }
 
-    async fn open(&mut self, patience: Duration) -> io::Result<Stream> {
+    async fn open(&mut self, time_limit: Duration) -> io::Result<Stream> {
         let opening = async {
             let mut stream = self
                 .control
@@ -128,7 +128,7 @@ impl Sender {
                 Err(io::Error::other("the peer acknowledged the new stream with an unexpected byte"))
             }
         };
-        timeout(patience, opening)
+        timeout(time_limit, opening)
             .await
             .map_err(|_| io::Error::other("timed out waiting for the peer to accept the new stream"))?
     }

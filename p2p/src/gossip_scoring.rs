@@ -26,13 +26,13 @@ struct Record {
 
 /// The peers whose gossip batches were recently rejected, and whether each is silenced.
 #[derive(Debug, Default)]
-pub(crate) struct Standing {
+pub(crate) struct GossipPenalties {
     /// The record of each peer's rejected gossip batches. Only admitted peers can send batches, which bounds
     /// the map's size.
     records: HashMap<PeerId, Record>,
 }
 
-impl Standing {
+impl GossipPenalties {
     /// Counts a rejected gossip batch from a peer. Returns `true` if the peer's gossip must now be ignored
     /// for a while.
     pub(crate) fn reject(&mut self, now: Instant, peer: PeerId) -> bool {
@@ -74,13 +74,13 @@ mod tests {
     const STEP: Duration = Duration::from_millis(1);
 
     /// Rejects gossip batches from a peer until its gossip is ignored, and returns how many that took.
-    fn silence(standing: &mut Standing, now: Instant, peer: PeerId) -> usize {
+    fn silence(standing: &mut GossipPenalties, now: Instant, peer: PeerId) -> usize {
         (1..).find(|_| standing.reject(now, peer)).unwrap()
     }
 
     #[test]
     fn too_many_rejects_silence_a_peer_for_a_while() {
-        let mut standing = Standing::default();
+        let mut standing = GossipPenalties::default();
         let now = Instant::now();
         let bad = PeerId::random();
         let good = PeerId::random();
@@ -95,7 +95,7 @@ mod tests {
 
     #[test]
     fn few_rejects_are_forgotten() {
-        let mut standing = Standing::default();
+        let mut standing = GossipPenalties::default();
         let mut now = Instant::now();
         let peer = PeerId::random();
         for _ in 0..10 {
@@ -109,7 +109,7 @@ mod tests {
 
     #[test]
     fn who_comes_back_is_heard_but_not_trusted() {
-        let mut standing = Standing::default();
+        let mut standing = GossipPenalties::default();
         let now = Instant::now();
         let peer = PeerId::random();
         assert!(!standing.disconnected(peer), "nothing is known of it");

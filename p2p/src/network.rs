@@ -1,14 +1,14 @@
 //! The [`Network`] handle, and the functions that start a network.
 
 use crate::backlog::Backlog;
-use crate::bans::Refusals;
+use crate::bans::Bans;
 use crate::behaviour::{GOSSIP_BATCH_BYTES_MAX, Names, REQUEST_TIMEOUT};
 use crate::codec::REQUEST_BYTES_MAX;
 use crate::command::Command;
 use crate::dial::Dialer;
 use crate::error::Error;
 use crate::event::Event;
-use crate::gossip_scoring::Standing;
+use crate::gossip_scoring::GossipPenalties;
 use crate::key::{NetworkKey, PeerAddress};
 use crate::link::Link;
 use crate::peers::Peers;
@@ -16,7 +16,7 @@ use crate::relay::state::Relaying;
 use crate::session::Sessions;
 use crate::setup::{MakeSwarm, keypair, listen, swarm, tcp};
 use crate::stats::{Counters, Stats, add, count};
-use crate::swarm::{COMMANDS_WAITING_MAX, ELSEWHERE_FOR, Elsewhere, Task};
+use crate::swarm::{COMMANDS_WAITING_MAX, OTHER_CHAIN_PERIOD, PeersOnOtherChains, Task};
 use bytes::Bytes;
 use futures::{AsyncRead, AsyncWrite};
 use libp2p::Transport;
@@ -57,7 +57,7 @@ pub struct Network {
     commands: mpsc::Sender<Command>,
     wanted: Arc<watch::Sender<Vec<PeerAddress>>>,
     connected: watch::Receiver<Vec<NetworkKey>>,
-    elsewhere: watch::Receiver<Elsewhere>,
+    on_other_chains: watch::Receiver<PeersOnOtherChains>,
     unreached: watch::Receiver<BTreeMap<NetworkKey, String>>,
     counters: Arc<Counters>,
 }
@@ -114,7 +114,7 @@ async fn start_with(
     let (command_tx, commands) = mpsc::channel(COMMANDS_WAITING_MAX);
     let (event_tx, events) = mpsc::channel(EVENTS_WAITING_MAX);
     let (connected_tx, connected) = watch::channel(Vec::new());
-    let (elsewhere_tx, elsewhere) = watch::channel(BTreeMap::new());
+    let (elsewhere_tx, on_other_chains) = watch::channel(BTreeMap::new());
     let (unreached_tx, unreached) = watch::channel(BTreeMap::new());
     let (wanted_tx, wanted) = watch::channel(config.peers);
     let (local_tx, present) = watch::channel(local);
@@ -135,13 +135,13 @@ async fn start_with(
         wanted,
         events: event_tx,
         connected: connected_tx,
-        elsewhere: elsewhere_tx,
+        on_other_chains: elsewhere_tx,
         unreached: unreached_tx,
         dialer: Dialer::new(local),
         dials: HashMap::new(),
         relaying,
-        standing: Standing::default(),
-        refusals: Refusals::default(),
+        standing: GossipPenalties::default(),
+        bans: Bans::default(),
         full: HashSet::new(),
         behind: Backlog::default(),
         requests: HashMap::new(),
@@ -159,7 +159,7 @@ async fn start_with(
         commands,
         wanted,
         connected,
-        elsewhere,
+        on_other_chains,
         unreached,
         counters,
     };
@@ -327,9 +327,9 @@ impl Network {
     /// Returns the peers that have recently identified themselves as being on another chain, each
     /// with that chain's name.
     #[must_use]
-    pub fn elsewhere(&self) -> BTreeMap<NetworkKey, String> {
-        let elsewhere = self.elsewhere.borrow();
-        let recent = elsewhere.iter().filter(|(_, (_, at))| at.elapsed() < ELSEWHERE_FOR);
+    pub fn on_other_chains(&self) -> BTreeMap<NetworkKey, String> {
+        let on_other_chains = self.on_other_chains.borrow();
+        let recent = on_other_chains.iter().filter(|(_, (_, at))| at.elapsed() < OTHER_CHAIN_PERIOD);
         recent.map(|(key, (chain, _))| (*key, chain.clone())).collect()
     }
 
@@ -367,8 +367,8 @@ impl Network {
 
     /// Returns the total number of bans since the network started.
     #[must_use]
-    pub fn refusals(&self) -> u64 {
-        self.counters.refusals.load(Ordering::Relaxed)
+    pub fn bans(&self) -> u64 {
+        self.counters.bans.load(Ordering::Relaxed)
     }
 
     /// Returns the largest number of bytes that any one peer's unprocessed messages occupy. The

@@ -7,7 +7,7 @@ use crate::error::Error;
 use crate::key::NetworkKey;
 use crate::link::transport::PacedYamux;
 use crate::relay::forwarding::CIRCUITS_PER_PEER_MAX;
-use crate::relay::transport::{CircuitTransport, Inlet};
+use crate::relay::transport::{CircuitSender, CircuitTransport};
 use futures::{AsyncRead, AsyncWrite, StreamExt};
 use libp2p::core::upgrade::Version;
 use libp2p::identity::Keypair;
@@ -35,7 +35,7 @@ const LISTEN_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// A function that builds a libp2p swarm for a network key, with the inlet for its incoming circuits.
 pub(crate) type MakeSwarm =
-    Box<dyn FnMut(Keypair, &Names) -> Result<(Swarm<Behaviour>, Inlet), Error> + Send>;
+    Box<dyn FnMut(Keypair, &Names) -> Result<(Swarm<Behaviour>, CircuitSender), Error> + Send>;
 
 /// Derives the libp2p key pair from a seed, and erases the seed. The key pair erases its own copy
 /// when it is dropped.
@@ -54,7 +54,11 @@ pub(crate) fn tcp()
     tcp::tokio::Transport::new(tcp::Config::default().nodelay(true)).map(|stream, _| limit(stream))
 }
 
-pub(crate) fn swarm<T>(key: Keypair, names: &Names, raw: T) -> Result<(Swarm<Behaviour>, Inlet), Error>
+pub(crate) fn swarm<T>(
+    key: Keypair,
+    names: &Names,
+    raw: T,
+) -> Result<(Swarm<Behaviour>, CircuitSender), Error>
 where
     T: Transport + Send + Unpin + 'static,
     T::Output: AsyncRead + AsyncWrite + Send + Unpin + 'static,

@@ -59,7 +59,7 @@ pub(crate) struct Counters {
     pub(crate) gossip_dropped: AtomicU64,
     pub(crate) publish_failed: AtomicU64,
     pub(crate) connections: AtomicU64,
-    pub(crate) refusals: AtomicU64,
+    pub(crate) bans: AtomicU64,
     /// The number of circuits that this node currently relays.
     pub(crate) circuits: AtomicU64,
     pub(crate) relayed_bytes: AtomicU64,

@@ -5,9 +5,9 @@ use std::sync::{Arc, Mutex, Weak};
 
 /// The client endpoint of each test node. A stopped node has none. Clones share the endpoints.
 #[derive(Clone, Default)]
-pub(super) struct Doors(Arc<Mutex<Vec<Option<Arc<NodeView>>>>>);
+pub(super) struct Endpoints(Arc<Mutex<Vec<Option<Arc<NodeView>>>>>);
 
-impl Doors {
+impl Endpoints {
     /// Creates `count` client endpoints, one per test node and all closed.
     pub(super) fn new(count: usize) -> Self {
         Self(Arc::new(Mutex::new(vec![None; count])))

@@ -1,6 +1,6 @@
 //! Clients that submit valid transactions beyond their fair share.
 
-use super::endpoints::Doors;
+use super::endpoints::Endpoints;
 use super::members;
 use super::settings::MUCH;
 use quorate_rpc::{Question, Submission};
@@ -47,7 +47,7 @@ const GIVEN_AT_ONCE: usize = 64;
 
 /// A test client that tries to use more than its fair share of a node.
 pub(super) struct Greedy {
-    doors: Doors,
+    doors: Endpoints,
     chain: ChainId,
     key: SecretKey,
 }
@@ -59,7 +59,7 @@ pub(super) fn accounts() -> impl Iterator<Item = u8> {
 
 impl Greedy {
     /// Runs one abusive behaviour until it is complete or the task is aborted.
-    pub(super) async fn run(doors: Doors, chain: ChainId, greed: Greed) {
+    pub(super) async fn run(doors: Endpoints, chain: ChainId, greed: Greed) {
         let key = members::client(ACCOUNTS_FROM + greed as u8);
         let this = Self { doors, chain, key };
         match greed {

@@ -1,6 +1,6 @@
 //! An honest client, which submits one payment at a time and retries it until it is committed.
 
-use super::endpoints::Doors;
+use super::endpoints::Endpoints;
 use super::members;
 use super::settings::patience;
 use quorate_rpc::{NodeView, Submission};
@@ -28,7 +28,7 @@ pub(super) struct Paid {
 
 /// A client with an account that nobody else uses.
 pub(super) struct Payer {
-    pub(super) doors: Doors,
+    pub(super) doors: Endpoints,
     pub(super) chain: ChainId,
     /// The number of the client's test account, from which its key is derived.
     pub(super) number: u8,

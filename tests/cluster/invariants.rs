@@ -1,9 +1,9 @@
 //! The invariants that must hold at the end of a run of the cluster test.
 
-use super::endpoints::Doors;
+use super::endpoints::Endpoints;
 use super::honest_client::Paid;
 use super::settings::patience;
-use crate::mempool::limits::pool_limits;
+use crate::mempool::limits::mempool_limits;
 use quorate_ledger::Reader;
 use quorate_p2p::PEER_BYTES_MAX;
 use quorate_rpc::{NodeView, Question};
@@ -16,7 +16,7 @@ use tokio::time::{sleep, timeout};
 
 /// Waits until all nodes have reached the leading node's height, and returns that height. Asserts that all
 /// nodes have the same blocks and results, and that these include every payment.
-pub(super) async fn agree(doors: &Doors, paid: &[Paid]) -> u64 {
+pub(super) async fn agree(doors: &Endpoints, paid: &[Paid]) -> u64 {
     let views = doors.all();
     let readers: Vec<_> = views.iter().map(|(_, view)| &view.reader).collect();
     let paid_at = paid.iter().map(|paid| paid.height).max().unwrap_or_default();
@@ -55,9 +55,11 @@ pub(super) async fn comes(mut holds: impl FnMut() -> bool) -> bool {
 }
 
 /// Repeatedly asserts that the nodes' queues are within their limits, until the task is aborted.
-pub(super) async fn stay_within_bounds(doors: Doors) {
-    let bounds =
-        [("quorate_p2p_waiting_bytes ", PEER_BYTES_MAX), ("quorate_mempool_bytes ", pool_limits().bytes_max)];
+pub(super) async fn stay_within_bounds(doors: Endpoints) {
+    let bounds = [
+        ("quorate_p2p_waiting_bytes ", PEER_BYTES_MAX),
+        ("quorate_mempool_bytes ", mempool_limits().bytes_max),
+    ];
     loop {
         for (node, view) in doors.all() {
             let metrics = (view.metrics.0)();
@@ -73,7 +75,7 @@ pub(super) async fn stay_within_bounds(doors: Doors) {
 
 /// Asserts that no honest node has stopped voting, lost its vote log, been accused of misbehaviour, or
 /// considers itself behind.
-pub(super) async fn is_whole(doors: &Doors, traitor: Option<usize>) {
+pub(super) async fn is_whole(doors: &Endpoints, traitor: Option<usize>) {
     let there = |view: &NodeView| {
         let status = view.status.borrow();
         !status.catching_up && status.highest <= view.reader.tip().height
@@ -81,7 +83,8 @@ pub(super) async fn is_whole(doors: &Doors, traitor: Option<usize>) {
     if !comes(|| doors.all().iter().all(|(_, view)| there(view))).await {
         panic!("somebody takes itself to be behind:\n{}", describe(doors).await);
     }
-    let traitor: BTreeSet<_> = traitor.map(|seat| ValidatorIndex(seat as u16)).into_iter().collect();
+    let traitor: BTreeSet<_> =
+        traitor.map(|validator| ValidatorIndex(validator as u16)).into_iter().collect();
     for (node, view) in doors.all() {
         let status = view.status.borrow().clone();
         assert_eq!((status.halted, status.record_lost), (None, None), "node {node}");
@@ -93,7 +96,7 @@ pub(super) async fn is_whole(doors: &Doors, traitor: Option<usize>) {
 }
 
 /// Describes each node's own view of its progress, for failure messages.
-pub(super) async fn describe(doors: &Doors) -> String {
+pub(super) async fn describe(doors: &Endpoints) -> String {
     let mut text = String::new();
     for (node, view) in doors.all() {
         let (answer, dump) = oneshot::channel();

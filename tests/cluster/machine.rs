@@ -2,7 +2,7 @@
 //!
 //! Each node has its own runtime, so that a test can kill it at any point.
 
-use crate::injected_bugs::{Mistake, makes};
+use crate::injected_bugs::{InjectedBug, is_injected};
 use crate::lifecycle::host::Host;
 use crate::lifecycle::wiring::Tasks;
 use crate::network::allowlist::Admission;
@@ -183,13 +183,13 @@ impl Disks {
     /// Opens the node's storage on the in-memory disks, as `startup::open` does in a real directory.
     fn open(self, config: &NodeConfig) -> Result<Stored, EngineError> {
         let journals: Arc<dyn Disk> = Arc::new(self.journals);
-        let folder = Path::new("chain");
+        let directory = Path::new("chain");
         let store = Box::new(self.store);
         let ledger = config.ledger.clone().with_executor(Arc::new(quorate_evm::EvmExecutor::default()));
-        let opened = ledger.open_with(Arc::clone(&journals), folder, store, &config.genesis.to_state())?;
+        let opened = ledger.open_with(Arc::clone(&journals), directory, store, &config.genesis.to_state())?;
         let keys = HotKeys::all(&config.home).unwrap().remove(0);
         let mut votes = VoteJournal::open_on(journals, Path::new("votes"), keys.files().owner())?;
-        if makes(Mistake::VotesNotDurable) {
+        if is_injected(InjectedBug::VotesNotDurable) {
             #[cfg(not(debug_assertions))]
             panic!("this bug needs debug assertions, so use --profile optimised");
             #[cfg(debug_assertions)]
@@ -218,7 +218,7 @@ async fn ended(fatal: Fatal, mut reasons: mpsc::Receiver<String>) {
 async fn open(
     config: Arc<NodeConfig>,
     disks: Option<Disks>,
-    (seat, wires): (usize, Wires),
+    (validator, wires): (usize, Wires),
 ) -> Result<Started, EngineError> {
     let for_opening = Arc::clone(&config);
     let stored = tokio::task::spawn_blocking(move || match disks {
@@ -232,10 +232,10 @@ async fn open(
     let held = stored.held.clone();
     let key = held.network_in(&stored.context.set).or(held.network.last()).unwrap();
     let (network, events) =
-        wires.plug_in(seat, key, config.genesis.chain_id(), admission.admitted(now())).await;
+        wires.plug_in(validator, key, config.genesis.chain_id(), admission.admitted(now())).await;
     let (fatal, reasons) = Fatal::new();
     let node = Tasks::wire(&config, stored, network, events, &fatal)?;
-    node.follow_seats(&config, admission, held, &fatal);
+    node.follow_validator_set(&config, admission, held, &fatal);
     let view = node.view(&config, &Options::default(), &fatal);
     Ok(Started { node, view, fatal, reasons })
 }

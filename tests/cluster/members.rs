@@ -31,18 +31,19 @@ pub(super) fn found(
     (in_folders, seed): (bool, u64),
 ) -> (ChainId, Vec<Machine>) {
     let homes: Vec<_> = (0..VALIDATORS).map(|_| tempfile::tempdir().unwrap()).collect();
-    let card = |(seat, home): (usize, &TempDir)| {
-        let address = address(seat).to_string();
-        member::create(home.path(), &format!("validator-{seat}"), &address, None).unwrap()
+    let descriptor = |(validator, home): (usize, &TempDir)| {
+        let address = address(validator).to_string();
+        member::create(home.path(), &format!("validator-{validator}"), &address, None).unwrap()
     };
-    let cards = homes.iter().enumerate().map(card).collect();
+    let descriptors = homes.iter().enumerate().map(descriptor).collect();
     let accounts = clients.map(|number| GenesisAccount::member(client(number).public().into(), BALANCE));
     let genesis =
-        Genesis::merge(cards, accounts.collect(), parameters, "world", crate::runtime::clock::now()).unwrap();
+        Genesis::merge(descriptors, accounts.collect(), parameters, "world", crate::runtime::clock::now())
+            .unwrap();
     let json = genesis.to_json().unwrap();
-    let machine = |(seat, home): (usize, TempDir)| {
+    let machine = |(validator, home): (usize, TempDir)| {
         std::fs::write(home.path().join("genesis.json"), &json).unwrap();
-        Machine::new(seat, home, (in_folders, seed), wires.clone())
+        Machine::new(validator, home, (in_folders, seed), wires.clone())
     };
     (genesis.chain_id(), homes.into_iter().enumerate().map(machine).collect())
 }

@@ -69,14 +69,14 @@ impl Plan {
     pub(super) fn of(seed: u64) -> Self {
         let mut random = StdRng::seed_from_u64(seed);
         let traitor = random.random_bool(0.7).then(|| {
-            let seat = random.random_range(0..usize::from(VALIDATORS));
+            let validator = random.random_range(0..usize::from(VALIDATORS));
             let manner = *ResponseMode::ALL.choose(&mut random).unwrap();
             let count = random.random_range(1..=3);
-            (seat, manner, Attack::ALL.sample(&mut random, count).copied().collect())
+            (validator, manner, Attack::ALL.sample(&mut random, count).copied().collect())
         });
         let count = random.random_range(0..=2);
         let greedy = Greed::ALL.sample(&mut random, count).copied().collect();
-        let honest = |node: &usize| traitor.as_ref().is_none_or(|(seat, ..)| seat != node);
+        let honest = |node: &usize| traitor.as_ref().is_none_or(|(validator, ..)| validator != node);
         let honest: Vec<_> = (0..usize::from(VALIDATORS)).filter(honest).collect();
         let mut mishap = |_| {
             let begins = random.random_range(FAULTS_MS);

@@ -1,7 +1,7 @@
 //! Runs a plan (the faults, attacks and client load of one seed) against a test cluster.
 
 use super::byzantine::ByzantineValidator;
-use super::endpoints::Doors;
+use super::endpoints::Endpoints;
 use super::greedy_client::{self, Greedy};
 use super::honest_client::{Paid, Payer};
 use super::invariants;
@@ -25,7 +25,7 @@ pub(super) struct World {
     wires: Wires,
     /// The delay and bandwidth of the simulated network links while no fault affects them.
     usual: Link,
-    pub(super) doors: Doors,
+    pub(super) doors: Endpoints,
     machines: Arc<Vec<Mutex<Machine>>>,
 }
 
@@ -41,11 +41,11 @@ pub(super) async fn play(plan: &Plan) -> u64 {
         cut: false,
     });
     (0..machines.len()).for_each(|node| wires.set(node, &Vec::from_iter(0..node), usual));
-    let doors = Doors::new(machines.len());
-    let traitor = plan.traitor.as_ref().map(|(seat, ..)| *seat);
+    let doors = Endpoints::new(machines.len());
+    let traitor = plan.traitor.as_ref().map(|(validator, ..)| *validator);
     let at_work = match &plan.traitor {
-        Some((seat, manner, misdeeds)) => {
-            let place = (*seat, machines[*seat].home.path());
+        Some((validator, manner, misdeeds)) => {
+            let place = (*validator, machines[*validator].home.path());
             let how = (*manner, &misdeeds[..], plan.seed);
             Some(ByzantineValidator::start(place, (&wires, &doors), how).await)
         }

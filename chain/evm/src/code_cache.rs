@@ -13,16 +13,16 @@ const CACHED_BYTES_MAX: usize = CACHED_CONTRACTS_MAX * CODE_BYTES_MAX;
 
 /// Analysed code by hash. An entry depends only on its hash, so the cache is valid for every state.
 #[derive(Debug)]
-pub(crate) struct CodeCache(Mutex<Cached>);
+pub(crate) struct CodeCache(Mutex<CachedCode>);
 
 #[derive(Debug)]
-struct Cached {
+struct CachedCode {
     codes: LruCache<B256, Bytecode>,
     /// The total size of `codes`.
     bytes: usize,
 }
 
-impl Cached {
+impl CachedCode {
     fn insert(&mut self, hash: B256, code: Bytecode) {
         self.bytes += code.original_byte_slice().len();
         // Another thread may have loaded the same code.
@@ -37,7 +37,7 @@ impl Cached {
 
 impl Default for CodeCache {
     fn default() -> Self {
-        Self(Mutex::new(Cached { codes: LruCache::new_unbounded(), bytes: 0 }))
+        Self(Mutex::new(CachedCode { codes: LruCache::new_unbounded(), bytes: 0 }))
     }
 }
 

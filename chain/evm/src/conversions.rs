@@ -5,7 +5,7 @@ use quorate_types::contracts::Log;
 use quorate_types::{Address, Word};
 use revm::primitives::{self as evm, U256};
 
-pub(crate) const fn ours(address: evm::Address) -> Address {
+pub(crate) const fn native_address(address: evm::Address) -> Address {
     Address(address.0.0)
 }
 
@@ -17,5 +17,5 @@ pub(crate) const fn word(number: U256) -> Word {
 /// the gas limit rules out.
 pub(crate) fn log(log: evm::Log) -> Option<Log> {
     let topics = List::new(log.topics().iter().map(|topic| Word(topic.0)).collect()).ok()?;
-    Some(Log::new(ours(log.address), topics, Bytes::new(log.data.data.to_vec()).ok()?))
+    Some(Log::new(native_address(log.address), topics, Bytes::new(log.data.data.to_vec()).ok()?))
 }

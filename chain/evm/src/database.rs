@@ -1,7 +1,7 @@
 //! Presents the ledger's state to revm.
 
 use crate::code_cache::CodeCache;
-use crate::conversions::{ours, word};
+use crate::conversions::{native_address, word};
 use quorate_chain::Environment;
 use quorate_types::Word;
 use quorate_types::contracts::CODE_BYTES_MAX;
@@ -120,7 +120,9 @@ impl<'a> Database<'a> {
         use revm::primitives::hash_map::Entry;
         Ok(match self.accounts.entry(address) {
             Entry::Occupied(known) => known.into_mut(),
-            Entry::Vacant(new) => new.insert(self.reads.read(|state| evm_account(state, ours(address)))?),
+            Entry::Vacant(new) => {
+                new.insert(self.reads.read(|state| evm_account(state, native_address(address)))?)
+            }
         })
     }
 }
@@ -153,7 +155,7 @@ impl revm::Database for Database<'_> {
     }
 
     fn storage(&mut self, address: evm::Address, slot: U256) -> Result<U256, ReadFailed> {
-        let value = self.reads.read(|state| state.storage(ours(address), word(slot)))?;
+        let value = self.reads.read(|state| state.storage(native_address(address), word(slot)))?;
         Ok(U256::from_be_bytes(value.0))
     }
 

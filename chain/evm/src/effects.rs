@@ -1,7 +1,7 @@
 //! Converts revm's output into the ledger's types.
 
-use crate::conversions::{log, ours, word};
-use crate::transact::{FORK, Transacted};
+use crate::conversions::{log, native_address, word};
+use crate::transact::{EvmOutput, FORK};
 use quorate_chain::{AccountChange, Call, Effects, Run, RunResult};
 use quorate_types::contracts::AccessList;
 use quorate_types::state::EvmAccount;
@@ -10,7 +10,7 @@ use revm::context::result::ExecutionResult;
 use revm::handler::EthPrecompiles;
 use revm::state::Account;
 
-pub(crate) fn run_of(transacted: Transacted) -> Run {
+pub(crate) fn run_of(transacted: EvmOutput) -> Run {
     let gas = *transacted.result.gas();
     let accounts = if transacted.result.is_success() { changes(&transacted) } else { Vec::new() };
     let result = match transacted.result {
@@ -29,10 +29,10 @@ pub(crate) fn run_of(transacted: Transacted) -> Run {
 }
 
 /// Returns the accounts that the transaction changed, in ascending order of address.
-pub(crate) fn changes(transacted: &Transacted) -> Vec<AccountChange> {
+pub(crate) fn changes(transacted: &EvmOutput) -> Vec<AccountChange> {
     let touched = transacted.after.iter().filter(|(_, account)| account.is_touched());
-    let changes =
-        touched.filter_map(|(address, after)| change(ours(*address), &transacted.before[address], after));
+    let changes = touched
+        .filter_map(|(address, after)| change(native_address(*address), &transacted.before[address], after));
     let mut changes: Vec<_> = changes.collect();
     changes.sort_unstable_by_key(|change| change.address);
     changes
@@ -61,7 +61,7 @@ fn change(address: Address, before: &EvmAccount, after: &Account) -> Option<Acco
 
 /// Returns the access list of the addresses and slots that the transaction loaded. It omits precompiles, and
 /// an address that is always warm unless its storage was accessed.
-pub(crate) fn accesses(transacted: &Transacted, call: &Call<'_>) -> AccessList {
+pub(crate) fn accesses(transacted: &EvmOutput, call: &Call<'_>) -> AccessList {
     let precompiles = EthPrecompiles::new(FORK);
     let created = transacted.result.created_address().map(ours);
     let always_warm = [Some(call.sender), call.to, created, Some(Address::default())];
@@ -69,8 +69,8 @@ pub(crate) fn accesses(transacted: &Transacted, call: &Call<'_>) -> AccessList {
     for (address, account) in transacted.after.iter().filter(|(address, _)| !precompiles.contains(address)) {
         let mut slots: Vec<_> = account.storage.keys().copied().map(word).collect();
         slots.sort_unstable();
-        if !slots.is_empty() || !always_warm.contains(&Some(ours(*address))) {
-            list.push((ours(*address), slots));
+        if !slots.is_empty() || !always_warm.contains(&Some(native_address(*address))) {
+            list.push((native_address(*address), slots));
         }
     }
     list.sort_unstable();

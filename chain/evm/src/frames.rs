@@ -1,6 +1,6 @@
 //! Applies Quorate's rules for permissions to every call frame (C14, C19, C20).
 
-use crate::conversions::ours;
+use crate::conversions::native_address;
 use crate::database::Database;
 use crate::trace::Recorder;
 use quorate_types::contracts::CREATE2_FACTORY;
@@ -36,7 +36,7 @@ impl PermissionedEvm<'_> {
         let is_unknown =
             || target.status.is_none() && self.inner.ctx.journal_ref().state[&call.target_address].is_empty();
         let cannot_receive = || target.rejects_value() || (!self.open && is_unknown());
-        (!self.may_deploy && ours(call.bytecode_address) == CREATE2_FACTORY)
+        (!self.may_deploy && native_address(call.bytecode_address) == CREATE2_FACTORY)
             || (call.transfers_value() && cannot_receive())
     }
 }

@@ -48,7 +48,7 @@ use revm::context::{BlockEnv, TxEnv};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU64, Ordering};
-use transact::{Aborted, Request, Transacted};
+use transact::{AbortReason, EvmOutput, Request};
 
 pub use opcodes::{OPCODE_LOG_BYTES_MAX, OpcodeLog, OpcodeOptions};
 pub use replay::{Trace, TraceError};
@@ -161,7 +161,7 @@ impl EvmExecutor {
         &self,
         state: &dyn StateReader,
         request: Request<'_>,
-        finish: impl FnOnce(Transacted) -> T,
+        finish: impl FnOnce(EvmOutput) -> T,
         without_state: impl FnOnce(Run) -> T,
     ) -> Result<T, StateError> {
         let gas = request.transaction.gas_limit;
@@ -177,13 +177,13 @@ impl EvmExecutor {
         }
         Ok(match caught {
             Ok(Ok(finished)) => finished,
-            Ok(Err(Aborted::Refused(result))) => without_state(Run::new(0, 0, result)),
-            Ok(Err(Aborted::TooMuchCode)) => {
+            Ok(Err(AbortReason::Refused(result))) => without_state(Run::new(0, 0, result)),
+            Ok(Err(AbortReason::TooMuchCode)) => {
                 let reason =
                     "out of gas: the gas limit is too low for the size of the contracts that the call loads";
                 without_state(Run::new(gas, gas, RunResult::Halted(reason.into())))
             }
-            Ok(Err(Aborted::Fault)) | Err(_) => {
+            Ok(Err(AbortReason::Fault)) | Err(_) => {
                 FAULTS.fetch_add(1, Ordering::Relaxed);
                 tracing::error!("the EVM crashed, so a call failed with engine_fault. Report this as a bug");
                 without_state(Run::new(gas, gas, RunResult::Fault))

@@ -39,7 +39,7 @@ pub struct OpcodeLog {
 
 /// An opcode whose entry is still open, with values from before its execution.
 #[derive(Clone, Copy, Debug)]
-struct Started {
+struct OpenOpcode {
     opcode: u8,
     gas: u64,
     /// The two top items of the stack, which are the slot and the value for `SSTORE`.
@@ -53,7 +53,7 @@ pub(crate) struct OpcodeLogger {
     options: OpcodeOptions,
     /// The size of the log from which no entry is added.
     full_at: usize,
-    started: Option<Started>,
+    started: Option<OpenOpcode>,
     /// The last value that was read or written in each slot. As in geth, a revert does not restore it.
     storage: BTreeMap<Address, BTreeMap<U256, U256>>,
     /// For each running frame, the gas refund that it and its callers have earned.
@@ -74,7 +74,7 @@ impl OpcodeLogger {
             self.log.is_truncated = true;
             return;
         }
-        let started = Started {
+        let started = OpenOpcode {
             opcode: interpreter.bytecode.opcode(),
             gas: interpreter.gas.remaining(),
             operands: [0, 1].map(|depth| interpreter.stack.peek(depth).unwrap_or_default()),
@@ -91,7 +91,7 @@ impl OpcodeLogger {
         }
     }
 
-    fn write_start(&mut self, interpreter: &Interpreter, started: Started) -> fmt::Result {
+    fn write_start(&mut self, interpreter: &Interpreter, started: OpenOpcode) -> fmt::Result {
         let text = &mut self.log.entries;
         if !text.is_empty() {
             text.push(',');
@@ -123,7 +123,12 @@ impl OpcodeLogger {
         Ok(())
     }
 
-    fn write_end(&mut self, interpreter: &Interpreter, started: Started, halt: Option<&str>) -> fmt::Result {
+    fn write_end(
+        &mut self,
+        interpreter: &Interpreter,
+        started: OpenOpcode,
+        halt: Option<&str>,
+    ) -> fmt::Result {
         if let Some(halt) = halt {
             write!(self.log.entries, r#","gasCost":0,"error":"{halt}""#)?;
         } else {
@@ -140,7 +145,7 @@ impl OpcodeLogger {
         Ok(())
     }
 
-    fn write_storage(&mut self, interpreter: &Interpreter, started: Started) -> fmt::Result {
+    fn write_storage(&mut self, interpreter: &Interpreter, started: OpenOpcode) -> fmt::Result {
         let [slot, written] = started.operands;
         let value = match started.opcode {
             _ if self.options.disable_storage => return Ok(()),

@@ -1,6 +1,6 @@
 //! Records the calls that an EVM transaction makes (C33).
 
-use crate::conversions::{self, ours, word};
+use crate::conversions::{self, native_address, word};
 use crate::database::Database;
 use crate::opcodes::OpcodeLogger;
 use quorate_chain::{Call, Run, RunResult};
@@ -201,9 +201,9 @@ impl<'a> Inspector<MainnetContext<Database<'a>>> for Recorder {
             CallScheme::DelegateCall => (FrameKind::DelegateCall, call.target_address),
             CallScheme::CallCode => (FrameKind::CallCode, call.target_address),
         };
-        let to = Some(ours(call.bytecode_address));
+        let to = Some(native_address(call.bytecode_address));
         let value = word(call.call_value());
-        let frame = Frame::new(kind, ours(from), to, value, call.gas_limit);
+        let frame = Frame::new(kind, native_address(from), to, value, call.gas_limit);
         self.start(frame, call.input.len(), || call.input.bytes(context).into());
         None
     }
@@ -219,7 +219,8 @@ impl<'a> Inspector<MainnetContext<Database<'a>>> for Recorder {
     ) -> Option<CreateOutcome> {
         let kind =
             if create.scheme() == CreateScheme::Create { FrameKind::Create } else { FrameKind::Create2 };
-        let frame = Frame::new(kind, ours(create.caller()), None, word(create.value()), create.gas_limit());
+        let frame =
+            Frame::new(kind, native_address(create.caller()), None, word(create.value()), create.gas_limit());
         self.start(frame, create.init_code().len(), || create.init_code().to_vec());
         None
     }
@@ -235,9 +236,15 @@ impl<'a> Inspector<MainnetContext<Database<'a>>> for Recorder {
         }
     }
 
-    fn selfdestruct(&mut self, contract: evm::Address, heir: evm::Address, value: U256) {
+    fn selfdestruct(&mut self, contract: evm::Address, beneficiary: evm::Address, value: U256) {
         self.start(
-            Frame::new(FrameKind::SelfDestruct, ours(contract), Some(ours(heir)), word(value), 0),
+            Frame::new(
+                FrameKind::SelfDestruct,
+                native_address(contract),
+                Some(native_address(beneficiary)),
+                word(value),
+                0,
+            ),
             0,
             Vec::new,
         );

@@ -70,7 +70,7 @@ impl<'a> Request<'a> {
 }
 
 /// The output of revm for a transaction that it ran.
-pub(crate) struct Transacted {
+pub(crate) struct EvmOutput {
     pub(crate) result: ExecutionResult,
     /// The loaded accounts after the transaction.
     pub(crate) after: EvmState,
@@ -79,7 +79,7 @@ pub(crate) struct Transacted {
 }
 
 /// The reason why revm has no result for a transaction.
-pub(crate) enum Aborted {
+pub(crate) enum AbortReason {
     /// The transaction did not start, and used no gas.
     Refused(RunResult),
     /// The transaction needs more code than its gas limit allows (C26, V17).
@@ -89,23 +89,23 @@ pub(crate) enum Aborted {
 }
 
 /// Runs a transaction.
-pub(crate) fn transact<'a>(reads: &'a Reads<'a>, request: Request<'_>) -> Result<Transacted, Aborted> {
+pub(crate) fn transact<'a>(reads: &'a Reads<'a>, request: Request<'_>) -> Result<EvmOutput, AbortReason> {
     let Request { environment, block, transaction, nonce, recorder } = request;
     let mut database = Database::new(reads, transaction.gas_limit, environment);
-    let sender = database.account(transaction.caller).map_err(|ReadFailed| Aborted::Fault)?;
+    let sender = database.account(transaction.caller).map_err(|ReadFailed| AbortReason::Fault)?;
     sender.nonce = nonce.unwrap_or(sender.nonce);
     let may_deploy = environment.mode == ContractMode::Open || sender.roles.has(Roles::DEPLOYER);
     if transaction.kind.is_create() && !may_deploy {
-        return Err(Aborted::Refused(RunResult::NotPermitted));
+        return Err(AbortReason::Refused(RunResult::NotPermitted));
     }
     if transaction.value > U256::from(sender.balance.0) {
-        return Err(Aborted::Refused(RunResult::InsufficientBalance));
+        return Err(AbortReason::Refused(RunResult::InsufficientBalance));
     }
     let free = database.free_code_bytes();
     if let TxKind::Call(target) = transaction.kind
-        && !database.can_load(target, free).map_err(|ReadFailed| Aborted::Fault)?
+        && !database.can_load(target, free).map_err(|ReadFailed| AbortReason::Fault)?
     {
-        return Err(Aborted::TooMuchCode);
+        return Err(AbortReason::TooMuchCode);
     }
     let mut context = MainnetContext::new(database, FORK);
     (context.block, context.tx) = (block, transaction);
@@ -140,21 +140,21 @@ pub(crate) fn transact<'a>(reads: &'a Reads<'a>, request: Request<'_>) -> Result
     };
     let journal = &mut evm.inner.ctx.journaled_state;
     if journal.database.loaded_too_much_code() {
-        return Err(Aborted::TooMuchCode);
+        return Err(AbortReason::TooMuchCode);
     }
-    Ok(Transacted {
+    Ok(EvmOutput {
         result: result.map_err(aborted)?,
         after: journal.finalize(),
         before: std::mem::take(&mut journal.database.accounts),
     })
 }
 
-fn aborted(error: EVMError<ReadFailed>) -> Aborted {
+fn aborted(error: EVMError<ReadFailed>) -> AbortReason {
     match error {
         EVMError::Transaction(InvalidTransaction::LackOfFundForMaxFee { .. }) => {
-            Aborted::Refused(RunResult::InsufficientBalance)
+            AbortReason::Refused(RunResult::InsufficientBalance)
         }
-        EVMError::Transaction(reason) => Aborted::Refused(RunResult::Halted(reason.to_string())),
-        _ => Aborted::Fault,
+        EVMError::Transaction(reason) => AbortReason::Refused(RunResult::Halted(reason.to_string())),
+        _ => AbortReason::Fault,
     }
 }

@@ -46,14 +46,14 @@ pub(super) struct Catalog {
 pub(super) struct Segment {
     /// The segment's uncompressed length, in bytes.
     pub(super) bytes: u64,
-    pub(super) form: Form,
+    pub(super) form: StorageFormat,
     pub(super) first_sequence: u64,
     pub(super) key: [u8; 32],
 }
 
 /// How a segment is stored.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Form {
+pub(super) enum StorageFormat {
     Plain,
     /// The segment stays uncompressed, because its compression failed with an error that is probably
     /// permanent.
@@ -82,28 +82,33 @@ pub struct Size {
 
 impl Segment {
     pub(super) fn of(header: &SegmentHeader) -> Self {
-        let form = Form::Plain;
+        let form = StorageFormat::Plain;
         Self { bytes: header.bytes, form, first_sequence: header.first_sequence, key: header.key() }
     }
 
     /// Returns a segment of which nothing can be read.
     pub(super) const fn missing() -> Self {
-        Self { bytes: 0, form: Form::Broken, first_sequence: 0, key: [0; 32] }
+        Self { bytes: 0, form: StorageFormat::Broken, first_sequence: 0, key: [0; 32] }
     }
 
     /// Returns this segment with its form (plain or compressed) set to match `file`.
     pub(super) fn stored_in(self, file: &SegmentFile) -> Self {
-        Self { form: file.compressed_bytes.map_or(Form::Plain, |bytes| Form::Compressed { bytes }), ..self }
+        Self {
+            form: file
+                .compressed_bytes
+                .map_or(StorageFormat::Plain, |bytes| StorageFormat::Compressed { bytes }),
+            ..self
+        }
     }
 
     pub(super) const fn is_compressed(&self) -> bool {
-        matches!(self.form, Form::Compressed { .. })
+        matches!(self.form, StorageFormat::Compressed { .. })
     }
 
     pub(super) const fn disk_bytes(&self) -> u64 {
         match self.form {
-            Form::Compressed { bytes } => bytes,
-            Form::Plain | Form::Skipped | Form::Broken => self.bytes,
+            StorageFormat::Compressed { bytes } => bytes,
+            StorageFormat::Plain | StorageFormat::Skipped | StorageFormat::Broken => self.bytes,
         }
     }
 }
@@ -177,9 +182,10 @@ impl Shared {
 
     /// Records the outcome of a segment's compression, unless the segment has been pruned or already has an
     /// outcome.
-    pub(super) fn set_form(&self, number: u64, form: Form) {
+    pub(super) fn set_form(&self, number: u64, form: StorageFormat) {
         let mut catalog = self.catalog.write().unwrap_or_else(PoisonError::into_inner);
-        if let Some(segment) = catalog.segments.get_mut(&number).filter(|segment| segment.form == Form::Plain)
+        if let Some(segment) =
+            catalog.segments.get_mut(&number).filter(|segment| segment.form == StorageFormat::Plain)
         {
             segment.form = form;
         }

@@ -5,13 +5,13 @@ use std::path::{Path, PathBuf};
 
 use super::layout::{Position, VERSION, segment_number};
 use super::owner::Owner;
-use super::resource_shortage::Lack;
+use super::resource_shortage::ResourceShortage;
 
 /// Why a journal call failed. None of these is a peer's fault.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     /// A file system operation failed.
-    #[error("cannot {operation} {}: {source}{}", path.display(), Lack::next_step(source))]
+    #[error("cannot {operation} {}: {source}{}", path.display(), ResourceShortage::advice(source))]
     Io {
         /// The operation that failed.
         operation: &'static str,
@@ -160,7 +160,7 @@ impl Error {
 
     /// Returns the error for a segment of `bytes` bytes that cannot be created.
     pub(super) fn not_created(path: &Path, bytes: u64, cause: io::Error) -> Self {
-        let source = if Lack::of(&cause) == Some(Lack::Space) {
+        let source = if ResourceShortage::from_io_error(&cause) == Some(ResourceShortage::Space) {
             io::Error::new(cause.kind(), NoRoomForSegment { cause, bytes })
         } else {
             cause
@@ -208,7 +208,9 @@ impl Error {
     #[must_use]
     pub fn is_damage(&self) -> bool {
         match self {
-            Self::Io { operation: "open" | "read", source, .. } => !Lack::has_blocked_read(source),
+            Self::Io { operation: "open" | "read", source, .. } => {
+                !ResourceShortage::has_blocked_read(source)
+            }
             _ => self.is_corruption(),
         }
     }

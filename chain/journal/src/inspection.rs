@@ -14,12 +14,12 @@ use super::layout::{ALIGNMENT, Position, RECORD_HEADER_BYTES, SEGMENT_HEADER_BYT
 use super::owner::Owner;
 use super::reader::{Entry, Reader, SCAN_WINDOW_BYTES, Slot, Window, slot};
 use super::recovery::{Tail, TornTail, lock};
-use super::remains::{broken, next_record};
+use super::salvage::{broken, next_record};
 use super::segments::{is_unfinished, missing_successor, segment_header};
 
-/// One result of a [`Survey`], the read-only scan for damage through a journal.
+/// One result of a [`DamageScan`], the read-only scan for damage through a journal.
 #[derive(Debug)]
-pub enum Found {
+pub enum ScanItem {
     /// An intact record.
     Record(Entry),
     /// Damaged data. The scan continues after it.
@@ -32,7 +32,7 @@ pub enum Found {
 ///
 /// [`Journal::open`](super::Journal::open) clears the unsynced tail and stops at the first damage. A survey
 /// changes nothing and reports all damage.
-pub struct Survey {
+pub struct DamageScan {
     reader: Reader,
     parts: VecDeque<Part>,
     segments: usize,
@@ -43,9 +43,9 @@ pub struct Survey {
     /// The sequence number that the next record should have, or `None` if damage has made it unknown.
     sequence: Option<u64>,
     /// Whether damage has already been reported for the current segment.
-    told: bool,
+    is_reported: bool,
     entered: bool,
-    waiting: VecDeque<Found>,
+    waiting: VecDeque<ScanItem>,
     window: Window,
     _lock: DiskLock,
 }
@@ -64,13 +64,13 @@ struct Part {
     tail: Option<Result<u64, Error>>,
 }
 
-impl fmt::Debug for Survey {
+impl fmt::Debug for DamageScan {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Survey").field("dir", &self.reader.shared.dir).field("done", &self.done).finish()
     }
 }
 
-impl Survey {
+impl DamageScan {
     /// Locks the existing journal of `owner` in `dir`, and reads its segment headers.
     ///
     /// # Errors
@@ -84,7 +84,7 @@ impl Survey {
     ///
     /// # Errors
     /// Fails like [`Self::open`], except that it never returns `Error::Locked`.
-    pub fn beside_writer(disk: Arc<dyn Disk>, dir: &Path, owner: Owner) -> Result<Reader, Error> {
+    pub fn open_unlocked(disk: Arc<dyn Disk>, dir: &Path, owner: Owner) -> Result<Reader, Error> {
         Ok(Self::holding(DiskLock::new(None), disk, dir, owner)?.reader)
     }
 
@@ -108,7 +108,7 @@ impl Survey {
             done: 0,
             offset: SEGMENT_HEADER_BYTES,
             sequence: None,
-            told: false,
+            is_reported: false,
             entered: false,
             waiting: VecDeque::new(),
             window: Window::default(),
@@ -148,12 +148,12 @@ impl Survey {
 
     /// Advances the scan by one step in the current segment. Returns `None` if the step has nothing to report
     /// directly.
-    fn step(&mut self) -> Result<Option<Found>, Error> {
+    fn step(&mut self) -> Result<Option<ScanItem>, Error> {
         let Some(part) = self.parts.front_mut() else { return Ok(None) };
         if !self.entered {
             self.entered = true;
-            self.told = !part.damage.is_empty();
-            self.waiting.extend(part.damage.drain(..).map(Found::Damaged));
+            self.is_reported = !part.damage.is_empty();
+            self.waiting.extend(part.damage.drain(..).map(ScanItem::Damaged));
             self.sequence = part.first_sequence.or(self.sequence);
             return Ok(None);
         }
@@ -176,10 +176,10 @@ impl Survey {
                 let expected = self.sequence.replace(header.sequence + 1);
                 self.offset += header.record_bytes();
                 if let Some(wrong) = misplaced(expected, header.sequence) {
-                    self.told = true;
-                    self.waiting.push_back(Found::Damaged(Error::corrupt(&part.path, at, wrong)));
+                    self.is_reported = true;
+                    self.waiting.push_back(ScanItem::Damaged(Error::corrupt(&part.path, at, wrong)));
                 }
-                self.waiting.push_back(Found::Record(entry));
+                self.waiting.push_back(ScanItem::Record(entry));
                 return Ok(None);
             }
             Slot::Empty => (Corruption::MissingRecord, None),
@@ -202,12 +202,12 @@ impl Survey {
         } else {
             (self.offset, self.sequence) = (segment.bytes, None);
         }
-        self.told = true;
-        Ok(Some(Found::Damaged(Error::corrupt(&path, at, damage))))
+        self.is_reported = true;
+        Ok(Some(ScanItem::Damaged(Error::corrupt(&path, at, damage))))
     }
 
     /// Finishes the current segment and moves to the next one. Reports any problem at the segment's end.
-    fn leave(&mut self) -> Result<Option<Found>, Error> {
+    fn leave(&mut self) -> Result<Option<ScanItem>, Error> {
         let Some(part) = self.parts.pop_front() else { return Ok(None) };
         let at = std::mem::replace(&mut self.offset, SEGMENT_HEADER_BYTES);
         self.done += part.segment.bytes;
@@ -216,14 +216,14 @@ impl Survey {
         let missing = || Error::corrupt(&part.path, at, Corruption::MissingRecord);
         match part.tail {
             // Opening the journal would fail with this error, and the scan has not reported it yet.
-            Some(Err(error)) if !self.told => return Ok(Some(Found::Damaged(error))),
+            Some(Err(error)) if !self.is_reported => return Ok(Some(ScanItem::Damaged(error))),
             Some(Ok(end)) => {
                 let file = self.reader.shared.file(part.number)?;
                 let path = part.path.clone();
                 let segment = part.segment;
                 let bytes = Tail { path, file: file.as_ref(), segment }.written_behind(end)?;
                 let position = Position { segment: part.number, offset: end };
-                return Ok((bytes > 0).then_some(Found::Torn(TornTail { position, bytes })));
+                return Ok((bytes > 0).then_some(ScanItem::Torn(TornTail { position, bytes })));
             }
             _ => {}
         }
@@ -231,16 +231,18 @@ impl Survey {
         let next = self.parts.front().filter(|next| next.number == part.number + 1);
         let follows = next.and_then(|next| next.first_sequence);
         match (self.sequence, follows) {
-            (Some(own), Some(next)) if own != next && !self.told => Ok(Some(Found::Damaged(missing()))),
+            (Some(own), Some(next)) if own != next && !self.is_reported => {
+                Ok(Some(ScanItem::Damaged(missing())))
+            }
             _ => Ok(None),
         }
     }
 }
 
-impl Iterator for Survey {
-    type Item = Found;
+impl Iterator for DamageScan {
+    type Item = ScanItem;
 
-    fn next(&mut self) -> Option<Found> {
+    fn next(&mut self) -> Option<ScanItem> {
         loop {
             if let Some(found) = self.waiting.pop_front() {
                 return Some(found);
@@ -251,13 +253,13 @@ impl Iterator for Survey {
                 Ok(None) => {}
                 Err(error) => {
                     // Skip the rest of a file that cannot be read.
-                    (self.told, self.sequence) = (true, None);
+                    (self.is_reported, self.sequence) = (true, None);
                     if let Some(part) = self.parts.pop_front() {
                         self.done += part.segment.bytes;
                     }
                     (self.offset, self.entered) = (SEGMENT_HEADER_BYTES, false);
                     self.window = Window::default();
-                    return Some(Found::Damaged(error));
+                    return Some(ScanItem::Damaged(error));
                 }
             }
         }

@@ -12,7 +12,7 @@
 //!
 //! The modules, each of which uses only those above it:
 //!
-//! - `resource_shortage`: [`Lack`], a missing resource such as disk space, which is not damage
+//! - `resource_shortage`: [`ResourceShortage`], a missing resource such as disk space, which is not damage
 //! - `owner`: [`Owner`], the chain or vote log that a journal belongs to
 //! - `layout`: sizes in the files, and [`Position`]
 //! - `error`: [`Error`]
@@ -32,8 +32,8 @@
 //! - `verification`: [`Verification`], a check of an open journal in small steps
 //! - `compressor`: [`Compressor`], which replaces closed segments with compressed copies
 //! - `repair`: [`Repairer`], which replaces a damaged segment with a repaired copy
-//! - `set_aside`: [`AsideSegment`], a segment that was taken out of the journal
-//! - `inspection`: [`Survey`], a read-only scan of all files that continues past damage
+//! - `set_aside`: [`SetAsideSegment`], a segment that was taken out of the journal
+//! - `inspection`: [`DamageScan`], a read-only scan of all files that continues past damage
 //!
 //! # Guarantees
 //! A record is durable once a [`Journal::sync`] that was called after its [`Journal::append`] has returned
@@ -83,10 +83,10 @@ mod partial_read;
 mod pruner;
 mod reader;
 mod recovery;
-mod remains;
 mod repair;
 mod resource_shortage;
 mod restore;
+mod salvage;
 mod segments;
 mod set_aside;
 #[cfg(test)]
@@ -102,7 +102,7 @@ pub use disk::{Disk, DiskFile, DiskLock, read_exact_at, write_all_at};
 pub use durability::PendingSync;
 pub use error::{Corruption, Error};
 pub use fs_disk::FsDisk;
-pub use inspection::{Found, Survey};
+pub use inspection::{DamageScan, ScanItem};
 pub use layout::{Position, RECORD_HEADER_BYTES, SEGMENT_HEADER_BYTES, VERSION, segment_number};
 pub use mem_disk::{MemDisk, PowerLoss};
 pub use owner::Owner;
@@ -110,7 +110,7 @@ pub use pruner::Pruner;
 pub use reader::{Entry, Reader, SCAN_WINDOW_BYTES, Scan};
 pub use recovery::{Recovered, TornTail};
 pub use repair::{Repairer, SegmentRepair};
-pub use resource_shortage::Lack;
-pub use set_aside::AsideSegment;
+pub use resource_shortage::ResourceShortage;
+pub use set_aside::SetAsideSegment;
 pub use verification::Verification;
 pub use writer::{BODIES_SEGMENT_BYTES, Journal, Options, RECORD_BYTES_MAX, VOTES_SEGMENT_BYTES};

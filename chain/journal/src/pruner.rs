@@ -24,13 +24,13 @@ impl Pruner {
         let shared = &self.0;
         shared.check_poison()?;
         let _names = shared.names.lock().unwrap_or_else(PoisonError::into_inner);
-        let doomed: Vec<(u64, Segment)> = {
+        let prunable: Vec<(u64, Segment)> = {
             let catalog = shared.catalog.read().unwrap_or_else(PoisonError::into_inner);
             let last = position.segment.min(catalog.end.segment);
             catalog.segments.range(..last).map(|(number, segment)| (*number, *segment)).collect()
         };
         let mut freed = 0;
-        for (number, segment) in doomed {
+        for (number, segment) in prunable {
             shared.forget_below(number + 1);
             let path = segment_path(&shared.dir, number);
             match shared.disk.remove(&path) {

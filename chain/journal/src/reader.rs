@@ -5,12 +5,12 @@ use std::io;
 use std::path::PathBuf;
 use std::sync::{Arc, PoisonError};
 
-use super::catalog::{Form, Segment, Shared, Size};
+use super::catalog::{Segment, Shared, Size, StorageFormat};
 use super::disk::{DiskFile, read_exact_at};
 use super::error::{Corruption, Error};
 use super::format::{RecordHeader, SegmentHeader, is_zero, segment_path};
 use super::layout::{ALIGNMENT, Position, RECORD_HEADER_BYTES, SEGMENT_HEADER_BYTES, segment_number};
-use super::resource_shortage::Lack;
+use super::resource_shortage::ResourceShortage;
 
 /// Bytes a [`Scan`] reads at once.
 pub const SCAN_WINDOW_BYTES: usize = 256 * 1024;
@@ -49,7 +49,7 @@ impl Window {
             self.start = offset;
             if let Err(error) = read_exact_at(file, offset, &mut self.buffer) {
                 self.buffer.clear();
-                if count > length && !Lack::has_blocked_read(&error) {
+                if count > length && !ResourceShortage::has_blocked_read(&error) {
                     self.is_exact = true;
                     return self.bytes(file, (offset, length), (chunk, limit));
                 }
@@ -141,7 +141,7 @@ impl Reader {
         let path = segment_path(&self.shared.dir, position.segment);
         if position.offset >= segment.bytes {
             return Err(match segment.form {
-                Form::Broken => Error::corrupt(&path, position.offset, Corruption::MissingRecord),
+                StorageFormat::Broken => Error::corrupt(&path, position.offset, Corruption::MissingRecord),
                 _ => Error::OutOfRange { position, end },
             });
         }
@@ -282,7 +282,7 @@ impl Reader {
         let bytes = read_exact_at(file.as_ref(), 0, &mut sector).and_then(|()| file.len());
         let bytes = bytes.map_err(Error::io("read", &path))?;
         let found = SegmentHeader::decode(&path, &sector).map(|header| Segment::of(&header));
-        if found.ok() != Some(Segment { form: Form::Plain, ..segment }) {
+        if found.ok() != Some(Segment { form: StorageFormat::Plain, ..segment }) {
             return Err(Error::corrupt(&path, 0, Corruption::SegmentHeader));
         }
         if bytes != segment.bytes {
@@ -345,7 +345,10 @@ impl Scan {
                 }
                 Slot::Record(..) => Corruption::Sequence,
                 Slot::Empty => match open.next {
-                    Some(next) if self.sequence == Some(next.first_sequence) || next.form == Form::Broken => {
+                    Some(next)
+                        if self.sequence == Some(next.first_sequence)
+                            || next.form == StorageFormat::Broken =>
+                    {
                         self.at = Position::start_of(self.at.segment + 1);
                         continue;
                     }
@@ -372,7 +375,7 @@ impl Scan {
         }
         let (segment, next) = self.shared.segment(self.at)?;
         let path = segment_path(&self.shared.dir, self.at.segment);
-        if segment.form == Form::Broken {
+        if segment.form == StorageFormat::Broken {
             let what =
                 if segment.bytes == 0 { Corruption::MissingSegment } else { Corruption::SegmentHeader };
             return Err(Error::corrupt(&path, 0, what));

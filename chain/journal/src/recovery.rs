@@ -5,7 +5,7 @@ use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use super::catalog::{Catalog, Form, Segment, Shared};
+use super::catalog::{Catalog, Segment, Shared, StorageFormat};
 use super::compressed::SegmentFile;
 use super::disk::{Disk, DiskFile, DiskLock, read_exact_at, write_all_at};
 use super::error::{Corruption, Error};
@@ -17,7 +17,7 @@ use super::layout::{
 };
 use super::owner::Owner;
 use super::reader::{SCAN_WINDOW_BYTES, Slot, Window, slot};
-use super::remains::{Remains, next_record};
+use super::salvage::{SalvagedSegment, next_record};
 use super::segments::{is_unfinished, make_segment, missing_successor, segment_header};
 
 /// The state in which a journal was found when it was opened.
@@ -84,7 +84,7 @@ pub(super) fn open(
     let mut segments = BTreeMap::new();
     let last = match on_damage {
         OnDamage::Fail => load_segments(disk.as_ref(), dir, (owner, &numbers), &mut segments)?,
-        OnDamage::Note => load_remains(disk.as_ref(), dir, (owner, &numbers), &mut segments, segment_bytes)?,
+        OnDamage::Note => load_salvage(disk.as_ref(), dir, (owner, &numbers), &mut segments, segment_bytes)?,
     };
     let header = match last {
         Some(header) => header,
@@ -93,7 +93,7 @@ pub(super) fn open(
     let path = segment_path(dir, header.number);
     let file = disk.open(&path).map_err(Error::io("open", &path))?;
     let segment = Segment::of(&header);
-    let records = Remains::of(Arc::clone(&file), segment);
+    let records = SalvagedSegment::of(Arc::clone(&file), segment);
     let tail = Tail { path, file: file.as_ref(), segment }.recover(on_damage, &records)?;
     // A killed process may have created the last segment without syncing its name.
     disk.sync_dir(dir).map_err(Error::io("sync", dir))?;
@@ -104,7 +104,7 @@ pub(super) fn open(
     segments.insert(header.number, segment);
     let first = segments.keys().next().map_or(end, |number| Position::start_of(*number));
     // Only the next header shows whether a segment has lost its last records, so that segment is suspect too.
-    let broken = segments.iter().filter(|(_, segment)| segment.form == Form::Broken);
+    let broken = segments.iter().filter(|(_, segment)| segment.form == StorageFormat::Broken);
     let mut damaged: Vec<_> = broken.flat_map(|(number, _)| [number - 1, *number]).collect();
     damaged.extend(tail.is_damaged.then_some(header.number));
     let shared = Arc::new(Shared::new(disk, dir, Catalog { segments, end }));
@@ -180,7 +180,7 @@ fn load_segments(
 
 /// Loads the segments like [`load_segments`], but only the last one must exist and have an intact header. If that
 /// one is compressed, its lost successor is replaced with an empty segment of `segment_bytes`.
-fn load_remains(
+fn load_salvage(
     disk: &dyn Disk,
     dir: &Path,
     (owner, numbers): (Owner, &[u64]),
@@ -197,7 +197,7 @@ fn load_remains(
     };
     for number in *first..*last {
         let remains =
-            Remains::open(disk, &segment_path(dir, number), (owner, number), Some(header.identity))?;
+            SalvagedSegment::open(disk, &segment_path(dir, number), (owner, number), Some(header.identity))?;
         segments.insert(number, remains.segment);
     }
     let segment = Segment::of(&header).stored_in(&opened);
@@ -206,7 +206,7 @@ fn load_remains(
     }
     segments.insert(*last, segment);
     let mut successor = SegmentHeader { number: last + 1, bytes: segment_bytes, ..header };
-    let walked = Remains::of(opened.file, segment).walk(&mut |_, record, _| {
+    let walked = SalvagedSegment::of(opened.file, segment).walk(&mut |_, record, _| {
         successor.first_sequence = record.sequence + 1;
         ControlFlow::Continue(())
     });
@@ -223,13 +223,13 @@ pub(super) struct Tail<'a> {
 }
 
 /// The result of examining the records of the last segment.
-pub(super) struct Examined {
+pub(super) struct TailReport {
     /// The offset just after the last intact record.
     pub(super) offset: u64,
     next_sequence: u64,
     /// The offset of the first record that no later record proves to have been synced, or `offset` if there
     /// is none.
-    doubtful: u64,
+    first_unproven: u64,
 }
 
 struct CleanTail {
@@ -241,7 +241,7 @@ struct CleanTail {
 }
 
 impl Tail<'_> {
-    fn recover(&self, on_damage: OnDamage, records: &Remains) -> Result<CleanTail, Error> {
+    fn recover(&self, on_damage: OnDamage, records: &SalvagedSegment) -> Result<CleanTail, Error> {
         let mut examined = self.examine();
         let is_damaged = examined.is_err();
         while let (OnDamage::Note, Err(Error::Corrupt { offset, .. })) = (on_damage, &examined) {
@@ -249,19 +249,19 @@ impl Tail<'_> {
             let Some((offset, record)) = next.map_err(Error::io("read", &self.path))? else { break };
             examined = self.examine_from(offset, record.sequence);
         }
-        let Examined { offset, next_sequence, doubtful } = examined?;
+        let TailReport { offset, next_sequence, first_unproven } = examined?;
         if is_damaged {
             self.check_is_end(records, offset, next_sequence)?;
         }
         let discarded = self.erase(offset)?;
         // If not even the first record is proven to be synced, the segment's header may not be either.
-        self.make_durable(if doubtful == SEGMENT_HEADER_BYTES { 0 } else { doubtful }, offset)?;
+        self.make_durable(if first_unproven == SEGMENT_HEADER_BYTES { 0 } else { first_unproven }, offset)?;
         Ok(CleanTail { offset, next_sequence, discarded, is_damaged })
     }
 
     /// Checks that no record before `end` is newer than the one that ends there. Otherwise one of the two is misplaced,
     /// and the journal's end is unknown.
-    fn check_is_end(&self, records: &Remains, end: u64, next_sequence: u64) -> Result<(), Error> {
+    fn check_is_end(&self, records: &SalvagedSegment, end: u64, next_sequence: u64) -> Result<(), Error> {
         let mut newer = None;
         let walked = records.walk(&mut |offset, record, _| {
             if offset < end && record.sequence >= next_sequence {
@@ -274,11 +274,11 @@ impl Tail<'_> {
     }
 
     /// Finds the end of the records without changing anything. Fails if a synced record is corrupt.
-    pub(super) fn examine(&self) -> Result<Examined, Error> {
+    pub(super) fn examine(&self) -> Result<TailReport, Error> {
         self.examine_from(SEGMENT_HEADER_BYTES, self.segment.first_sequence)
     }
 
-    fn examine_from(&self, mut offset: u64, mut next_sequence: u64) -> Result<Examined, Error> {
+    fn examine_from(&self, mut offset: u64, mut next_sequence: u64) -> Result<TailReport, Error> {
         let mut window = Window::default();
         // The sequence numbers and offsets of the records that no later record proves to have been synced.
         let mut unproven: VecDeque<(u64, u64)> = VecDeque::new();
@@ -316,8 +316,8 @@ impl Tail<'_> {
             }
         };
         self.check_no_later_record(after, offset, next_sequence)?;
-        let doubtful = unproven.front().map_or(offset, |(_, first)| *first);
-        Ok(Examined { offset, next_sequence, doubtful })
+        let first_unproven = unproven.front().map_or(offset, |(_, first)| *first);
+        Ok(TailReport { offset, next_sequence, first_unproven })
     }
 
     /// Checks that a torn write can explain a damaged record. The space was zero before the write and storage

@@ -17,7 +17,7 @@ use std::ops::ControlFlow;
 use std::path::PathBuf;
 use std::sync::{Arc, PoisonError};
 
-use super::catalog::{Form, Segment};
+use super::catalog::{Segment, StorageFormat};
 use super::disk::{DiskFile, write_all_at};
 use super::error::{Corruption, Error};
 use super::format::{
@@ -26,14 +26,14 @@ use super::format::{
 use super::layout::{Position, RECORD_HEADER_BYTES, SEGMENT_HEADER_BYTES};
 use super::owner::Owner;
 use super::reader::Reader;
-use super::remains::{PAGE_BYTES, Pace, Remains};
+use super::salvage::{PAGE_BYTES, SalvagedSegment, Throttle};
 use super::writer::Journal;
 
 /// The copy is synced after each this many bytes, because one large sync would delay the writer's syncs.
 const SYNC_BYTES: u64 = 4 * 1024 * 1024;
 
 /// A callback that returns whether a record with a kind and a payload is known to belong at a position.
-type Belongs<'a> = &'a dyn Fn(Position, u8, &[u8]) -> bool;
+type RecordCheck<'a> = &'a dyn Fn(Position, u8, &[u8]) -> bool;
 
 /// Repairs a journal's segments, one at a time. Use it from any thread, but only while the [`Journal`] is open.
 #[derive(Clone, Debug)]
@@ -60,14 +60,20 @@ impl Repairer {
     /// # Errors
     /// Returns [`Error::Pruned`], [`Error::OutOfRange`] if the segment is not closed, or [`Error::Io`], which has the
     /// kind `Interrupted` if `pace` cancels.
-    pub fn begin(&self, number: u64, belongs: Belongs<'_>, pace: Pace<'_>) -> Result<SegmentRepair, Error> {
+    pub fn begin(
+        &self,
+        number: u64,
+        belongs: RecordCheck<'_>,
+        pace: Throttle<'_>,
+    ) -> Result<SegmentRepair, Error> {
         let shared = &self.reader.shared;
         let (segment, next) = self.closed(number)?;
         // A broken successor continues with whatever number this segment ends.
-        let end_sequence = (next.form != Form::Broken).then_some(next.first_sequence);
+        let end_sequence = (next.form != StorageFormat::Broken).then_some(next.first_sequence);
         let first_sequence = self.first_sequence(number, &segment)?;
         let path = segment_path(&shared.dir, number);
-        let original = Remains::open(shared.disk.as_ref(), &path, (self.owner, number), Some(self.identity))?;
+        let original =
+            SalvagedSegment::open(shared.disk.as_ref(), &path, (self.owner, number), Some(self.identity))?;
         let mut records = BTreeMap::new();
         let mut run = Vec::new();
         let mut expected = first_sequence.map(|sequence| (SEGMENT_HEADER_BYTES, sequence));
@@ -97,10 +103,10 @@ impl Repairer {
     /// Returns the sequence number of a segment's first record, if its header or its predecessor shows it.
     fn first_sequence(&self, number: u64, segment: &Segment) -> Result<Option<u64>, Error> {
         match segment.form {
-            Form::Broken if number == 1 => Ok(Some(1)),
+            StorageFormat::Broken if number == 1 => Ok(Some(1)),
             // The predecessor may have lost its last records, which no check shows without this segment's header.
-            Form::Broken if self.reader.shared.damaged().contains(&(number - 1)) => Ok(None),
-            Form::Broken => match self.reader.check_segment(number - 1) {
+            StorageFormat::Broken if self.reader.shared.damaged().contains(&(number - 1)) => Ok(None),
+            StorageFormat::Broken => match self.reader.check_segment(number - 1) {
                 Err(error) if error.is_damage() || matches!(error, Error::Pruned { .. }) => Ok(None),
                 after => after.map(Some),
             },
@@ -144,7 +150,7 @@ pub struct SegmentRepair {
     first_sequence: Option<u64>,
     /// The sequence number of the next segment's first record, if it is known.
     end_sequence: Option<u64>,
-    original: Remains,
+    original: SalvagedSegment,
     /// The temporary file, which is created with its first record.
     copy: Option<Arc<dyn DiskFile>>,
     /// The records by offset.
@@ -220,7 +226,7 @@ impl SegmentRepair {
     /// # Errors
     /// Fails like [`Repairer::begin`], or with [`Error::Corrupt`] if a required record is missing or the records do
     /// not agree with the neighbouring segments. The segment then stays as it is.
-    pub fn finish(mut self, filler: u8, pace: Pace<'_>) -> Result<(), Error> {
+    pub fn finish(mut self, filler: u8, pace: Throttle<'_>) -> Result<(), Error> {
         if let Some((offset, _)) = self.records.iter().find(|(_, span)| span.source == Source::Reserved) {
             return Err(self.corrupt(*offset, Corruption::MissingRecord));
         }
@@ -267,10 +273,10 @@ impl SegmentRepair {
     }
 
     /// Writes every record with its final sequence number, and the header. The copy is durable afterwards.
-    fn write_all(&mut self, filler: u8, pace: Pace<'_>) -> Result<(), Error> {
+    fn write_all(&mut self, filler: u8, pace: Throttle<'_>) -> Result<(), Error> {
         let copy = self.copy()?;
         let path = self.temporary();
-        let supplied = Remains::of(Arc::clone(&copy), Segment::of(&self.header));
+        let supplied = SalvagedSegment::of(Arc::clone(&copy), Segment::of(&self.header));
         let records: Vec<_> = self.records.iter().map(|(offset, span)| (*offset, *span)).collect();
         let mut synced = 0;
         for (index, (offset, span)) in records.iter().copied().enumerate() {
@@ -307,11 +313,11 @@ impl SegmentRepair {
     }
 
     /// Opens the copy as a reader would, and checks that it has an intact header and every record.
-    fn read_back(&self, pace: Pace<'_>) -> Result<(), Error> {
+    fn read_back(&self, pace: Throttle<'_>) -> Result<(), Error> {
         let disk = self.repairer.reader.shared.disk.as_ref();
         let path = self.temporary();
         let SegmentHeader { number, owner, identity, first_sequence, .. } = self.header;
-        let copy = Remains::open(disk, &path, (owner, number), Some(identity))?;
+        let copy = SalvagedSegment::open(disk, &path, (owner, number), Some(identity))?;
         let mut offset = SEGMENT_HEADER_BYTES;
         let mut sequence = first_sequence;
         let walked = copy.walk(&mut |found, record, _| -> ControlFlow<()> {

@@ -6,7 +6,7 @@ use std::io::{self, ErrorKind};
 
 /// A resource whose shortage made an I/O operation fail. Stored data is not damaged by it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Lack {
+pub enum ResourceShortage {
     /// The disk is full, or a quota is used up.
     Space,
     /// The limit on open files is reached.
@@ -19,11 +19,11 @@ pub enum Lack {
     Disk,
 }
 
-impl Lack {
+impl ResourceShortage {
     /// Returns the shortage that caused an I/O error. Returns `None` for other errors, such as a missing or
     /// truncated file.
     #[must_use]
-    pub fn of(error: &io::Error) -> Option<Self> {
+    pub fn from_io_error(error: &io::Error) -> Option<Self> {
         match error.kind() {
             ErrorKind::StorageFull | ErrorKind::QuotaExceeded => return Some(Self::Space),
             ErrorKind::OutOfMemory => return Some(Self::Memory),
@@ -42,26 +42,26 @@ impl Lack {
     /// of the disk does not count, because it may be a bad sector.
     #[must_use]
     pub fn has_blocked_read(error: &io::Error) -> bool {
-        Self::of(error).is_some_and(|lack| lack != Self::Disk)
+        Self::from_io_error(error).is_some_and(|shortage| shortage != Self::Disk)
     }
 
     /// Returns advice for the operator, to append to an I/O error's message. It is empty if no shortage
     /// caused the error.
     #[must_use]
-    pub fn next_step(error: &io::Error) -> String {
-        Self::of(error).map_or_else(String::new, |lack| format!("; {lack}"))
+    pub fn advice(error: &io::Error) -> String {
+        Self::from_io_error(error).map_or_else(String::new, |shortage| format!("; {shortage}"))
     }
 
     /// Returns whether the shortage may end without an operator's action. Other programs may free disk space,
     /// and a restart releases open files and memory.
     #[must_use]
-    pub const fn passes(self) -> bool {
+    pub const fn is_temporary(self) -> bool {
         matches!(self, Self::Space | Self::Files | Self::Memory)
     }
 }
 
 /// Formats the action that the operator should take.
-impl fmt::Display for Lack {
+impl fmt::Display for ResourceShortage {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
             Self::Space => "make space on that disk",
@@ -85,25 +85,25 @@ mod tests {
     #[test]
     fn an_error_of_the_system_says_what_is_missing_and_what_to_do() {
         let errors = [
-            (Errno::NOSPC, Lack::Space),
-            (Errno::DQUOT, Lack::Space),
-            (Errno::MFILE, Lack::Files),
-            (Errno::NFILE, Lack::Files),
-            (Errno::NOMEM, Lack::Memory),
-            (Errno::ACCESS, Lack::Permission),
-            (Errno::PERM, Lack::Permission),
-            (Errno::ROFS, Lack::Permission),
-            (Errno::IO, Lack::Disk),
+            (Errno::NOSPC, ResourceShortage::Space),
+            (Errno::DQUOT, ResourceShortage::Space),
+            (Errno::MFILE, ResourceShortage::Files),
+            (Errno::NFILE, ResourceShortage::Files),
+            (Errno::NOMEM, ResourceShortage::Memory),
+            (Errno::ACCESS, ResourceShortage::Permission),
+            (Errno::PERM, ResourceShortage::Permission),
+            (Errno::ROFS, ResourceShortage::Permission),
+            (Errno::IO, ResourceShortage::Disk),
         ];
-        for (errno, lack) in errors {
+        for (errno, shortage) in errors {
             let source = io::Error::from(errno);
-            assert_eq!(Lack::of(&source), Some(lack), "{errno}");
-            assert_eq!(Lack::next_step(&source), format!("; {lack}"));
-            assert_eq!(Lack::has_blocked_read(&source), errno != Errno::IO);
+            assert_eq!(ResourceShortage::from_io_error(&source), Some(shortage), "{errno}");
+            assert_eq!(ResourceShortage::advice(&source), format!("; {shortage}"));
+            assert_eq!(ResourceShortage::has_blocked_read(&source), errno != Errno::IO);
         }
         let damage =
             [ErrorKind::UnexpectedEof, ErrorKind::InvalidData, ErrorKind::Other, ErrorKind::NotFound];
-        assert!(damage.into_iter().all(|kind| Lack::of(&kind.into()).is_none()));
-        assert_eq!(Lack::of(&Errno::NOENT.into()), None);
+        assert!(damage.into_iter().all(|kind| ResourceShortage::from_io_error(&kind.into()).is_none()));
+        assert_eq!(ResourceShortage::from_io_error(&Errno::NOENT.into()), None);
     }
 }

@@ -17,13 +17,13 @@ use super::layout::segment_number;
 use super::owner::Owner;
 use super::reader::SCAN_WINDOW_BYTES;
 use super::recovery::lock;
-use super::remains::Remains;
+use super::salvage::SalvagedSegment;
 
 /// Number of attempts to create a file in a directory that another program is still deleting.
 const ATTEMPTS: u32 = 3;
 
 /// A callback that writes the content of a new segment file.
-type Fill<'a> = &'a dyn Fn(&dyn DiskFile) -> io::Result<()>;
+type SegmentFiller<'a> = &'a dyn Fn(&dyn DiskFile) -> io::Result<()>;
 
 /// Fails if `last`, the open file of the last segment, has a name other than its own.
 pub(super) fn check_not_moved(shared: &Shared, last: &dyn DiskFile) -> Result<(), Error> {
@@ -46,7 +46,7 @@ pub(super) fn put_segment(
     held: &mut DiskLock,
     last: &dyn DiskFile,
     (number, bytes): (u64, u64),
-    fill: Fill<'_>,
+    fill: SegmentFiller<'_>,
 ) -> Result<Arc<dyn DiskFile>, Error> {
     let Shared { disk, dir, .. } = shared;
     let temporary = dir.join(RESTORE_NAME);
@@ -120,7 +120,7 @@ pub(super) fn read_segments(shared: &Shared, owner: Owner, numbers: &[u64]) -> R
     let mut contents = Contents { last_sequence: 0, is_readable: true };
     for number in numbers {
         let path = segment_path(&shared.dir, *number);
-        let remains = match Remains::open(shared.disk.as_ref(), &path, (owner, *number), None) {
+        let remains = match SalvagedSegment::open(shared.disk.as_ref(), &path, (owner, *number), None) {
             Err(error) if error.is_damage() => {
                 contents.is_readable = false;
                 continue;

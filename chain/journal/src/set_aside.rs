@@ -5,14 +5,14 @@
 
 use std::path::{Path, PathBuf};
 
-use super::catalog::Form;
+use super::catalog::StorageFormat;
 use super::disk::Disk;
 use super::error::Error;
 use super::format::segment_path;
 use super::layout::segment_number;
 use super::recovery::lock;
-use super::remains::{Pace, Remains};
 use super::repair::Repairer;
+use super::salvage::{SalvagedSegment, Throttle};
 use super::writer::Journal;
 
 impl Journal {
@@ -32,7 +32,7 @@ impl Journal {
                 generation += 1;
             }
             let path = segment_path(dir, number);
-            disk.rename(&path, &dir.join(aside_name(number, generation)))
+            disk.rename(&path, &dir.join(set_aside_name(number, generation)))
                 .map_err(Error::io("rename", &path))?;
             disk.sync_dir(dir).map_err(Error::io("sync", dir))?;
         }
@@ -40,7 +40,7 @@ impl Journal {
     }
 }
 
-fn aside_name(number: u64, generation: u64) -> String {
+fn set_aside_name(number: u64, generation: u64) -> String {
     format!("{number:010}.{generation}.aside")
 }
 
@@ -49,13 +49,18 @@ impl Repairer {
     ///
     /// # Errors
     /// Returns [`Error::Io`].
-    pub fn aside_segments(&self) -> Result<Vec<AsideSegment>, Error> {
+    pub fn set_aside_segments(&self) -> Result<Vec<SetAsideSegment>, Error> {
         let shared = &self.reader.shared;
         let mut names = shared.disk.list(&shared.dir).map_err(Error::io("list", &shared.dir))?;
         names.sort_unstable();
         let segment = |name: &String| {
             let number = name.strip_suffix(".aside")?.split_once('.')?.0.parse().ok()?;
-            Some(AsideSegment { repairer: self.clone(), path: shared.dir.join(name), number, reading: None })
+            Some(SetAsideSegment {
+                repairer: self.clone(),
+                path: shared.dir.join(name),
+                number,
+                reading: None,
+            })
         };
         Ok(names.iter().filter_map(segment).collect())
     }
@@ -63,25 +68,26 @@ impl Repairer {
 
 /// The file of a segment that was set aside.
 #[derive(Debug)]
-pub struct AsideSegment {
+pub struct SetAsideSegment {
     repairer: Repairer,
     path: PathBuf,
     number: u64,
     /// The open file, which keeps its decompressed frames from one read to the next.
-    reading: Option<Remains>,
+    reading: Option<SalvagedSegment>,
 }
 
-impl AsideSegment {
+impl SetAsideSegment {
     fn disk(&self) -> &dyn Disk {
         self.repairer.reader.shared.disk.as_ref()
     }
 
-    fn open(&self) -> Result<Remains, Error> {
-        let open =
-            |identity| Remains::open(self.disk(), &self.path, (self.repairer.owner, self.number), identity);
+    fn open(&self) -> Result<SalvagedSegment, Error> {
+        let open = |identity| {
+            SalvagedSegment::open(self.disk(), &self.path, (self.repairer.owner, self.number), identity)
+        };
         // The file's own identity comes first, because the journal gets a new one if all its segments are set aside.
         let own = open(None)?;
-        if own.segment.form != Form::Broken || own.has_record() {
+        if own.segment.form != StorageFormat::Broken || own.has_record() {
             return Ok(own);
         }
         open(Some(self.repairer.identity))
@@ -91,7 +97,7 @@ impl AsideSegment {
     ///
     /// # Errors
     /// Returns [`Error::Foreign`] or [`Error::Io`], which has the kind `Interrupted` if `pace` cancels.
-    pub fn walk(&self, visit: &mut dyn FnMut(u64, u8, &[u8]), pace: Pace<'_>) -> Result<(), Error> {
+    pub fn walk(&self, visit: &mut dyn FnMut(u64, u8, &[u8]), pace: Throttle<'_>) -> Result<(), Error> {
         let walked = self.open()?.walk(&mut |offset, record, payload| {
             visit(offset, record.kind, payload);
             pace()

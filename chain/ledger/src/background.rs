@@ -16,7 +16,7 @@ pub(crate) enum Urgency {
 
 /// Returns how long to sleep after working for `worked`. Work takes half a core if it is behind or the ledger is idle, and
 /// otherwise a sixteenth.
-pub(crate) fn rest(worked: Duration, urgency: Urgency, is_idle: bool) -> Duration {
+pub(crate) fn sleep_time(worked: Duration, urgency: Urgency, is_idle: bool) -> Duration {
     worked * if is_idle || urgency == Urgency::Behind { 1 } else { 15 }
 }
 
@@ -33,7 +33,10 @@ mod tests {
     fn work_yields_only_while_it_is_on_time_and_blocks_are_committed() {
         let rests = [(Urgency::OnTime, false), (Urgency::OnTime, true), (Urgency::Behind, false)];
         let worked = Duration::from_millis(2);
-        assert_eq!(rests.map(|(urgency, is_idle)| rest(worked, urgency, is_idle).as_millis()), [30, 2, 2]);
+        assert_eq!(
+            rests.map(|(urgency, is_idle)| sleep_time(worked, urgency, is_idle).as_millis()),
+            [30, 2, 2]
+        );
     }
 
     #[test]

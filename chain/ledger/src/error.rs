@@ -1,7 +1,7 @@
 //! The errors of the ledger and its state store, and whether the node can continue after each.
 
 use crate::options::IndexLevel;
-use quorate_journal::{self as journal, Lack};
+use quorate_journal::{self as journal, ResourceShortage};
 use quorate_types::ids::{BlockHash, ChainId, Height, ResultHash};
 use quorate_types::state::StateError;
 use std::path::{Path, PathBuf};
@@ -92,7 +92,7 @@ pub enum LedgerError {
     #[error("opening the ledger was interrupted. It continues at the next start")]
     Interrupted,
     /// A file other than the journal and the state store could not be read or written.
-    #[error("{path}: {source}{}", Lack::next_step(source))]
+    #[error("{path}: {source}{}", ResourceShortage::advice(source))]
     Io {
         /// The file on which the operation failed.
         path: PathBuf,
@@ -160,9 +160,11 @@ impl LedgerError {
 
     /// Returns the resource shortage, such as a full disk, that caused this error, if there is one.
     #[must_use]
-    pub fn lack(&self) -> Option<Lack> {
+    pub fn resource_shortage(&self) -> Option<ResourceShortage> {
         match self {
-            Self::Io { source, .. } | Self::Journal(journal::Error::Io { source, .. }) => Lack::of(source),
+            Self::Io { source, .. } | Self::Journal(journal::Error::Io { source, .. }) => {
+                ResourceShortage::from_io_error(source)
+            }
             _ => None,
         }
     }
@@ -278,7 +280,7 @@ mod tests {
     fn what_the_machine_lacks_is_no_damage_of_the_store() {
         let source = std::io::Error::from(std::io::ErrorKind::StorageFull);
         let error = LedgerError::Io { path: "/data".into(), source };
-        assert_eq!((error.lack(), error.is_of_store()), (Some(Lack::Space), false));
-        assert!(error.to_string().ends_with(&Lack::Space.to_string()), "{error}");
+        assert_eq!((error.resource_shortage(), error.is_of_store()), (Some(ResourceShortage::Space), false));
+        assert!(error.to_string().ends_with(&ResourceShortage::Space.to_string()), "{error}");
     }
 }

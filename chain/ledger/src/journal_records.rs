@@ -215,17 +215,17 @@ fn encode_within(value: &CommitRef<'_>, bytes_max: u64) -> Option<Vec<u8>> {
     let bytes_max = usize::try_from(bytes_max).unwrap_or(usize::MAX);
     // This fits the entries and receipts of transfers, and saves copying the buffer as it grows.
     let expected = 1024 + 160 * (value.changes.len() + value.receipts.len());
-    let mut within = Within { bytes: Vec::with_capacity(expected.min(bytes_max)), bytes_max };
+    let mut within = BoundedBuffer { bytes: Vec::with_capacity(expected.min(bytes_max)), bytes_max };
     value.serialize(&mut within).is_ok().then_some(within.bytes)
 }
 
 /// A write buffer that fails instead of growing beyond `bytes_max`.
-struct Within {
+struct BoundedBuffer {
     bytes: Vec<u8>,
     bytes_max: usize,
 }
 
-impl Write for Within {
+impl Write for BoundedBuffer {
     fn write(&mut self, more: &[u8]) -> IoResult<usize> {
         if more.len() > self.bytes_max - self.bytes.len() {
             return Err(ErrorKind::WriteZero.into());
@@ -349,8 +349,8 @@ mod tests {
     use quorate_types::state::StateValue;
 
     fn changes(numbers: std::ops::Range<u8>) -> Changes {
-        let seated = |number| (StateKey::Seated(PublicKey([number; 32])), Some(StateValue::Seated(Epoch(4))));
-        numbers.map(seated).collect()
+        let in_set = |number| (StateKey::Seated(PublicKey([number; 32])), Some(StateValue::Seated(Epoch(4))));
+        numbers.map(in_set).collect()
     }
 
     fn commit() -> CommitRecord {

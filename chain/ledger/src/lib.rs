@@ -28,8 +28,8 @@
 //! | `journal_records.rs` | the record types of the journal |
 //! | `state_and_index_updates.rs` | the state and index entries that a commit writes into the store |
 //! | `tip.rs` | [`Tip`], the last committed block |
-//! | `tail.rs` | commits that are not in the store yet |
-//! | `snapshot/` | [`Shelf`]: verifiable state snapshots |
+//! | `unwritten_commits.rs` | commits that are not in the store yet |
+//! | `snapshot/` | [`SnapshotCatalog`]: verifiable state snapshots |
 //! | `replay.rs` | updates or rebuilds the store from the journal |
 //! | `fetched_blocks/` | adds blocks below the first one to the journal, when the ledger is opened |
 //! | | |
@@ -40,7 +40,7 @@
 //! | `reader/` | [`Reader`] and [`StateAt`], for any thread |
 //! | `writer/` | [`Ledger`], the single writer, which executes and commits blocks |
 //! | | |
-//! | `snapshots_and_pruning/` | [`Upkeep`]: creates state snapshots and prunes blocks |
+//! | `snapshots_and_pruning/` | [`Maintenance`]: creates state snapshots and prunes blocks |
 //! | `journal_repair/` | [`JournalRepair`]: repairs the journal with blocks from peers. [`Backfill`] fetches earlier ones |
 //! | `state_sync/` | downloads a state snapshot from peers |
 //! | `fixture.rs` | commits blocks without consensus, for tests and benchmarks |
@@ -75,12 +75,12 @@ pub mod sorted_runs;
 mod state_and_index_updates;
 pub mod state_sync;
 mod store;
-mod tail;
 #[cfg(test)]
 mod tests;
 mod thread_limit;
 mod tip;
 pub mod tools;
+mod unwritten_commits;
 mod workers;
 mod write_behind;
 mod writer;
@@ -95,18 +95,23 @@ pub use index_runs::legacy::move_runs_to_table;
 pub use journal_repair::{Backfill, BackfillStep, JournalRepair, UnverifiedBlock};
 pub use options::{IndexLevel, LAG_BYTES_MAX, LAG_HEIGHTS_MAX, LedgerOptions, Probe, RETAIN_STATES_MAX};
 pub use quorate_journal as journal;
-pub use quorate_journal::Lack;
+pub use quorate_journal::ResourceShortage;
 pub use quorate_types::genesis::GenesisState;
 pub use reader::{
     AccountRecord, BlockCache, BlockWithChanges, CommittedBlock, Consumers, HISTORY_PAGE_MAX, MerklePaths,
-    OutcomePart, Reader, Recorded, StateAt, StateProof, StoreUsage, TransactionRecord,
+    OutcomePart, Reader, RecordingReader, StateAt, StateProof, StoreUsage, TransactionRecord,
 };
 pub use scrub::ScrubStatus;
 pub use shared::{JournalDamage, LedgerMemory, VersionReader};
-pub use snapshot::{BaseId, BaseStatus, MISSING_BLOCKS_PREFIX, Pace, Shelf, Task, Work};
-pub use snapshots_and_pruning::{CONSUMER_LAG_BLOCKS_MAX, CONSUMER_LAG_BYTES_MAX, Upkeep, UpkeepOptions};
+pub use snapshot::{
+    MISSING_BLOCKS_PREFIX, SnapshotCatalog, SnapshotId, SnapshotStatus, Task, TaskProgress, Throttle,
+};
+pub use snapshots_and_pruning::{
+    CONSUMER_LAG_BLOCKS_MAX, CONSUMER_LAG_BYTES_MAX, Maintenance, MaintenanceOptions,
+};
 pub use store::{
-    Applied, Index, Manifest, MemoryStore, Run, RunDirectory, SledStore, Store, StoreBug, Table, TreeFile,
+    Index, Manifest, MemoryStore, Run, RunDirectory, SledStore, Store, StoreBug, StoreCheckpoint, Table,
+    TreeFile,
 };
 pub use thread_limit::check_threads;
 pub use tip::Tip;

@@ -78,7 +78,7 @@ impl Held {
 
     /// Asserts that the thread holds no other lock while it waits, because the thread that it waits for may
     /// need that lock.
-    fn check_alone(&self) {
+    fn assert_no_lock_held(&self) {
         if cfg!(debug_assertions) {
             HELD.with_borrow(|held| {
                 assert!(
@@ -126,7 +126,7 @@ impl<T> Guard<MutexGuard<'_, T>> {
     /// Also returns whether the timeout expired.
     pub(super) fn wait_timeout(self, condition: &Condvar, timeout: Duration) -> (Self, bool) {
         let Self { guard, held } = self;
-        held.check_alone();
+        held.assert_no_lock_held();
         let (guard, waited) = condition.wait_timeout(guard, timeout).unwrap_or_else(PoisonError::into_inner);
         (Self { guard, held }, waited.timed_out())
     }

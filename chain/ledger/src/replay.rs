@@ -1,22 +1,22 @@
 //! Replays the journal into the state store up to the last commit, and restores the Merkle tree of the state.
 
-mod begin;
+mod initial_state;
 
 use crate::error::{LedgerError, StoreError};
 use crate::index_runs::Writer;
 use crate::journal_records::{self, LongCommit, read_body_of, read_commit_of};
 use crate::options::IndexLevel;
-use crate::snapshot::Shelf;
+use crate::snapshot::SnapshotCatalog;
 use crate::state_and_index_updates::{BlockPlace, Commit, EpochStart, decoded, pair};
-use crate::store::{Applied, Entries, Store, Table, TreeFile};
-use crate::tail::{Batch, Cursor, Slice};
+use crate::store::{Entries, Store, StoreCheckpoint, Table, TreeFile};
 use crate::tip::Tip;
+use crate::unwritten_commits::{Batch, Cursor, Slice};
 use quorate_journal::{Journal, Position};
 use quorate_types::block::Block;
 use quorate_types::codec::decode;
 use quorate_types::genesis::GenesisState;
 use quorate_types::ids::{BlockHash, Height};
-use quorate_types::mistakes::Mistake;
+use quorate_types::injected_bugs::InjectedBug;
 use quorate_types::state::tree::{self, KeyHash, LEAF_KEYS_MAX, LeafSource, Pair, Prefix, RangeSource, Tree};
 use quorate_types::state::{Changes, StateError, StateKey};
 use std::collections::{BTreeMap, BTreeSet};
@@ -50,20 +50,20 @@ const READ_FIRST: [StateKey; 2] = [StateKey::Parameters, StateKey::Rules];
 
 /// A callback that receives the height of each replayed commit. It may cancel the opening, and the next
 /// opening then continues the replay.
-pub(super) type Watch<'a> = &'a mut dyn FnMut(Height) -> ControlFlow<()>;
+pub(super) type ReplayCallback<'a> = &'a mut dyn FnMut(Height) -> ControlFlow<()>;
 
 /// The sources from which a state store is derived: genesis, the state snapshots and the journal.
 #[derive(Clone, Copy)]
 pub(super) struct Sources<'a> {
     pub(super) genesis: &'a GenesisState,
-    pub(super) shelf: &'a Shelf,
+    pub(super) catalog: &'a SnapshotCatalog,
     pub(super) journal: &'a Journal,
 }
 
 struct Replay<'a> {
     journal: &'a Journal,
     store: &'a dyn Store,
-    watch: Watch<'a>,
+    watch: ReplayCallback<'a>,
     level: IndexLevel,
     tip: Tip,
     bodies: BTreeMap<BlockHash, (Height, Position)>,
@@ -83,21 +83,21 @@ pub(super) fn catch_up(
     sources: Sources<'_>,
     store: &dyn Store,
     level: IndexLevel,
-    watch: Watch<'_>,
+    watch: ReplayCallback<'_>,
 ) -> Result<Replayed, LedgerError> {
     let journal = sources.journal;
     let applied = match store.applied() {
         Some(applied) => applied,
-        None => begin::begin(sources, store, level, watch)?,
+        None => initial_state::begin(sources, store, level, watch)?,
     };
-    if sources.shelf.is_pruned() && applied.scan_from < journal.first() {
+    if sources.catalog.is_pruned() && applied.scan_from < journal.first() {
         return Err(damaged(applied.height, "the state store needs blocks that have been pruned"));
     }
     let kept = store.saved_tree().filter(|kept| kept.applied.scan_from >= journal.first());
     let manifest = store.manifest();
     manifest.check(applied.index, applied.height)?;
     let level = level.min(applied.index);
-    let applied = Applied { index: level, ..applied };
+    let applied = StoreCheckpoint { index: level, ..applied };
     let mut replay = Replay {
         journal,
         store,
@@ -219,7 +219,7 @@ impl Replay<'_> {
     fn tree(&mut self, kept: Option<TreeFile>) -> Result<(Tree, bool), LedgerError> {
         let certified = self.tip.result.state_root.0;
         if let (Some(kept), Some(touched)) = (kept, self.touched.take()) {
-            match kept.tree.refreshed(&Stored(self.store), touched) {
+            match kept.tree.refreshed(&StoredLeaves(self.store), touched) {
                 Ok(tree) if tree.root() == certified => return Ok((tree, true)),
                 Ok(_) => {
                     tracing::warn!(
@@ -236,7 +236,7 @@ impl Replay<'_> {
             }
         }
         let tree = Tree::try_build(pairs_below(self.store, &Prefix::ROOT)).map_err(StateError::from)?;
-        if tree.root() == certified || Mistake::VoteBeforeRootFits.is_made() {
+        if tree.root() == certified || InjectedBug::VoteBeforeRootFits.is_injected() {
             Ok((tree, false))
         } else {
             Err(damaged(self.tip.height, "the stored state does not match the certified state root"))
@@ -246,13 +246,13 @@ impl Replay<'_> {
 
 /// Reconstructs the tip at a height whose changes are already in the store.
 fn tip_at(
-    Sources { genesis, shelf, journal }: Sources<'_>,
+    Sources { genesis, catalog, journal }: Sources<'_>,
     store: &dyn Store,
     height: Height,
 ) -> Result<Tip, LedgerError> {
-    if shelf.is_pruned() && height < shelf.first() {
+    if catalog.is_pruned() && height < catalog.first() {
         let behind = || damaged(height, "the state store needs blocks that have been pruned");
-        return shelf.tip(&*shelf.at(height).ok_or_else(behind)?);
+        return catalog.tip(&*catalog.at(height).ok_or_else(behind)?);
     }
     let start = Tip::genesis(genesis)?;
     if height == Height::ZERO {
@@ -302,7 +302,7 @@ fn write(store: &dyn Store, runs: &mut Writer, batch: &Batch) -> Result<(), Ledg
 /// Builds, from the journal's commits, the indexes that `level` keeps and the previous level `indexed` did
 /// not.
 pub(super) fn reindex(
-    Sources { shelf, journal, .. }: Sources<'_>,
+    Sources { catalog, journal, .. }: Sources<'_>,
     store: &dyn Store,
     runs: &mut Writer,
     tip: Height,
@@ -310,12 +310,12 @@ pub(super) fn reindex(
 ) -> Result<(), LedgerError> {
     tracing::info!(%level, heights = tip.0, "building the indexes from the journal");
     let batch = |height| {
-        let applied = Applied { height: Height(height), scan_from: journal.first(), index: level };
+        let applied = StoreCheckpoint { height: Height(height), scan_from: journal.first(), index: level };
         Batch::new(applied, Tree::EMPTY, 0)
     };
     let mut next = batch(0);
-    runs.begin_at(shelf.first(), level);
-    for height in shelf.first().0..=tip.0 {
+    runs.begin_at(catalog.first(), level);
+    for height in catalog.first().0..=tip.0 {
         let place: Option<BlockPlace> = stored(store, Table::Blocks, height)?;
         let place = place.ok_or_else(|| damaged(Height(height), "the block is missing from the ledger"))?;
         let record = read_commit_of(&journal.reader(), place.hash, place.commit)?.commit;
@@ -335,16 +335,16 @@ pub(super) fn reindex(
 }
 
 /// A source of Merkle tree leaves that reads the store directly. It is valid only while nothing else writes.
-pub(super) struct Stored<'a>(pub(super) &'a dyn Store);
+pub(super) struct StoredLeaves<'a>(pub(super) &'a dyn Store);
 
-impl LeafSource for Stored<'_> {
+impl LeafSource for StoredLeaves<'_> {
     fn leaf(&self, prefix: &Prefix) -> Result<Vec<Pair>, tree::Error> {
         // Reading one pair more than a leaf can hold reveals a store that does not match the tree.
         pairs_below(self.0, prefix).take(LEAF_KEYS_MAX + 1).collect()
     }
 }
 
-impl RangeSource for Stored<'_> {
+impl RangeSource for StoredLeaves<'_> {
     fn pairs_below(&self, prefix: &Prefix) -> Result<Vec<Pair>, tree::Error> {
         pairs_below(self.0, prefix).collect()
     }

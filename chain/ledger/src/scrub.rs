@@ -19,7 +19,7 @@ use crate::shared::leaves::Leaves;
 use crate::state_and_index_updates::BlockPlace;
 use crate::store::SCRUB_POSITION;
 use position::{Place, Position};
-use quorate_journal::{self as journal, Lack};
+use quorate_journal::{self as journal, ResourceShortage};
 use quorate_types::block::{Block, transactions_root};
 use quorate_types::ids::Height;
 use quorate_types::receipt::receipts_root;
@@ -37,11 +37,11 @@ const PAUSE_FACTOR: u32 = 20;
 const PAUSE_MIN: Duration = Duration::from_millis(1);
 /// The time for which the scrub (the background check of stored data) pauses after a resource shortage, such
 /// as reaching the limit on open files.
-const LACKING_PAUSE: Duration = Duration::from_secs(60);
+const SHORTAGE_PAUSE: Duration = Duration::from_secs(60);
 /// Time between two writes of the scrub's position.
 const SAVE_EVERY: Duration = Duration::from_secs(10);
 /// Time between two lines of progress in the log.
-const TELL_EVERY: Duration = Duration::from_secs(600);
+const LOG_INTERVAL: Duration = Duration::from_secs(600);
 
 /// The progress of the scrub, the background check of stored data.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -69,9 +69,9 @@ pub(super) struct Scrub {
 
 /// A source of Merkle tree leaves that bypasses the leaf cache, so that it reads what the store and the
 /// unwritten commits really hold.
-struct Bare<'a>(Leaves<'a>);
+struct UncachedLeaves<'a>(Leaves<'a>);
 
-impl LeafSource for Bare<'_> {
+impl LeafSource for UncachedLeaves<'_> {
     fn leaf(&self, prefix: &Prefix) -> Result<Vec<Pair>, tree::Error> {
         self.0.leaf(prefix)
     }
@@ -100,8 +100,8 @@ impl Scrub {
         match &checked {
             // The lookup has marked a damaged index file, which is rebuilt alone.
             Err(error) if error.is_index_rebuilding() => {}
-            Err(error) if is_passing(error) => *position = before,
-            Err(error) => self.fail_by(error),
+            Err(error) if is_temporary(error) => *position = before,
+            Err(error) => self.handle_error(error),
             Ok(()) => {}
         }
         self.show(position.place);
@@ -113,7 +113,7 @@ impl Scrub {
 
     /// Moves the position past the next check, and makes that check.
     fn advance(&self, position: &mut Position) -> Result<(), LedgerError> {
-        let Shared { shelf, journal, .. } = &*self.shared;
+        let Shared { catalog, journal, .. } = &*self.shared;
         match position.place {
             Place::Start => {
                 *position = Position { place: Place::Leaf([0; 32]), segment: 0 };
@@ -122,11 +122,11 @@ impl Scrub {
             }
             Place::Leaf(from) => {
                 let next = self.check_leaf(&KeyHash(from))?;
-                position.place = next.map_or(Place::Block(shelf.first()), |next| Place::Leaf(next.0));
+                position.place = next.map_or(Place::Block(catalog.first()), |next| Place::Leaf(next.0));
                 indexes::check_holdings(&self.shared, KeyHash(from), next)
             }
             Place::Block(height) => {
-                let height = height.max(shelf.first());
+                let height = height.max(catalog.first());
                 let is_committed = height <= self.shared.tip().height;
                 let place = if is_committed { self.shared.block_place(height)? } else { None };
                 let segment = position.segment.max(journal.first().segment);
@@ -175,14 +175,14 @@ impl Scrub {
             (past.tip.height, past.tree.clone())
         };
         let Some(prefix) = tree.leaf_from(from) else { return Ok(None) };
-        let bare = Bare(Leaves { shared: &self.shared, height: Some(height) });
+        let bare = UncachedLeaves(Leaves { shared: &self.shared, height: Some(height) });
         if let Err(error) = tree.leaf(&bare, &prefix) {
             if self.shared.inner().history.at(height).is_err() {
                 // The height is no longer retained, so check the same leaf again at a later one.
                 return Ok(Some(*from));
             }
             let error = LedgerError::State(StateError::from(error));
-            self.fail_by(&error);
+            self.handle_error(&error);
             return Err(error);
         }
         Ok(prefix.range().1.successor())
@@ -216,9 +216,9 @@ impl Scrub {
 
     /// Reacts to an error. A resource shortage passes, and damage in the journal is repaired while the ledger runs.
     /// Any other error stops the ledger, and damage to the store also marks it for a rebuild.
-    fn fail_by(&self, error: &LedgerError) {
+    fn handle_error(&self, error: &LedgerError) {
         match error {
-            _ if is_passing(error) => {}
+            _ if is_temporary(error) => {}
             // Commits have overtaken a read of the state.
             LedgerError::Pruned { .. } => {}
             LedgerError::Journal(error) if error.is_damage() => {}
@@ -235,20 +235,20 @@ impl Scrub {
     fn round(&self, closes: &Receiver<()>) -> bool {
         tracing::info!("starting the background check of stored data (scrub)");
         let mut saved_at = Instant::now();
-        let mut told_at = Instant::now();
+        let mut logged_at = Instant::now();
         let mut damaged = 0;
         loop {
             let began = Instant::now();
             let rest = match self.step() {
                 Ok(false) => break,
                 Err(_) if self.shared.failure().is_some() => return false,
-                Err(error) if is_passing(&error) => {
+                Err(error) if is_temporary(&error) => {
                     tracing::warn!(
                         %error,
                         "the background check of stored data (scrub) is paused for a minute, because a \
                          system resource is exhausted"
                     );
-                    LACKING_PAUSE
+                    SHORTAGE_PAUSE
                 }
                 checked => {
                     let known = std::mem::replace(&mut damaged, self.shared.journal.damaged_segments().len());
@@ -262,8 +262,8 @@ impl Scrub {
                 saved_at = Instant::now();
                 self.save();
             }
-            if told_at.elapsed() >= TELL_EVERY {
-                told_at = Instant::now();
+            if logged_at.elapsed() >= LOG_INTERVAL {
+                logged_at = Instant::now();
                 let ScrubStatus { state_percent, height, .. } = self.status();
                 let height = height.0;
                 let of = self.shared.tip().height.0;
@@ -305,8 +305,8 @@ pub(super) fn pause(closes: &Receiver<()>, pause: Duration) -> bool {
 }
 
 /// Returns whether the error is a temporary resource shortage, so that the same read may succeed later.
-fn is_passing(error: &LedgerError) -> bool {
-    error.lack().is_some_and(Lack::passes)
+fn is_temporary(error: &LedgerError) -> bool {
+    error.resource_shortage().is_some_and(ResourceShortage::is_temporary)
 }
 
 /// Returns whether a stored header, transactions, receipts, result and certificate all belong to the same

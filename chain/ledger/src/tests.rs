@@ -191,8 +191,8 @@ fn memory(disk: &MemDisk, store: &MemoryStore) -> Result<Opened, LedgerError> {
 }
 
 /// Returns an empty snapshot catalog.
-pub(crate) fn shelf() -> Shelf {
-    Shelf::open_with(Arc::new(MemDisk::new(1)), Path::new("/journal"), &genesis()).unwrap()
+pub(crate) fn snapshot_catalog() -> SnapshotCatalog {
+    SnapshotCatalog::open_with(Arc::new(MemDisk::new(1)), Path::new("/journal"), &genesis()).unwrap()
 }
 
 /// Returns ledger options without background threads.

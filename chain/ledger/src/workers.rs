@@ -24,15 +24,16 @@ impl Workers {
         if count < 2 {
             return Ok(Self::default());
         }
-        let pool = ThreadPoolBuilder::new().num_threads(count).thread_name(|index| format!("block-{index}"));
+        let mempool =
+            ThreadPoolBuilder::new().num_threads(count).thread_name(|index| format!("block-{index}"));
         let failed = |error| LedgerError::Failed(format!("cannot start a worker thread: {error}"));
-        Ok(Self(Some(Arc::new(pool.build().map_err(failed)?))))
+        Ok(Self(Some(Arc::new(mempool.build().map_err(failed)?))))
     }
 
     /// Returns the number of jobs that can run at the same time.
     #[must_use]
     pub fn count(&self) -> usize {
-        self.0.as_ref().map_or(1, |pool| pool.current_num_threads())
+        self.0.as_ref().map_or(1, |mempool| mempool.current_num_threads())
     }
 
     /// Returns these workers for a job with many items, and no threads for a job with few.
@@ -41,14 +42,14 @@ impl Workers {
     }
 
     /// Runs `job` on a worker while the calling thread runs `own`, and returns both results.
-    pub(crate) fn beside<A: Default + Send, B>(
+    pub(crate) fn join<A: Default + Send, B>(
         &self,
         job: impl FnOnce() -> A + Send,
         own: impl FnOnce() -> B,
     ) -> (A, B) {
-        let Some(pool) = &self.0 else { return (job(), own()) };
+        let Some(mempool) = &self.0 else { return (job(), own()) };
         let mut result = A::default();
-        let own = pool.in_place_scope(|scope| {
+        let own = mempool.in_place_scope(|scope| {
             scope.spawn(|_| result = job());
             own()
         });
@@ -59,7 +60,7 @@ impl Workers {
 impl Parallel for Workers {
     fn map<T: Sync, R: Send>(&self, items: &[T], job: impl Fn(&T) -> R + Sync + Send) -> Vec<R> {
         match &self.0 {
-            Some(pool) if items.len() > 1 => pool.install(|| items.par_iter().map(job).collect()),
+            Some(mempool) if items.len() > 1 => mempool.install(|| items.par_iter().map(job).collect()),
             _ => items.iter().map(job).collect(),
         }
     }

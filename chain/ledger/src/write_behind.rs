@@ -3,13 +3,13 @@
 
 mod index_repair;
 
-use crate::background::{Urgency, rest};
+use crate::background::{Urgency, sleep_time};
 use crate::error::{LedgerError, StoreError};
 use crate::index_runs::Writer;
 use crate::locks::{Mutex, Rank};
 use crate::shared::Shared;
 use crate::store::{Table, TreeFile, guarded};
-use crate::tail::{Batch, Cursor, Slice};
+use crate::unwritten_commits::{Batch, Cursor, Slice};
 use index_repair::IndexRepair;
 use quorate_types::Height;
 use std::sync::Arc;
@@ -293,7 +293,7 @@ impl WriteBehind {
             // Each write advances the merges faster than it adds to them, so a further step is never urgent.
             let is_optional = matches!(work, Work::Merge) && !is_repairing;
             let rest = is_optional
-                .then(|| rest(step_began.elapsed().min(PAUSE), Urgency::OnTime, self.shared.is_idle()));
+                .then(|| sleep_time(step_began.elapsed().min(PAUSE), Urgency::OnTime, self.shared.is_idle()));
             if !self.shared.inner().is_full(&self.shared.options) {
                 std::thread::sleep(rest.unwrap_or_default().max(PAUSE));
             }

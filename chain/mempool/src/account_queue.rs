@@ -3,7 +3,7 @@
 use super::claim::Claim;
 use super::eviction_order::{Amount, Share};
 use super::fair_order::{FairOrder, Position};
-use super::round_robin::{Place, Turns};
+use super::round_robin::{Place, RoundRobin};
 use quorate_types::ids::{AccountId, Nonce};
 use quorate_types::transaction::Transaction;
 use std::collections::BTreeMap;
@@ -54,24 +54,24 @@ impl Queue {
         self.waiting.get(&nonce)?.claim.as_deref()
     }
 
-    /// Moves the account to the back of the round robin, or of the deferred accounts if `aside` is set. It
+    /// Moves the account to the back of the round robin, or of the deferred accounts if `deferred` is set. It
     /// leaves both if no transaction has its next nonce.
-    pub(super) fn line_up(
+    pub(super) fn requeue(
         &mut self,
         account: AccountId,
-        aside: bool,
-        turns: &mut Turns,
+        deferred: bool,
+        round_robin: &mut RoundRobin,
         fair: &mut FairOrder,
     ) {
         if let Some(place) = self.place {
-            turns.leave(place);
+            round_robin.leave(place);
         }
         if let Some((position, claim)) = self.position.take() {
             fair.leave(position, &claim);
         }
-        self.place = self.ready().map(|_| match aside {
-            true => turns.step_aside(account),
-            false => turns.queue_up(account, self.next_bytes()),
+        self.place = self.ready().map(|_| match deferred {
+            true => round_robin.defer(account),
+            false => round_robin.push_back(account, self.next_bytes()),
         });
         if let (Some(Place::Line(place)), Some(&claim)) = (self.place, self.claim(self.next)) {
             self.position = Some((fair.join(account, place, &claim), claim));
@@ -122,11 +122,11 @@ impl Queue {
         let gapped =
             Amount { transactions: self.waiting.len() - ready.transactions, bytes: self.gapped_bytes };
         match self.place {
-            Some(Place::Aside(_)) => Share { aside: ready, gapped, ..Share::default() },
+            Some(Place::Deferred(_)) => Share { deferred: ready, gapped, ..Share::default() },
             Some(Place::Line(_)) => {
                 let next = Amount { transactions: 1, bytes: self.next_bytes() };
                 let group = self.position.and_then(|(_, claim)| claim.group);
-                Share { behind: ready - next, aside: Amount::default(), gapped, next, group }
+                Share { behind: ready - next, deferred: Amount::default(), gapped, next, group }
             }
             None => Share { gapped, ..Share::default() },
         }

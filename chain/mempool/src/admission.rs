@@ -68,7 +68,7 @@ impl From<Refused> for Rejection {
 }
 
 /// The place that the mempool has found for a transaction.
-struct Room {
+struct Placement {
     /// Whether an earlier nonce of the account is missing.
     gapped: bool,
     /// The bytes by which the transaction is longer than the one that it replaces, or else its length.
@@ -123,7 +123,7 @@ impl Mempool {
             let used = self.change(account, |queue| queue.advance(next));
             self.forget(used.unwrap_or_default());
         }
-        let Room { gapped, growth, victims } = self.find_place(&transaction, claim.as_ref(), next)?;
+        let Placement { gapped, growth, victims } = self.find_place(&transaction, claim.as_ref(), next)?;
         let bytes = transaction.bytes().len();
         let mut displaced = Vec::new();
         if let Some(victims) = victims {
@@ -158,11 +158,11 @@ impl Mempool {
         self.arrivals.set_ready(waiting.arrival, nonce < queue.end());
         let Some(replaced) = queue.replace(nonce, waiting) else { return };
         match queue.place.filter(|_| queue.ready() == Some(nonce)) {
-            Some(Place::Line(_)) => queue.line_up(account, false, &mut self.turns, &mut self.fair),
+            Some(Place::Line(_)) => queue.requeue(account, false, &mut self.round_robin, &mut self.fair),
             // The account's transactions must not count as includable before the new one has been checked.
-            Some(place @ Place::Aside(_)) => {
-                self.turns.leave(place);
-                queue.place = Some(self.turns.step_aside_first(account));
+            Some(place @ Place::Deferred(_)) => {
+                self.round_robin.leave(place);
+                queue.place = Some(self.round_robin.defer_first(account));
             }
             None => {}
         }
@@ -186,7 +186,7 @@ impl Mempool {
         transaction: &Transaction,
         claim: Option<&Claim>,
         next: Nonce,
-    ) -> Result<Room, Refused> {
+    ) -> Result<Placement, Refused> {
         let account = transaction.body().account;
         let nonce = transaction.body().nonce;
         let missing = self.missing_nonce(account).unwrap_or(next);
@@ -199,11 +199,11 @@ impl Mempool {
         }
         let growth = bytes.saturating_sub(rival.map_or(0, |rival| rival.bytes().len()));
         if rival.is_some() && self.has_bytes_for(account, growth, gapped) {
-            return Ok(Room { gapped, growth, victims: None });
+            return Ok(Placement { gapped, growth, victims: None });
         }
         // The rival may be among the victims, so there must be room for the whole transaction.
         match self.find_room(account, bytes, gapped, nonce == next, claim) {
-            Some(victims) => Ok(Room { gapped, growth, victims: Some(victims) }),
+            Some(victims) => Ok(Placement { gapped, growth, victims: Some(victims) }),
             None if gapped => Err(Refused::Gapped { missing, found: nonce }),
             None => Err(Refused::Full),
         }

@@ -5,10 +5,10 @@ use super::claim::{Claim, Group};
 
 /// The numbers of a mempool's includable transactions at one moment, by organisation.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Backlog(Vec<Line>);
+pub struct Backlog(Vec<GroupBacklog>);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Line {
+struct GroupBacklog {
     group: Group,
     transactions: usize,
     /// The accounts whose next transaction is cheap, and is paid for by the group.
@@ -28,12 +28,12 @@ impl Backlog {
     #[must_use]
     pub fn ahead_of(&self, claim: &Claim, earlier: usize) -> usize {
         let own = self.0.iter().find(|line| line.group == claim.group);
-        let in_group = |line: &Line| {
+        let in_group = |line: &GroupBacklog| {
             let accounts = line.cheap_accounts + if claim.is_cheap() { 0 } else { line.costly_accounts };
             line.transactions.min(accounts.saturating_mul(earlier.saturating_add(1)))
         };
-        let turns = own.map_or(0, in_group);
-        self.0.iter().map(|line| line.transactions.min(turns)).sum()
+        let round_robin = own.map_or(0, in_group);
+        self.0.iter().map(|line| line.transactions.min(round_robin)).sum()
     }
 }
 
@@ -45,7 +45,7 @@ impl Mempool {
             let order = self.fair.groups.get(group);
             let (cheap_accounts, costly_accounts) =
                 order.map_or((0, 0), |order| (order.cheap.len(), order.costly.len()));
-            Line { group: *group, transactions: held.transactions, cheap_accounts, costly_accounts }
+            GroupBacklog { group: *group, transactions: held.transactions, cheap_accounts, costly_accounts }
         });
         Backlog(lines.collect())
     }

@@ -8,7 +8,7 @@ use quorate_types::ids::{AccountId, Height, Nonce, TimestampMs};
 use quorate_types::transaction::Transaction;
 
 /// Maximum number of accounts that one call checks again after they were deferred because their next
-/// transaction could not be included in a block. It also limits the accounts with `Chance::Excused` that
+/// transaction could not be included in a block. It also limits the accounts with `Eligibility::Excused` that
 /// `upcoming` passes over.
 pub(super) const AGAIN_MAX: usize = 64;
 /// Maximum number of deferred accounts among which one call looks for an overdue transaction.
@@ -21,7 +21,7 @@ pub(super) const OLDEST_FIRST_EVERY: u64 = 16;
 
 /// Whether a pending transaction could be included in the next block.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Chance {
+pub enum Eligibility {
     /// The next block cannot include the transaction.
     None,
     /// The next block could include the transaction, but the primary is not suspected of censorship for
@@ -86,7 +86,7 @@ impl Mempool {
     /// Returns whether a few smaller transactions may be keeping out the longest-waiting one, although its
     /// group has not exceeded its share. Blocks would then stay mostly empty.
     fn is_oldest_crowded_out(&self) -> bool {
-        let oldest = self.turns.line().next().and_then(|account| self.accounts.get(&account));
+        let oldest = self.round_robin.order().next().and_then(|account| self.accounts.get(&account));
         let claim = oldest.and_then(|queue| queue.claim(queue.ready()?));
         self.fair.had_room
             && claim.is_some_and(|claim| claim.cost > BLOCK / 2 && !self.fair.usage.is_ahead(claim.group))
@@ -97,7 +97,7 @@ impl Mempool {
     fn select_in_turn(&self, batch: &mut Batch<'_>, count: usize) -> Vec<(AccountId, &Queue)> {
         let mut served = Vec::new();
         let passed_before = batch.passed;
-        for account in self.turns.line().chain(self.turns.aside().take(AGAIN_MAX)) {
+        for account in self.round_robin.order().chain(self.round_robin.deferred().take(AGAIN_MAX)) {
             if served.len() == count || batch.is_full() || batch.passed - passed_before >= PASSED_MAX {
                 break;
             }
@@ -119,7 +119,7 @@ impl Mempool {
         mut next_nonce: impl FnMut(AccountId) -> Option<Nonce>,
         mut admitted: impl FnMut(&Transaction) -> bool,
     ) -> impl Iterator<Item = &Transaction> {
-        self.turns.line().chain(self.turns.aside()).filter_map(move |account| {
+        self.round_robin.order().chain(self.round_robin.deferred()).filter_map(move |account| {
             let transaction = self.accounts.get(&account)?.get(next_nonce(account)?)?;
             (is_valid_at(transaction, height) && admitted(transaction)).then_some(transaction)
         })
@@ -134,7 +134,7 @@ impl Mempool {
         mut admitted: impl FnMut(&Transaction) -> bool,
     ) -> Option<&Transaction> {
         self.arrivals.first().filter(|(at, _)| *at <= since)?;
-        self.turns.line().chain(self.turns.aside().take(DEFERRED_MAX)).find_map(|account| {
+        self.round_robin.order().chain(self.round_robin.deferred().take(DEFERRED_MAX)).find_map(|account| {
             let next = self.accounts.get(&account)?.next()?;
             let is_old = self.arrivals.time(next.arrival)? <= since;
             let transaction = &next.transaction;
@@ -147,35 +147,36 @@ impl Mempool {
     ///
     /// An account whose next transaction cannot be included is deferred, so that it delays no other. Each
     /// call checks some deferred accounts again, and returns them to the round robin if their transaction has
-    /// become includable. An account for whose transaction `chance` returns `Excused` moves to the back, and
+    /// become includable. An account for whose transaction `eligibility` returns `Excused` moves to the back, and
     /// the search ends after 64 of those. The cost therefore depends on the changes since the last call, and
     /// not on the size of the mempool.
     pub fn upcoming(
         &mut self,
         height: Height,
         mut next_nonce: impl FnMut(AccountId) -> Option<Nonce>,
-        mut chance: impl FnMut(&Transaction) -> Chance,
+        mut eligibility: impl FnMut(&Transaction) -> Eligibility,
     ) -> Upcoming {
-        let mut next = |pool: &Self, account: AccountId| {
-            let transaction = pool.accounts.get(&account)?.get(next_nonce(account)?)?;
-            let chance = if is_valid_at(transaction, height) { chance(transaction) } else { Chance::None };
-            (chance != Chance::None).then(|| (transaction.clone(), chance))
+        let mut next = |mempool: &Self, account: AccountId| {
+            let transaction = mempool.accounts.get(&account)?.get(next_nonce(account)?)?;
+            let eligibility =
+                if is_valid_at(transaction, height) { eligibility(transaction) } else { Eligibility::None };
+            (eligibility != Eligibility::None).then(|| (transaction.clone(), eligibility))
         };
-        let again: Vec<_> = self.turns.aside().take(AGAIN_MAX).collect();
+        let again: Vec<_> = self.round_robin.deferred().take(AGAIN_MAX).collect();
         for account in again {
-            let aside = next(self, account).is_none();
-            self.stand(account, aside);
+            let deferred = next(self, account).is_none();
+            self.move_to_back(account, deferred);
         }
         let mut found = Upcoming::default();
         let mut refused = Vec::new();
         let mut excused = Vec::new();
-        for account in self.turns.line() {
-            let Some((transaction, chance)) = next(self, account) else {
+        for account in self.round_robin.order() {
+            let Some((transaction, eligibility)) = next(self, account) else {
                 refused.push(account);
                 continue;
             };
             found.any = true;
-            if chance == Chance::Excused {
+            if eligibility == Eligibility::Excused {
                 excused.push(account);
                 if excused.len() >= AGAIN_MAX {
                     break;
@@ -186,23 +187,23 @@ impl Mempool {
             }
         }
         self.defer(&refused);
-        excused.into_iter().for_each(|account| self.stand(account, false));
+        excused.into_iter().for_each(|account| self.move_to_back(account, false));
         found
     }
 
     /// Defers these accounts, because their next transactions cannot be included in a block at present.
     pub fn defer(&mut self, accounts: &[AccountId]) {
         for account in accounts {
-            self.stand(*account, true);
+            self.move_to_back(*account, true);
         }
     }
 
     /// Moves an account to the back of the round robin for block selection, or of the deferred accounts
-    /// (whose next transaction cannot be included at present) if `aside` is set.
-    fn stand(&mut self, account: AccountId, aside: bool) {
+    /// (whose next transaction cannot be included at present) if `deferred` is set.
+    fn move_to_back(&mut self, account: AccountId, deferred: bool) {
         let Some(queue) = self.accounts.get_mut(&account) else { return };
         let share = queue.share();
-        queue.line_up(account, aside, &mut self.turns, &mut self.fair);
+        queue.requeue(account, deferred, &mut self.round_robin, &mut self.fair);
         self.shares.change(account, &share, &queue.share());
     }
 }

@@ -35,7 +35,7 @@ impl Mempool {
         let (own, share) = queue.map_or((0, Share::default()), |queue| (queue.bytes(), queue.share()));
         let rank = match queue.and_then(|queue| queue.place).filter(|_| !is_next) {
             _ if gapped => Some(Rank::Gapped),
-            Some(Place::Aside(_)) => Some(Rank::Aside),
+            Some(Place::Deferred(_)) => Some(Rank::Deferred),
             Some(Place::Line(_)) => Some(Rank::Behind),
             None => None,
         };
@@ -97,7 +97,7 @@ impl Mempool {
     /// Returns the account from which the next transaction is evicted.
     fn first_to_go(&self, victims: Victims) -> Option<AccountId> {
         let includable = || self.evictable(victims).next().map(|(account, _)| account);
-        self.shares.furthest().or_else(includable).or_else(|| self.turns.last_long())
+        self.shares.furthest().or_else(includable).or_else(|| self.round_robin.last_long())
     }
 
     /// Returns the accounts that lose includable transactions, in order, with the bytes that each can lose.
@@ -111,7 +111,7 @@ impl Mempool {
     }
 
     fn can_free(&self, victims: Victims, excess: usize) -> bool {
-        let mut freed = self.shares.total().gapped.bytes + self.shares.total().aside.bytes;
+        let mut freed = self.shares.total().gapped.bytes + self.shares.total().deferred.bytes;
         freed >= excess
             || self.evictable(victims).any(|(_, bytes)| {
                 freed += bytes;
@@ -139,7 +139,7 @@ impl Mempool {
     /// next nonce. Only a short one may, and only while long next transactions fill more than three quarters
     /// of the mempool. The newest of those is evicted.
     fn may_displace_long(&self, bytes: usize) -> bool {
-        bytes <= SHORT_BYTES_MAX && self.turns.long_bytes() > self.limits.bytes_max / 4 * 3
+        bytes <= SHORT_BYTES_MAX && self.round_robin.long_bytes() > self.limits.bytes_max / 4 * 3
     }
 
     fn displace_last(&mut self, account: AccountId) -> Option<Transaction> {

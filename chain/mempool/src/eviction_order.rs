@@ -46,7 +46,7 @@ pub(super) enum Rank {
     /// The transaction follows an executable transaction of its account, with no gap in the nonces.
     Behind,
     /// The account is deferred, because its next transaction cannot be included in a block at present.
-    Aside,
+    Deferred,
     /// An earlier nonce of the transaction's account is missing.
     Gapped,
 }
@@ -56,7 +56,7 @@ pub(super) enum Rank {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Share {
     pub(super) behind: Amount,
-    pub(super) aside: Amount,
+    pub(super) deferred: Amount,
     pub(super) gapped: Amount,
     /// The account's next transaction, if it can be included. It has no eviction rank.
     pub(super) next: Amount,
@@ -66,13 +66,13 @@ pub(super) struct Share {
 
 impl Share {
     const fn ranks(&self) -> [(Rank, Amount); 3] {
-        [(Rank::Behind, self.behind), (Rank::Aside, self.aside), (Rank::Gapped, self.gapped)]
+        [(Rank::Behind, self.behind), (Rank::Deferred, self.deferred), (Rank::Gapped, self.gapped)]
     }
 
     pub(super) const fn of(&self, rank: Rank) -> Amount {
         match rank {
             Rank::Behind => self.behind,
-            Rank::Aside => self.aside,
+            Rank::Deferred => self.deferred,
             Rank::Gapped => self.gapped,
         }
     }
@@ -80,7 +80,7 @@ impl Share {
     /// Returns the number and size of an account's evictable transactions, summed over all eviction ranks.
     #[cfg(test)]
     pub(super) fn all(&self) -> Amount {
-        self.behind + self.aside + self.gapped
+        self.behind + self.deferred + self.gapped
     }
 
     /// Returns the group in which the account competes for room in a rank. Transactions that cannot be
@@ -92,7 +92,7 @@ impl Share {
     fn exchange(&self, before: &Self, after: &Self) -> Self {
         Self {
             behind: self.behind + after.behind - before.behind,
-            aside: self.aside + after.aside - before.aside,
+            deferred: self.deferred + after.deferred - before.deferred,
             gapped: self.gapped + after.gapped - before.gapped,
             ..Self::default()
         }

@@ -69,7 +69,7 @@ mod usage;
 
 pub use admission::Refused;
 pub use backlog::Backlog;
-pub use block_selection::{Chance, Upcoming};
+pub use block_selection::{Eligibility, Upcoming};
 pub use claim::Claim;
 pub use limits::Limits;
 
@@ -81,7 +81,7 @@ use fair_order::FairOrder;
 use hashbrown::{HashMap, HashSet};
 use quorate_types::ids::{AccountId, Height, Nonce, TimestampMs, TransactionId};
 use quorate_types::transaction::Transaction;
-use round_robin::Turns;
+use round_robin::RoundRobin;
 use std::collections::{BTreeSet, VecDeque};
 
 /// The pending transactions of a node. A single task owns the mempool.
@@ -92,7 +92,7 @@ pub struct Mempool {
     ids: HashMap<TransactionId, (AccountId, Nonce)>,
     /// The ids of the Ethereum transactions, by their Keccak-256 hashes.
     ethereum_ids: HashMap<quorate_types::Word, TransactionId>,
-    turns: Turns,
+    round_robin: RoundRobin,
     fair: FairOrder,
     shares: Shares,
     arrivals: Arrivals,
@@ -125,7 +125,7 @@ impl Mempool {
             accounts: HashMap::new(),
             ids: HashMap::new(),
             ethereum_ids: HashMap::new(),
-            turns: Turns::default(),
+            round_robin: RoundRobin::default(),
             fair: FairOrder::default(),
             shares: Shares::default(),
             arrivals: Arrivals::default(),
@@ -172,7 +172,7 @@ impl Mempool {
     /// Transactions behind a missing nonce, and those that cannot be included at present, do not count.
     #[must_use]
     pub fn fills(&self, transactions: usize, bytes: usize) -> bool {
-        let kept = self.shares.total().gapped + self.shares.total().aside;
+        let kept = self.shares.total().gapped + self.shares.total().deferred;
         self.len() - kept.transactions >= transactions || self.bytes - kept.bytes >= bytes
     }
 
@@ -222,7 +222,7 @@ impl Mempool {
         let share = queue.share();
         let changed = change(queue);
         if queue.ready() != ready {
-            queue.line_up(account, false, &mut self.turns, &mut self.fair);
+            queue.requeue(account, false, &mut self.round_robin, &mut self.fair);
         }
         self.shares.change(account, &share, &queue.share());
         let is_ready = queue.end() > end;

@@ -11,17 +11,17 @@ pub(super) enum Place {
     /// The account is in the round robin. As far as the mempool knows, its next transaction can be included.
     Line(u64),
     /// The account is deferred, because its next transaction cannot be included in a block at present.
-    Aside(i64),
+    Deferred(i64),
 }
 
 /// The order in which accounts contribute transactions to blocks. A new account, or one that has just
 /// contributed, goes to the back.
 #[derive(Debug, Default)]
-pub(super) struct Turns {
+pub(super) struct RoundRobin {
     line: BTreeMap<u64, AccountId>,
     /// The accounts whose next transaction cannot be included in a block at present, starting with the one
     /// that was checked longest ago. Those whose transaction has been replaced since then have negative keys.
-    aside: BTreeMap<i64, AccountId>,
+    deferred: BTreeMap<i64, AccountId>,
     /// The accounts in the round robin whose next transaction exceeds `SHORT_BYTES_MAX`, with its size in
     /// bytes.
     long: BTreeMap<u64, (AccountId, usize)>,
@@ -29,7 +29,7 @@ pub(super) struct Turns {
     next: u64,
 }
 
-impl Turns {
+impl RoundRobin {
     fn next(&mut self) -> u64 {
         self.next += 1;
         self.next
@@ -37,7 +37,7 @@ impl Turns {
 
     /// Appends an account to the round robin for block selection. `bytes` is the size of its next
     /// transaction.
-    pub(super) fn queue_up(&mut self, account: AccountId, bytes: usize) -> Place {
+    pub(super) fn push_back(&mut self, account: AccountId, bytes: usize) -> Place {
         let place = self.next();
         self.line.insert(place, account);
         if bytes > SHORT_BYTES_MAX {
@@ -47,17 +47,17 @@ impl Turns {
         Place::Line(place)
     }
 
-    pub(super) fn step_aside(&mut self, account: AccountId) -> Place {
+    pub(super) fn defer(&mut self, account: AccountId) -> Place {
         let place = self.next() as i64;
-        self.aside.insert(place, account);
-        Place::Aside(place)
+        self.deferred.insert(place, account);
+        Place::Deferred(place)
     }
 
     /// Defers an account whose next transaction has been replaced. It is checked again before most others.
-    pub(super) fn step_aside_first(&mut self, account: AccountId) -> Place {
+    pub(super) fn defer_first(&mut self, account: AccountId) -> Place {
         let place = i64::MIN + self.next() as i64;
-        self.aside.insert(place, account);
-        Place::Aside(place)
+        self.deferred.insert(place, account);
+        Place::Deferred(place)
     }
 
     pub(super) fn leave(&mut self, place: Place) {
@@ -68,19 +68,19 @@ impl Turns {
                     self.long_bytes -= bytes;
                 }
             }
-            Place::Aside(place) => drop(self.aside.remove(&place)),
+            Place::Deferred(place) => drop(self.deferred.remove(&place)),
         }
     }
 
-    pub(super) fn line(&self) -> impl Iterator<Item = AccountId> {
+    pub(super) fn order(&self) -> impl Iterator<Item = AccountId> {
         self.line.values().copied()
     }
 
     /// Returns the deferred accounts in the order in which they are checked again. Those with an unchecked replacement
     /// alternate with the others, so that neither kind can keep the other waiting.
-    pub(super) fn aside(&self) -> impl Iterator<Item = AccountId> {
-        let mut due = self.aside.range(..0);
-        let mut other = self.aside.range(0..);
+    pub(super) fn deferred(&self) -> impl Iterator<Item = AccountId> {
+        let mut due = self.deferred.range(..0);
+        let mut other = self.deferred.range(0..);
         std::iter::from_fn(move || {
             let (_, account) = due.next().or_else(|| other.next())?;
             std::mem::swap(&mut due, &mut other);
@@ -106,11 +106,11 @@ mod tests {
 
     #[test]
     fn replacements_take_only_every_second_check_of_a_deferred_account() {
-        let mut turns = Turns::default();
+        let mut round_robin = RoundRobin::default();
         for byte in 0..5 {
-            let step = if byte < 2 { Turns::step_aside } else { Turns::step_aside_first };
-            step(&mut turns, AccountId([byte; 32]));
+            let step = if byte < 2 { RoundRobin::defer } else { RoundRobin::defer_first };
+            step(&mut round_robin, AccountId([byte; 32]));
         }
-        assert_eq!(turns.aside().map(|account| account.0[0]).collect::<Vec<_>>(), [2, 0, 3, 1, 4]);
+        assert_eq!(round_robin.deferred().map(|account| account.0[0]).collect::<Vec<_>>(), [2, 0, 3, 1, 4]);
     }
 }

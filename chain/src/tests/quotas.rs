@@ -7,7 +7,7 @@ use ExecutionError as E;
 const TRANSFER: u64 = 25;
 
 fn work(transaction: &Transaction) -> u64 {
-    Rules::of(1).unwrap().work(transaction)
+    ProtocolVersion::of(1).unwrap().work(transaction)
 }
 
 fn tight() -> Parameters {
@@ -78,7 +78,7 @@ fn the_documented_costs_are_the_real_ones() {
         ("`require_height_below`", Instruction::RequireHeightBelow { height: Height(1) }),
     ];
     for version in [1, 2] {
-        let of = &Rules::of(version).unwrap().costs;
+        let of = &ProtocolVersion::of(version).unwrap().costs;
         for (name, instruction) in &costs {
             assert_eq!(
                 documented(name, version)[0],

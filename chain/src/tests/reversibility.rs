@@ -3,7 +3,7 @@
 use super::*;
 use proptest::prelude::*;
 use proptest::test_runner::{Config, RngSeed};
-use quorate_types::decision::Decision;
+use quorate_types::decision::GovernanceProposal;
 use quorate_types::parameters::LIMITS;
 use quorate_types::rules::REFILL_SECONDS_MAX;
 use quorate_types::validator::fixture::identity_key;
@@ -61,9 +61,11 @@ fn exhaust_quotas(state: &mut Memory, parameters: &Parameters, now: u64) {
 /// parameters that are in the state.
 fn vote(state: &mut Memory, wanted: &Parameters, now: u64) {
     let current = state.parameters().unwrap();
-    let decision = Decision::Parameters(wanted, 2);
+    let decision = GovernanceProposal::Parameters(wanted, 2);
     assert_eq!(wanted.check_change(&current), Ok(()));
-    let approve = |seat| decision.approve(CHAIN, ValidatorIndex(seat), TimestampMs(now), &identity_key(seat));
+    let approve = |validator| {
+        decision.approve(CHAIN, ValidatorIndex(validator), TimestampMs(now), &identity_key(validator))
+    };
     let approvals = List::new((0..3).map(approve).collect()).unwrap();
     let change = Instruction::SetParameters { parameters: Box::new(wanted.clone()), rules: 2, approvals };
     let block = versioned(state, block_at(now, vec![signed(TELLER, nonce(state, TELLER), vec![change])]));

@@ -1,10 +1,10 @@
 //! Tests of validator set changes under every protocol version (R46b, R52, R53).
 
 use super::*;
-use quorate_types::decision::{APPROVAL_MS, Decision, DecisionError};
+use quorate_types::decision::{APPROVAL_MS, GovernanceProposal, ProposalError};
 use quorate_types::instruction::fixture::change_seat;
 use quorate_types::validator::fixture::{card, consensus_key, identity_key};
-use quorate_types::validator::{KEYS_KEPT_MS, PRESENCE_MS, SeatChange, SeatError, ValidatorSet};
+use quorate_types::validator::{KEYS_KEPT_MS, PRESENCE_MS, SetChangeError, ValidatorSet, ValidatorSetChange};
 
 /// A test chain with four validators and its current time.
 struct Chain {
@@ -35,9 +35,10 @@ impl Chain {
     fn approved(&self, leaves: Option<u16>, joins: Option<(u16, u16)>, by: &[u16], at: u64) -> Instruction {
         let mut step = self.agreed(leaves, joins);
         let Instruction::ChangeSeat { leaves, card, approvals, .. } = &mut step else { unreachable!() };
-        let decision = Decision::Seat(SeatChange { leaves: *leaves, card: card.as_deref() });
-        let approve = |seat: &u16| {
-            decision.approve(CHAIN, ValidatorIndex(*seat), TimestampMs(at), &identity_key(*seat))
+        let decision =
+            GovernanceProposal::Seat(ValidatorSetChange { leaves: *leaves, card: card.as_deref() });
+        let approve = |validator: &u16| {
+            decision.approve(CHAIN, ValidatorIndex(*validator), TimestampMs(at), &identity_key(*validator))
         };
         *approvals = List::new(by.iter().map(approve).collect()).unwrap();
         step
@@ -45,7 +46,7 @@ impl Chain {
 
     /// Commits a block and returns its first transaction's events, or why its governance proposal is
     /// rejected. Panics if that transaction fails.
-    fn commit(&mut self, transactions: Vec<Transaction>) -> Result<Vec<Event>, DecisionError> {
+    fn commit(&mut self, transactions: Vec<Transaction>) -> Result<Vec<Event>, ProposalError> {
         let block = versioned(&self.state, block_at(self.now, transactions));
         if let Err(BlockError::Transaction { error: InvalidTransaction::Undecided(why), .. }) =
             validate(&self.state, &block)
@@ -57,7 +58,7 @@ impl Chain {
         Ok(receipts[0].events.to_vec())
     }
 
-    fn send(&mut self, step: Instruction) -> Result<Vec<Event>, DecisionError> {
+    fn send(&mut self, step: Instruction) -> Result<Vec<Event>, ProposalError> {
         self.commit(vec![signed(1, nonce(&self.state, 1), vec![step])])
     }
 
@@ -66,20 +67,20 @@ impl Chain {
         &mut self,
         leaves: Option<u16>,
         joins: Option<(u16, u16)>,
-    ) -> Result<Vec<Event>, DecisionError> {
+    ) -> Result<Vec<Event>, ProposalError> {
         self.now += KEYS_KEPT_MS;
         self.send(self.agreed(leaves, joins))
     }
 
     /// Returns the times at which a validator was added and at which its keys last changed.
     fn times(&self, member: u16) -> Option<(u64, u64)> {
-        let entry = self.state.seat_entry(identity_key(member).public()).unwrap();
+        let entry = self.state.validator_entry(identity_key(member).public()).unwrap();
         entry.map(|entry| (entry.taken_ms.0, entry.changed_ms.0))
     }
 }
 
-const fn too_old(seat: u16) -> Result<Vec<Event>, DecisionError> {
-    Err(DecisionError::Time { seat: ValidatorIndex(seat) })
+const fn too_old(validator: u16) -> Result<Vec<Event>, ProposalError> {
+    Err(ProposalError::Time { seat: ValidatorIndex(validator) })
 }
 
 #[test]
@@ -101,8 +102,8 @@ fn r46b_each_change_begins_an_epoch_and_notes_its_seat_and_key() {
             chain.state.validators_entry(),
             Ok((Epoch(5), ValidatorSet::new(seats.to_vec()).unwrap()))
         );
-        let seated = chain.state.get(&StateKey::Seated(consensus_key(11).public()));
-        assert_eq!(seated, Ok(Some(StateValue::Seated(Epoch(3)))));
+        let in_set = chain.state.get(&StateKey::Seated(consensus_key(11).public()));
+        assert_eq!(in_set, Ok(Some(StateValue::Seated(Epoch(3)))));
     });
 }
 
@@ -111,9 +112,9 @@ fn r46b_a_change_is_alone_in_its_transaction_and_its_block() {
     on_every_version(|chain| {
         let step = chain.agreed(Some(3), None);
         let two_steps = vec![signed(1, 0, vec![pay(2, 1), step.clone()])];
-        assert_eq!(chain.commit(two_steps), Err(DecisionError::NotAlone));
+        assert_eq!(chain.commit(two_steps), Err(ProposalError::NotAlone));
         let two = vec![signed(1, 0, vec![step.clone()]), signed(2, 0, vec![pay(1, 1)])];
-        assert_eq!(chain.commit(two), Err(DecisionError::NotAlone));
+        assert_eq!(chain.commit(two), Err(ProposalError::NotAlone));
         chain.send(step).unwrap();
     });
 }
@@ -123,16 +124,16 @@ fn r46b_a_key_has_a_seat_once_and_only_while_somebody_holds_it() {
     on_every_version(|chain| {
         let joins = chain.agreed(None, Some((4, 4)));
         chain.now += PRESENCE_MS + 1;
-        assert_eq!(chain.send(joins), Err(SeatError::Absent.into()));
+        assert_eq!(chain.send(joins), Err(SetChangeError::Absent.into()));
         chain.change(None, Some((4, 4))).unwrap();
         chain.change(Some(4), None).unwrap();
         for member in [4, 5] {
             assert_eq!(
                 chain.change(None, Some((member, 4))),
-                Err(SeatError::KeyUsed(consensus_key(4).public()).into())
+                Err(SetChangeError::KeyUsed(consensus_key(4).public()).into())
             );
         }
-        assert_eq!(chain.change(Some(4), None), Err(SeatError::NoSeat(identity_key(4).public()).into()));
+        assert_eq!(chain.change(Some(4), None), Err(SetChangeError::NoSeat(identity_key(4).public()).into()));
     });
 }
 
@@ -142,16 +143,16 @@ fn r52_new_keys_are_for_the_seat_to_decide_and_all_else_for_a_quorum() {
         let now = chain.now;
         for (leaves, joins) in [(None, Some((4, 4))), (Some(3), None), (Some(3), Some((4, 4)))] {
             let by_admin = signed(ADMIN, 0, vec![chain.approved(leaves, joins, &[0, 3], now)]);
-            assert_eq!(chain.commit(vec![by_admin]), Err(DecisionError::TooFew { found: 2, needed: 3 }));
-            assert_eq!(chain.send(chain.approved(leaves, joins, &[0, 3, 3], now)), Err(DecisionError::Seats));
+            assert_eq!(chain.commit(vec![by_admin]), Err(ProposalError::TooFew { found: 2, needed: 3 }));
+            assert_eq!(chain.send(chain.approved(leaves, joins, &[0, 3, 3], now)), Err(ProposalError::Seats));
         }
         let mut another = chain.agreed(Some(3), None);
         let Instruction::ChangeSeat { leaves, .. } = &mut another else { unreachable!() };
         *leaves = Some(identity_key(2).public());
-        assert_eq!(chain.send(another), Err(DecisionError::Signature { seat: ValidatorIndex(0) }));
+        assert_eq!(chain.send(another), Err(ProposalError::Signature { seat: ValidatorIndex(0) }));
         assert_eq!(
             chain.send(chain.approved(Some(3), Some((3, 13)), &[0, 1, 2], now)),
-            Err(DecisionError::NotOwn)
+            Err(ProposalError::NotOwn)
         );
         chain.send(chain.approved(Some(3), Some((3, 13)), &[3], now)).unwrap();
     });

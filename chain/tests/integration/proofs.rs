@@ -32,8 +32,8 @@ fn ledger() -> (Ledger, Reader, TempDir) {
     let rich = Account { balance: Amount(9), roles: quorate_types::state::Roles::ALL, ..Account::default() };
     let entries = BTreeMap::from([(StateKey::Account(alice()), StateValue::Account(rich))]);
     let genesis = GenesisState::new(CHAIN, TimestampMs(1), validator_set(4), Parameters::default(), entries);
-    let folder = tempfile::tempdir().unwrap();
-    let mut opened = LedgerOptions::default().open(folder.path(), &genesis).unwrap();
+    let directory = tempfile::tempdir().unwrap();
+    let mut opened = LedgerOptions::default().open(directory.path(), &genesis).unwrap();
     let make = |nonce, symbol: &str| {
         let create = Instruction::CreateAsset {
             symbol: Text::new(symbol).unwrap(),
@@ -47,7 +47,7 @@ fn ledger() -> (Ledger, Reader, TempDir) {
     };
     let block = next_block(&opened.ledger, vec![make(0, "A"), make(1, "B")]);
     commit(&mut opened.ledger, &block, &[0, 1, 3]).unwrap();
-    (opened.ledger, opened.reader, folder)
+    (opened.ledger, opened.reader, directory)
 }
 
 fn light() -> LightClient {
@@ -63,7 +63,7 @@ fn fewer_entries(entries: &[EntryProof]) -> Vec<EntryProof> {
 #[test]
 fn what_was_read_is_proven_and_nothing_can_be_left_out() {
     let (_ledger, reader, _folder) = ledger();
-    let read = |state: &quorate_ledger::Recorded<'_>| {
+    let read = |state: &quorate_ledger::RecordingReader<'_>| {
         let account = state.account_entry(alice())?.unwrap();
         balances(state, alice(), &account)
     };
@@ -94,7 +94,7 @@ fn what_was_read_is_proven_and_nothing_can_be_left_out() {
     // Proofs of absent balances must not stand in for a balance that exists.
     let unknown =
         |i: u64| StateKey::Balance(alice(), AssetId([i.to_le_bytes(); 4].concat().try_into().unwrap()));
-    let read = |state: &quorate_ledger::Recorded<'_>| {
+    let read = |state: &quorate_ledger::RecordingReader<'_>| {
         (1..=BALANCES_MAX as u64).try_for_each(|i| state.get(&unknown(i)).map(drop))
     };
     let ((), absences) = reader.latest().unwrap().prove_read(read).unwrap();
@@ -128,8 +128,8 @@ fn transactions_and_receipts_are_proven_one_by_one_and_together() {
         change(&mut changed, *one(1));
         assert!(matches!(check(Content::Transaction(changed)), Err(ProofError::List(_))));
     }
-    let transactions: Vec<_> = block.block.transactions.iter().cloned().map(Hexed).collect();
-    let receipts: Vec<_> = block.receipts.iter().cloned().map(Hexed).collect();
+    let transactions: Vec<_> = block.block.transactions.iter().cloned().map(HexEncoded).collect();
+    let receipts: Vec<_> = block.receipts.iter().cloned().map(HexEncoded).collect();
     let all = |n: usize| Content::Transactions(List::new(transactions[..n].to_vec()).unwrap());
     assert_eq!((check(all(2)), check(all(1)).is_err()), (Ok(()), true));
     let all = |n: usize| Content::Receipts(List::new(receipts[..n].to_vec()).unwrap());

@@ -20,7 +20,7 @@ pub const BLOCK_TRANSACTIONS_MAX: usize = 20_000;
 /// Hard limit on the total size of a block's transactions, in bytes. The chain parameters can set a lower
 /// limit.
 pub const BLOCK_BYTES_MAX: usize = 3 * 1024 * 1024;
-/// The first protocol version. [`crate::rules::Rules::of`] knows the later ones.
+/// The first protocol version. [`crate::rules::ProtocolVersion::of`] knows the later ones.
 pub const PROTOCOL_VERSION: u16 = 1;
 
 /// A block header. The hash of the header is the block's hash.

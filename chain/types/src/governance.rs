@@ -8,9 +8,9 @@ use crate::codec::List;
 use crate::contracts::ContractSettings;
 use crate::crypto::{Domain, SecretKey, verify_strict};
 use crate::ids::{AccountId, ChainId, Signature, TimestampMs, ValidatorIndex};
-use crate::mistakes::Mistake;
+use crate::injected_bugs::InjectedBug;
 use crate::parameters::{ParameterError, Parameters};
-use crate::validator::{SeatChange, SeatError, VALIDATORS_MAX, ValidatorSet};
+use crate::validator::{SetChangeError, VALIDATORS_MAX, ValidatorSet, ValidatorSetChange};
 use borsh::{BorshDeserialize, BorshSerialize};
 use serde::{Deserialize, Serialize};
 
@@ -63,13 +63,13 @@ pub type Approvals = List<Approval, 1, VALIDATORS_MAX>;
 
 /// A governance proposal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Decision<'a> {
+pub enum GovernanceProposal<'a> {
     /// A proposal to set the chain parameters and the protocol version.
     Parameters(&'a Parameters, u16),
     /// A proposal to make an account a chain admin, who manages all accounts and organisations.
     Admin(AccountId),
     /// A proposal to add, remove or replace a validator, or to rotate its keys.
-    Seat(SeatChange<'a>),
+    Seat(ValidatorSetChange<'a>),
     /// A proposal to set the contract mode (whether contracts run and who may create them) and the EVM chain
     /// id.
     Contracts(ContractSettings),
@@ -77,7 +77,7 @@ pub enum Decision<'a> {
 
 /// The reason why a governance proposal is rejected.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum DecisionError {
+pub enum ProposalError {
     /// The proposal is not the only step of its transaction, or the transaction is not alone in its block.
     #[error("a governance proposal must be the only step of its transaction, and alone in its block")]
     NotAlone,
@@ -104,7 +104,7 @@ pub enum DecisionError {
     NotOwn,
     /// The validator set change is invalid.
     #[error("{0}")]
-    Seat(#[from] SeatError),
+    Seat(#[from] SetChangeError),
     /// The proposal has too few approvals.
     #[error("the governance proposal has {found} approvals, but needs {needed}")]
     TooFew {
@@ -129,7 +129,7 @@ pub enum DecisionError {
     },
 }
 
-impl Decision<'_> {
+impl GovernanceProposal<'_> {
     /// Signs an approval of the proposal with the identity key of the validator at index `seat`.
     #[must_use]
     pub fn approve(
@@ -162,8 +162,8 @@ impl Decision<'_> {
     #[must_use]
     pub fn own_seat(&self, set: &ValidatorSet) -> Option<ValidatorIndex> {
         let Self::Seat(change) = self else { return None };
-        let identity = change.leaves.filter(|_| change.is_renewal(set))?;
-        set.seat_of(identity).map(|(index, _)| index)
+        let identity = change.leaves.filter(|_| change.is_key_rotation(set))?;
+        set.find_by_identity(identity).map(|(index, _)| index)
     }
 
     /// Returns whether `approval` has a valid signature on this proposal by the validator that it names. It
@@ -199,7 +199,7 @@ impl Decision<'_> {
         set: &ValidatorSet,
         last: TimestampMs,
         at: TimestampMs,
-    ) -> Result<(), DecisionError> {
+    ) -> Result<(), ProposalError> {
         let is_signed = |approval: &Approval| self.is_approved_by(approval, chain, set);
         check_approvals(approvals, set, self.own_seat(set), last, at, is_signed)
     }
@@ -208,12 +208,12 @@ impl Decision<'_> {
 fn approvers(set: &ValidatorSet, own_seat: Option<ValidatorIndex>) -> usize {
     match own_seat {
         Some(_) => 1,
-        None if Mistake::FewApprovals.is_made() => set.quorum().one_honest(),
+        None if InjectedBug::FewApprovals.is_injected() => set.quorum().one_honest(),
         None => set.quorum().q(),
     }
 }
 
-/// Checks approvals as [`Decision::check`] does, for any kind of signature. `own_seat` is the validator of a key rotation.
+/// Checks approvals as [`GovernanceProposal::check`] does, for any kind of signature. `own_seat` is the validator of a key rotation.
 pub fn check_approvals(
     approvals: &[Approval],
     set: &ValidatorSet,
@@ -221,24 +221,24 @@ pub fn check_approvals(
     last: TimestampMs,
     at: TimestampMs,
     is_signed: impl Fn(&Approval) -> bool,
-) -> Result<(), DecisionError> {
+) -> Result<(), ProposalError> {
     let known = approvals.iter().all(|approval| set.get(approval.seat).is_some());
     if !known || !approvals.is_sorted_by(|one, other| one.seat < other.seat) {
-        return Err(DecisionError::Seats);
+        return Err(ProposalError::Seats);
     }
     if own_seat.is_some_and(|own| approvals.iter().any(|approval| approval.seat != own)) {
-        return Err(DecisionError::NotOwn);
+        return Err(ProposalError::NotOwn);
     }
     let needed = approvers(set, own_seat);
     if approvals.len() < needed {
-        return Err(DecisionError::TooFew { found: approvals.len(), needed });
+        return Err(ProposalError::TooFew { found: approvals.len(), needed });
     }
     // Do the cheap checks before verifying signatures.
     if let Some(approval) = approvals.iter().find(|approval| !approval.counts(last, at)) {
-        return Err(DecisionError::Time { seat: approval.seat });
+        return Err(ProposalError::Time { seat: approval.seat });
     }
     match approvals.iter().find(|approval| !is_signed(approval)) {
-        Some(approval) => Err(DecisionError::Signature { seat: approval.seat }),
+        Some(approval) => Err(ProposalError::Signature { seat: approval.seat }),
         None => Ok(()),
     }
 }
@@ -251,32 +251,36 @@ mod tests {
     const CHAIN: ChainId = ChainId([7; 32]);
     const DAY: u64 = 24 * 3_600_000;
 
-    fn approve(decision: &Decision<'_>, seat: u16, at: u64) -> Approval {
-        decision.approve(CHAIN, ValidatorIndex(seat), TimestampMs(at), &identity_key(seat))
+    fn approve(decision: &GovernanceProposal<'_>, validator: u16, at: u64) -> Approval {
+        decision.approve(CHAIN, ValidatorIndex(validator), TimestampMs(at), &identity_key(validator))
     }
 
-    fn check(decision: &Decision<'_>, approvals: &[Approval], at: u64) -> Result<(), DecisionError> {
+    fn check(
+        decision: &GovernanceProposal<'_>,
+        approvals: &[Approval],
+        at: u64,
+    ) -> Result<(), ProposalError> {
         decision.check(approvals, CHAIN, &validator_set(4), TimestampMs(DAY), TimestampMs(at))
     }
 
     #[test]
     fn r52_a_quorum_of_identity_keys_decides() {
         let parameters = Parameters::default();
-        let decision = Decision::Parameters(&parameters, 2);
-        let approvals: Vec<_> = (0..4).map(|seat| approve(&decision, seat, 2 * DAY)).collect();
+        let decision = GovernanceProposal::Parameters(&parameters, 2);
+        let approvals: Vec<_> = (0..4).map(|validator| approve(&decision, validator, 2 * DAY)).collect();
         assert_eq!(check(&decision, &approvals, 3 * DAY), Ok(()));
         assert_eq!(check(&decision, &approvals[1..], 3 * DAY), Ok(()));
-        let few = Err(DecisionError::TooFew { found: 2, needed: 3 });
+        let few = Err(ProposalError::TooFew { found: 2, needed: 3 });
         assert_eq!(check(&decision, &approvals[2..], 3 * DAY), few);
         let twice = [approvals[0].clone(), approvals[0].clone(), approvals[1].clone()];
-        assert_eq!(check(&decision, &twice, 3 * DAY), Err(DecisionError::Seats));
+        assert_eq!(check(&decision, &twice, 3 * DAY), Err(ProposalError::Seats));
         let stranger = [approvals[1].clone(), approvals[2].clone(), approve(&decision, 4, 2 * DAY)];
-        assert_eq!(check(&decision, &stranger, 3 * DAY), Err(DecisionError::Seats));
+        assert_eq!(check(&decision, &stranger, 3 * DAY), Err(ProposalError::Seats));
         // An approval is invalid for other parameters, versions or chains, or if a consensus key signed it.
         let other = Parameters { window: 9, ..parameters.clone() };
-        let refused = |seat| Err(DecisionError::Signature { seat: ValidatorIndex(seat) });
-        assert_eq!(check(&Decision::Parameters(&other, 2), &approvals, 3 * DAY), refused(0));
-        assert_eq!(check(&Decision::Parameters(&parameters, 3), &approvals, 3 * DAY), refused(0));
+        let refused = |validator| Err(ProposalError::Signature { seat: ValidatorIndex(validator) });
+        assert_eq!(check(&GovernanceProposal::Parameters(&other, 2), &approvals, 3 * DAY), refused(0));
+        assert_eq!(check(&GovernanceProposal::Parameters(&parameters, 3), &approvals, 3 * DAY), refused(0));
         let mut elsewhere = approvals;
         elsewhere[2] =
             decision.approve(ChainId([8; 32]), ValidatorIndex(2), TimestampMs(2 * DAY), &identity_key(2));
@@ -285,9 +289,9 @@ mod tests {
 
     #[test]
     fn r53_a_signature_counts_for_thirty_days_and_until_the_next_decision() {
-        let decision = Decision::Admin(AccountId([1; 32]));
-        let at = |time: u64| (0..3).map(|seat| approve(&decision, seat, time)).collect::<Vec<_>>();
-        let late = Err(DecisionError::Time { seat: ValidatorIndex(0) });
+        let decision = GovernanceProposal::Admin(AccountId([1; 32]));
+        let at = |time: u64| (0..3).map(|validator| approve(&decision, validator, time)).collect::<Vec<_>>();
+        let late = Err(ProposalError::Time { seat: ValidatorIndex(0) });
         assert_eq!(check(&decision, &at(2 * DAY), 32 * DAY - 1), Ok(()));
         assert_eq!(check(&decision, &at(2 * DAY), 32 * DAY), late);
         assert_eq!(check(&decision, &at(DAY + 1), 2 * DAY), Ok(()));

@@ -12,13 +12,13 @@ pub use crate::limits::{
 
 use crate::codec::{Bytes, List, Text};
 use crate::contracts::{ContractSettings, INPUT_BYTES_MAX, LinkKind};
-use crate::decision::{Approvals, Decision};
+use crate::decision::{Approvals, GovernanceProposal};
 use crate::ids::{AccountId, Amount, AssetId, Digest, Height, OrganisationId, PublicKey};
 use crate::ids::{Address, CollectionId, Commitment, Signature, TimestampMs};
 use crate::parameters::Parameters;
 use crate::private::{Terms, TermsSignatures, VaultDescriptor, VaultSignatures};
 use crate::state::{ACCOUNT_KEYS_MAX, AccountKey, AccountStatus, AssetRules, Roles};
-use crate::validator::{Card, NAME_BYTES_MAX, Presence, SeatChange};
+use crate::validator::{Card, NAME_BYTES_MAX, Presence, ValidatorSetChange};
 use borsh::{BorshDeserialize, BorshSerialize};
 use serde::{Deserialize, Serialize};
 
@@ -371,16 +371,19 @@ impl Instruction {
     /// Returns the instruction's governance proposal and approvals, or `None` if it is not a governance
     /// instruction.
     #[must_use]
-    pub fn decision(&self) -> Option<(Decision<'_>, &Approvals)> {
+    pub fn decision(&self) -> Option<(GovernanceProposal<'_>, &Approvals)> {
         match self {
             Self::SetParameters { parameters, rules, approvals } => {
-                Some((Decision::Parameters(parameters, *rules), approvals))
+                Some((GovernanceProposal::Parameters(parameters, *rules), approvals))
             }
-            Self::NameAdmin { account, approvals } => Some((Decision::Admin(*account), approvals)),
-            Self::ChangeSeat { leaves, card, approvals, .. } => {
-                Some((Decision::Seat(SeatChange { leaves: *leaves, card: card.as_deref() }), approvals))
+            Self::NameAdmin { account, approvals } => Some((GovernanceProposal::Admin(*account), approvals)),
+            Self::ChangeSeat { leaves, card, approvals, .. } => Some((
+                GovernanceProposal::Seat(ValidatorSetChange { leaves: *leaves, card: card.as_deref() }),
+                approvals,
+            )),
+            Self::SetContracts { settings, approvals } => {
+                Some((GovernanceProposal::Contracts(*settings), approvals))
             }
-            Self::SetContracts { settings, approvals } => Some((Decision::Contracts(*settings), approvals)),
             _ => None,
         }
     }

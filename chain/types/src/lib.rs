@@ -65,11 +65,11 @@ mod formatting;
 pub mod genesis;
 mod governance;
 pub mod ids;
+#[doc(hidden)]
+pub mod injected_bugs;
 pub mod instruction;
 pub mod limits;
 pub mod merkle;
-#[doc(hidden)]
-pub mod mistakes;
 pub mod parallel;
 pub mod parameters;
 pub mod private;
@@ -102,7 +102,7 @@ pub use validator::ValidatorSet;
 pub mod decision {
     //! Governance proposals and their approvals.
     //!
-    //! A governance proposal ([`Decision`]) changes the validator set, the chain parameters or the protocol
+    //! A governance proposal ([`GovernanceProposal`]) changes the validator set, the chain parameters or the protocol
     //! version, changes the contract settings, or appoints a chain admin. It needs approvals from the
     //! identity keys of a quorum of the validators. A key rotation needs only the approval of that
     //! validator's own identity key. Accounts have no vote.

@@ -3,7 +3,7 @@
 //! The API reports each reason with an error code. `docs/reference/errors.md` lists the codes.
 
 use crate::codec::DecodeError;
-use crate::decision::DecisionError;
+use crate::decision::ProposalError;
 use crate::execution::{InvalidTransaction, retry_advice};
 use crate::ids::{AccountId, Height, Nonce};
 use std::time::Duration;
@@ -121,7 +121,7 @@ pub enum Rejection {
     },
     /// The transaction contains a governance proposal that is invalid or lacks approvals.
     #[error("{0}")]
-    Undecided(DecisionError),
+    Undecided(ProposalError),
     /// The node could not read its own state. The text is meant for the log and must not be sent to the
     /// client.
     #[error("the node could not check the transaction because of an internal error: {0}")]

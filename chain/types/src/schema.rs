@@ -6,7 +6,7 @@ use crate::ids::{
     ResultHash, Signature, StateRoot, TransactionId, ValidatorSetHash,
 };
 use crate::ids::{Address, CollectionId, Commitment, Word};
-use crate::proof::Hexed;
+use crate::proof::HexEncoded;
 use crate::service::ServiceId;
 use crate::state::Roles;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
@@ -118,7 +118,7 @@ impl<const MAX: usize> JsonSchema for Text<MAX> {
     }
 }
 
-impl<T> JsonSchema for Hexed<T> {
+impl<T> JsonSchema for HexEncoded<T> {
     fn inline_schema() -> bool {
         true
     }

@@ -96,16 +96,16 @@ pub const fn is_hidden(character: char) -> bool {
 /// and in an emoji. Combining marks are escaped from the sixth in a row.
 #[must_use]
 pub fn shown(text: &str) -> Cow<'_, str> {
-    shown_but(text, |_| false)
+    shown_except(text, |_| false)
 }
 
 /// Escapes untrusted text as [`shown`] does, but keeps line feeds and tabs.
 #[must_use]
 pub fn shown_lines(text: &str) -> Cow<'_, str> {
-    shown_but(text, |character| matches!(character, '\n' | '\t'))
+    shown_except(text, |character| matches!(character, '\n' | '\t'))
 }
 
-fn shown_but(text: &str, stays: fn(char) -> bool) -> Cow<'_, str> {
+fn shown_except(text: &str, stays: fn(char) -> bool) -> Cow<'_, str> {
     let mut shown = String::new();
     // The end of the part that is in `shown`, and the end of the last flag.
     let mut copied = 0;

@@ -9,7 +9,7 @@
 
 mod set_change;
 
-pub use set_change::{KEYS_KEPT_MS, PRESENCE_MS, Presence, SeatChange, SeatError};
+pub use set_change::{KEYS_KEPT_MS, PRESENCE_MS, Presence, SetChangeError, ValidatorSetChange};
 
 use crate::codec::{DecodeError, List, Text};
 use crate::crypto::{Domain, KeyError, SecretKey, check_registrable, hash, verify_strict};
@@ -176,8 +176,8 @@ impl ValidatorSet {
     }
 
     /// Returns each validator with its index, in index order.
-    pub fn seats(&self) -> impl ExactSizeIterator<Item = (ValidatorIndex, &Validator)> {
-        self.0.iter().enumerate().map(|(place, seat)| (ValidatorIndex(place as u16), seat))
+    pub fn enumerate(&self) -> impl ExactSizeIterator<Item = (ValidatorIndex, &Validator)> {
+        self.0.iter().enumerate().map(|(place, validator)| (ValidatorIndex(place as u16), validator))
     }
 
     /// Returns all validator indices in ascending order.
@@ -188,13 +188,13 @@ impl ValidatorSet {
     /// Returns the index of the validator with this consensus key, if any.
     #[must_use]
     pub fn index_of(&self, consensus: PublicKey) -> Option<ValidatorIndex> {
-        self.seats().find(|(_, seat)| seat.consensus == consensus).map(|(index, _)| index)
+        self.enumerate().find(|(_, validator)| validator.consensus == consensus).map(|(index, _)| index)
     }
 
     /// Returns the validator with this identity key and its index, if any.
     #[must_use]
-    pub fn seat_of(&self, identity: PublicKey) -> Option<(ValidatorIndex, &Validator)> {
-        self.seats().find(|(_, seat)| seat.identity == identity)
+    pub fn find_by_identity(&self, identity: PublicKey) -> Option<(ValidatorIndex, &Validator)> {
+        self.enumerate().find(|(_, validator)| validator.identity == identity)
     }
 
     /// Returns the fault tolerance and the quorum size of the set.
@@ -209,10 +209,12 @@ impl ValidatorSet {
     pub fn primary(&self, epoch: Epoch, view: View) -> ValidatorIndex {
         let n = self.0.len() as u64;
         let turn = ((epoch.0 % n) + (view.0 % n)) % n;
-        let seat = |recovering: bool| {
-            self.seats().filter(move |(_, seat)| seat.recovering == recovering).map(|(index, _)| index)
+        let validator = |recovering: bool| {
+            self.enumerate()
+                .filter(move |(_, validator)| validator.recovering == recovering)
+                .map(|(index, _)| index)
         };
-        let mut order = seat(false).chain(seat(true));
+        let mut order = validator(false).chain(validator(true));
         order.nth(usize::try_from(turn).unwrap_or(0)).unwrap_or(ValidatorIndex::ZERO)
     }
 
@@ -324,12 +326,12 @@ mod tests {
             recovering: false,
         };
         let address = Text::new("bank.example:26601").unwrap();
-        let card = Card::sign(validator, address, &identity, &consensus, &network);
-        assert_eq!(card.verify(), Ok(()));
-        let mut moved = card.clone();
+        let descriptor = Card::sign(validator, address, &identity, &consensus, &network);
+        assert_eq!(descriptor.verify(), Ok(()));
+        let mut moved = descriptor.clone();
         moved.address = Text::new("thief.example:1").unwrap();
         assert!(moved.verify().is_err());
-        let mut stolen = card;
+        let mut stolen = descriptor;
         stolen.validator.consensus = SecretKey::from_seed(&[9; 32]).public();
         assert!(stolen.verify().is_err());
     }

@@ -1,6 +1,6 @@
 //! Compact proposals, which list transaction ids so that receivers can rebuild the block from their mempools.
 
-use super::context::{EpochContext, Invalid, Judge, Verified};
+use super::context::{EpochContext, Invalid, MessageVerifier, Verified};
 use super::{Message, Proposal, ProposalClaim, SealedBlock};
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_types::block::BLOCK_TRANSACTIONS_MAX;
@@ -55,8 +55,8 @@ impl CompactProposal {
     /// # Errors
     /// Returns the check that failed. [`Invalid::Epoch`] does not mean that the sender is faulty.
     pub fn verify(self, context: &EpochContext) -> Result<Verified<Self>, Invalid> {
-        let judge = context.judge();
-        check_proposal(&self.claim(), &self.header, &self.signature, &judge)?;
+        let verifier = context.verifier();
+        check_proposal(&self.claim(), &self.header, &self.signature, &verifier)?;
         Ok(Verified::vouched(self))
     }
 }
@@ -66,7 +66,7 @@ pub(super) fn check_proposal(
     claim: &ProposalClaim,
     header: &Header,
     signature: &Signature,
-    context: &Judge<'_>,
+    context: &MessageVerifier<'_>,
 ) -> Result<(), Invalid> {
     context.in_epoch(claim.epoch)?;
     if header.epoch != claim.epoch {

@@ -86,12 +86,12 @@ impl<T> Verified<T> {
 }
 
 /// An epoch's context, together with the function that verifies signatures.
-pub(crate) struct Judge<'a> {
+pub(crate) struct MessageVerifier<'a> {
     pub(super) context: &'a EpochContext,
     pub(super) holds: SignatureCheck,
 }
 
-impl std::ops::Deref for Judge<'_> {
+impl std::ops::Deref for MessageVerifier<'_> {
     type Target = EpochContext;
 
     fn deref(&self) -> &EpochContext {
@@ -99,7 +99,7 @@ impl std::ops::Deref for Judge<'_> {
     }
 }
 
-impl Judge<'_> {
+impl MessageVerifier<'_> {
     pub(crate) fn signed<T: BorshSerialize>(
         &self,
         domain: Domain,
@@ -107,9 +107,9 @@ impl Judge<'_> {
         payload: &T,
         signature: &Signature,
     ) -> Result<(), Invalid> {
-        let seat = self.set.get(signer).ok_or(Invalid::Signature(signer))?;
+        let validator = self.set.get(signer).ok_or(Invalid::Signature(signer))?;
         let bytes = signed_bytes(domain, self.chain, payload);
-        let holds = (self.holds)(seat.consensus, &bytes, signature);
+        let holds = (self.holds)(validator.consensus, &bytes, signature);
         if holds { Ok(()) } else { Err(Invalid::Signature(signer)) }
     }
 
@@ -134,8 +134,8 @@ impl Judge<'_> {
 
 impl EpochContext {
     /// Returns a verifier for this epoch that uses a node's strict signature check.
-    pub(crate) const fn judge(&self) -> Judge<'_> {
-        Judge { context: self, holds: strict }
+    pub(crate) const fn verifier(&self) -> MessageVerifier<'_> {
+        MessageVerifier { context: self, holds: strict }
     }
 
     pub(crate) fn in_epoch(&self, epoch: Epoch) -> Result<(), Invalid> {

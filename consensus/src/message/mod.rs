@@ -33,7 +33,7 @@ pub use newest::{Newest, NewestSigned, Recall};
 pub use sealed::SealedBlock;
 pub use signable::Signable;
 pub use verify::{verify, verify_by};
-pub(crate) use view_change::Highest;
+pub(crate) use view_change::HighestCertificates;
 pub use view_change::{
     Anchor, AnchorKind, CommitClaim, KeyCertificate, NewView, NewViewContents, PrepareClaim,
     SignedViewChange, ViewChange, ViewChangeClaims,

@@ -2,8 +2,8 @@
 //! the epoch's context, so they can run outside the replica on any thread.
 
 use super::compact::check_proposal;
-use super::context::{EpochContext, Invalid, Judge, Verified};
-use super::view_change::Highest;
+use super::context::{EpochContext, Invalid, MessageVerifier, Verified};
+use super::view_change::HighestCertificates;
 use super::{AnchorKind, KeyCertificate, Message, NewView, Newest, Signed, ViewChange, ViewChangeClaims};
 use quorate_types::CommitCertificate;
 use quorate_types::crypto::{Domain, SignatureCheck, strict};
@@ -28,7 +28,7 @@ pub fn verify_by(
     context: &EpochContext,
     holds: SignatureCheck,
 ) -> Result<Verified<Message>, Invalid> {
-    let context = &Judge { context, holds };
+    let context = &MessageVerifier { context, holds };
     match &message {
         Message::Proposal(proposal) => {
             check_proposal(&proposal.claim(), proposal.block.header(), &proposal.signature, context)?;
@@ -52,7 +52,7 @@ pub fn verify_by(
 
 /// Verifies a response to a validator's request for the newest messages that it has signed (`Recall`),
 /// including that the requester signed every message in the response (R47).
-fn verify_newest(newest: &Signed<Newest>, context: &Judge<'_>) -> Result<(), Invalid> {
+fn verify_newest(newest: &Signed<Newest>, context: &MessageVerifier<'_>) -> Result<(), Invalid> {
     let Newest { asker, recall, seen } = &newest.payload;
     context.one(Domain::Newest, recall.epoch, newest)?;
     let signers = [
@@ -125,7 +125,7 @@ fn committed_matches(certificate: &CommitCertificate, claims: &ViewChangeClaims)
 
 /// Verifies a ViewChange, including that its attached certificates prove the highest prepared and committed
 /// blocks that it claims (R24).
-fn verify_view_change(view_change: &ViewChange, context: &Judge<'_>) -> Result<(), Invalid> {
+fn verify_view_change(view_change: &ViewChange, context: &MessageVerifier<'_>) -> Result<(), Invalid> {
     let claims = &view_change.claims.payload;
     check_claims(claims, context)?;
     context.one(Domain::ViewChange, claims.epoch, &view_change.claims)?;
@@ -162,7 +162,7 @@ fn verify_view_change(view_change: &ViewChange, context: &Judge<'_>) -> Result<(
 
 /// Verifies a NewView. It needs ViewChange claims for its view from a quorum, and valid
 /// certificates for their highest claim by view and height and for their highest commit (R24, R25).
-fn verify_new_view(new_view: &NewView, context: &Judge<'_>) -> Result<(), Invalid> {
+fn verify_new_view(new_view: &NewView, context: &MessageVerifier<'_>) -> Result<(), Invalid> {
     let contents = &new_view.contents;
     context.in_epoch(contents.epoch)?;
     let primary = context.set.primary(contents.epoch, contents.view);
@@ -184,7 +184,7 @@ fn verify_new_view(new_view: &NewView, context: &Judge<'_>) -> Result<(), Invali
         check_claims(&one.payload, context)?;
         context.one(Domain::ViewChange, one.payload.epoch, one)?;
     }
-    let Some(highest) = Highest::of(view_changes.iter().map(|one| &one.payload)) else {
+    let Some(highest) = HighestCertificates::of(view_changes.iter().map(|one| &one.payload)) else {
         return Err(Invalid::Contradiction(
             "the NewView message is invalid: it contains no ViewChange messages",
         ));
@@ -208,8 +208,8 @@ fn verify_new_view(new_view: &NewView, context: &Judge<'_>) -> Result<(), Invali
 
 fn check_key_certificate(
     key: &KeyCertificate,
-    highest: &Highest,
-    context: &Judge<'_>,
+    highest: &HighestCertificates,
+    context: &MessageVerifier<'_>,
 ) -> Result<(), Invalid> {
     let wanted = highest.key;
     let fits = |epoch, view, height, block| {

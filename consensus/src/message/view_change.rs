@@ -178,14 +178,14 @@ impl From<CommitClaim> for Anchor {
 /// The two highest certificates among a set of ViewChange claims, from which a new view's starting block
 /// (anchor) is selected (R19).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Highest {
+pub(crate) struct HighestCertificates {
     /// The claimed certificate with the highest view and then height. A commit certificate wins a tie.
     pub(crate) key: Anchor,
     /// The claimed commit certificate with the greatest height. The higher view wins a tie.
     pub(crate) committed: CommitClaim,
 }
 
-impl Highest {
+impl HighestCertificates {
     /// Finds the highest certificates that the given ViewChange messages claim. Returns `None` if there are
     /// no claims.
     pub(crate) fn of<'a>(claims: impl IntoIterator<Item = &'a ViewChangeClaims>) -> Option<Self> {
@@ -260,6 +260,7 @@ impl NewViewContents {
     /// has a greater height than that, its block is the anchor instead (R19, R25).
     #[must_use]
     pub fn anchor(&self) -> Option<Anchor> {
-        Highest::of(self.view_changes.iter().map(|signed| &signed.payload)).map(|highest| highest.anchor())
+        HighestCertificates::of(self.view_changes.iter().map(|signed| &signed.payload))
+            .map(|highest| highest.anchor())
     }
 }

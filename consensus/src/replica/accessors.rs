@@ -54,7 +54,7 @@ impl Replica {
     ///
     /// Returns `None` for an observer, and for a validator whose vote log does not allow it to vote in this epoch.
     #[must_use]
-    pub const fn seat(&self) -> Option<ValidatorIndex> {
+    pub const fn own_index(&self) -> Option<ValidatorIndex> {
         self.epoch.me
     }
 
@@ -124,7 +124,7 @@ impl Replica {
              next timer deadline {:?}\nvote log incomplete {:?}\npending vote log check {:?}\nhalted {:?}\n\
              timers {:#?}\n{:#?}\nvotes for uncommitted blocks {:#?}\n",
             self.epoch(),
-            self.seat(),
+            self.own_index(),
             self.view.number,
             self.primary(),
             self.view.phase,

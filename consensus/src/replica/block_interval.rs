@@ -1,7 +1,7 @@
 //! Keeps a minimum interval between blocks that are not full, and keeps the view timer from blaming a primary for it (R76).
 
 use super::Replica;
-use super::retransmission::Wait;
+use super::retransmission::WaitReason;
 use crate::time::Time;
 
 impl Replica {
@@ -14,7 +14,7 @@ impl Replica {
     /// Defers a view timer that runs only for transactions, so that it starts when the primary's interval has certainly ended.
     ///
     /// The half-time relay is not deferred, because the primary must hold the transactions by then (R33).
-    pub(super) fn allow_for_interval(&mut self, waits_for: Option<Wait>) {
+    pub(super) fn allow_for_interval(&mut self, waits_for: Option<WaitReason>) {
         let now = self.now.time;
         let timeout_ms = self.epoch.timeout.ms();
         // The tip was proposed before this replica committed it, and before this replica started.
@@ -22,12 +22,12 @@ impl Replica {
         let may_wait = self.epoch.tip.height > self.view.anchor.height && ends_at > now;
         let timer = &mut self.view.timer;
         match waits_for {
-            Some(Wait::Transactions) if may_wait => {
+            Some(WaitReason::Transactions) if may_wait => {
                 timer.progress = Some(ends_at + timeout_ms);
                 timer.is_deferred = true;
             }
             // The interval does not excuse a block that fails to commit.
-            Some(Wait::Block) if timer.is_deferred => {
+            Some(WaitReason::Block) if timer.is_deferred => {
                 timer.progress = timer.progress.min(Some(now + timeout_ms));
                 timer.half = Some(now + timeout_ms / 2);
                 timer.is_deferred = false;

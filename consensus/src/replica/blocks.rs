@@ -18,7 +18,7 @@ const _: () =
 /// The state of a request to the driver (the code that performs the replica's I/O): not made yet, waiting for
 /// the response, or answered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Asked<T> {
+pub(super) enum RequestState<T> {
     No,
     Waiting,
     Answer(T),
@@ -35,9 +35,9 @@ pub(super) struct Execution {
 #[derive(Clone, Debug)]
 pub(super) struct Entry {
     pub(super) block: SealedBlock,
-    pub(super) stored: Asked<()>,
-    pub(super) valid: Asked<bool>,
-    pub(super) executed: Asked<Execution>,
+    pub(super) stored: RequestState<()>,
+    pub(super) valid: RequestState<bool>,
+    pub(super) executed: RequestState<Execution>,
     /// Whether this replica has prepared the block in any view. If so, the block stays on disk
     /// until a commit at or above its height (R43).
     pub(super) prepared: bool,
@@ -75,9 +75,9 @@ impl Blocks {
         self.insertions += 1;
         self.entries.entry(block.hash()).or_insert_with(|| Entry {
             block: block.clone(),
-            stored: Asked::No,
-            valid: Asked::No,
-            executed: Asked::No,
+            stored: RequestState::No,
+            valid: RequestState::No,
+            executed: RequestState::No,
             prepared: false,
             sequence: self.insertions,
         });
@@ -86,27 +86,27 @@ impl Blocks {
 
     pub(super) fn stored(&mut self, hash: BlockHash) {
         if let Some(entry) = self.entries.get_mut(&hash) {
-            entry.stored = Asked::Answer(());
+            entry.stored = RequestState::Answer(());
         }
     }
 
     pub(super) fn executed(&mut self, hash: BlockHash, execution: Execution) {
         // Ignore the response to a withdrawn request, because that execution was discarded (R23).
-        if let Some(entry) = self.entries.get_mut(&hash).filter(|e| e.executed == Asked::Waiting) {
-            entry.executed = Asked::Answer(execution);
+        if let Some(entry) = self.entries.get_mut(&hash).filter(|e| e.executed == RequestState::Waiting) {
+            entry.executed = RequestState::Answer(execution);
         }
     }
 
     pub(super) fn execution(&self, hash: BlockHash) -> Option<Execution> {
         match self.entries.get(&hash)?.executed {
-            Asked::Answer(execution) => Some(execution),
+            RequestState::Answer(execution) => Some(execution),
             _ => None,
         }
     }
 
     /// Returns whether an uncommitted block and all its ancestors down to the committed tip are durable.
     pub(super) fn is_stored(&self, tip: (Height, BlockHash), mut hash: BlockHash) -> bool {
-        while let Some(entry) = self.entries.get(&hash).filter(|e| e.stored == Asked::Answer(())) {
+        while let Some(entry) = self.entries.get(&hash).filter(|e| e.stored == RequestState::Answer(())) {
             hash = entry.block.header().parent;
             if entry.block.height() <= tip.0.next() {
                 return hash == tip.1;
@@ -123,11 +123,11 @@ impl Blocks {
         &self,
         tip: (Height, BlockHash),
         hash: BlockHash,
-    ) -> Result<Vec<SealedBlock>, Broken> {
+    ) -> Result<Vec<SealedBlock>, BrokenChain> {
         let mut path = Vec::new();
         let mut next = hash;
         loop {
-            let entry = self.entries.get(&next).ok_or(Broken::Missing(next))?;
+            let entry = self.entries.get(&next).ok_or(BrokenChain::Missing(next))?;
             let height = entry.block.height();
             let parent = entry.block.header().parent;
             path.push(entry.block.clone());
@@ -136,7 +136,7 @@ impl Blocks {
                     path.reverse();
                     return Ok(path);
                 }
-                return Err(Broken::Fork { height: height.previous(), other: parent });
+                return Err(BrokenChain::Fork { height: height.previous(), other: parent });
             }
             next = parent;
         }
@@ -174,9 +174,9 @@ impl Blocks {
             if keep.contains(hash) {
                 return true;
             }
-            if entry.executed != Asked::No {
+            if entry.executed != RequestState::No {
                 discarded.push(*hash);
-                entry.executed = Asked::No;
+                entry.executed = RequestState::No;
             }
             entry.prepared
         });
@@ -208,7 +208,7 @@ impl Blocks {
 
 /// The reason why there is no chain of blocks from the committed tip up to a given block.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Broken {
+pub(super) enum BrokenChain {
     /// The block with this hash is on the path, but is not in memory.
     Missing(BlockHash),
     /// The block's ancestors lead to a block other than the committed tip.

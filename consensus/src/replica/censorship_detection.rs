@@ -21,13 +21,13 @@ const SUSPECTED_MAX: usize = 64;
 #[derive(Clone, Copy, Debug)]
 struct Moment {
     /// The number of blocks committed in this view that had room for more transactions.
-    roomy: u64,
+    non_full_blocks: u64,
     time: Time,
 }
 
 /// A transaction that is watched for censorship, because it has been the oldest in the mempool.
 #[derive(Clone, Copy, Debug)]
-struct Watched {
+struct WatchedTransaction {
     transaction: TransactionId,
     since: Moment,
     /// When the transaction was sent directly to the primary, or `None` if it has not been sent yet.
@@ -36,21 +36,21 @@ struct Watched {
 
 /// The transactions that a view's primary may be censoring (R38).
 #[derive(Clone, Debug, Default)]
-pub(super) struct Watching {
+pub(super) struct CensorshipWatch {
     /// The number of blocks committed in this view that had room for more transactions.
-    roomy: u64,
-    watched: VecDeque<Watched>,
+    non_full_blocks: u64,
+    watched: VecDeque<WatchedTransaction>,
 }
 
-impl Watching {
+impl CensorshipWatch {
     /// Returns the entry of a watched transaction, and starts watching it if it is new.
-    fn watch(&mut self, transaction: TransactionId, now: Moment) -> &mut Watched {
+    fn watch(&mut self, transaction: TransactionId, now: Moment) -> &mut WatchedTransaction {
         let place = self.watched.iter().position(|watched| watched.transaction == transaction);
         let place = place.unwrap_or_else(|| {
             if self.watched.len() == WATCHED_MAX {
                 self.watched.pop_front();
             }
-            self.watched.push_back(Watched { transaction, since: now, sent: None });
+            self.watched.push_back(WatchedTransaction { transaction, since: now, sent: None });
             self.watched.len() - 1
         });
         &mut self.watched[place]
@@ -59,9 +59,9 @@ impl Watching {
 
 /// The transactions that primaries have left out, each with the primaries that were suspected for it (R40).
 #[derive(Clone, Debug, Default)]
-pub(super) struct PassedOver(VecDeque<(TransactionId, BTreeSet<ValidatorIndex>)>);
+pub(super) struct OmittedTransactions(VecDeque<(TransactionId, BTreeSet<ValidatorIndex>)>);
 
-impl PassedOver {
+impl OmittedTransactions {
     /// Records that a primary left out a transaction. Returns how many different primaries have done so.
     fn by(&mut self, primary: ValidatorIndex, transaction: TransactionId) -> usize {
         let place = self.0.iter().position(|(other, _)| *other == transaction);
@@ -89,19 +89,20 @@ impl Replica {
 
     /// Counts a block committed in this view that had room for more transactions (R38).
     pub(super) fn on_room(&mut self, height: Height) {
-        self.view.watching.roomy += u64::from(height > self.view.anchor.height);
+        self.view.watching.non_full_blocks += u64::from(height > self.view.anchor.height);
     }
 
     /// Checks the oldest pending transaction for censorship. If it has been left out for too long,
     /// relays it to all validators, and if that does not help, suspects the primary (R38).
     fn watch(&mut self) {
-        let watches = self.votes_now() && !self.is_primary() && !mistaken!(self, PassedOverUnnoticed);
+        let watches = self.votes_now() && !self.is_primary() && !has_bug!(self, PassedOverUnnoticed);
         let Some(transaction) = self.pending.oldest().filter(|_| watches) else { return };
-        let now = Moment { roomy: self.view.watching.roomy, time: self.now.time };
+        let now = Moment { non_full_blocks: self.view.watching.non_full_blocks, time: self.now.time };
         let blocks = BLOCKS_WINDOWS * self.settings.window;
         // Require elapsed time too, because nearly empty blocks can be committed very quickly.
-        let passed =
-            |since: Moment, ms: u64| now.roomy >= since.roomy + blocks && now.time >= since.time + ms;
+        let passed = |since: Moment, ms: u64| {
+            now.non_full_blocks >= since.non_full_blocks + blocks && now.time >= since.time + ms
+        };
         let timeout_ms = self.epoch.timeout.ms();
         let watched = self.view.watching.watch(transaction, now);
         match watched.sent {
@@ -122,7 +123,7 @@ impl Replica {
         }
         let primary = self.primary();
         let count = self.epoch.passed_over.by(primary, transaction);
-        if count >= self.epoch.quorum().one_honest() && !mistaken!(self, ExcusesNothing) {
+        if count >= self.epoch.quorum().one_honest() && !has_bug!(self, ExcusesNothing) {
             self.epoch.passed_over.forget(transaction);
             self.out.push(Effect::Excuse(transaction));
         }
@@ -135,21 +136,21 @@ mod tests {
 
     #[test]
     fn r38_the_last_ones_are_watched_whichever_is_the_oldest() {
-        let mut watching = Watching::default();
+        let mut watching = CensorshipWatch::default();
         let id = |i: usize| TransactionId([u8::try_from(i).unwrap(); 32]);
-        let moment = |roomy| Moment { roomy, time: Time(0) };
+        let moment = |non_full_blocks| Moment { non_full_blocks, time: Time(0) };
         for i in 0..WATCHED_MAX {
-            assert_eq!(watching.watch(id(i), moment(i as u64)).since.roomy, i as u64);
+            assert_eq!(watching.watch(id(i), moment(i as u64)).since.non_full_blocks, i as u64);
         }
-        assert_eq!(watching.watch(id(0), moment(100)).since.roomy, 0, "it is known");
-        assert_eq!(watching.watch(id(99), moment(101)).since.roomy, 101);
+        assert_eq!(watching.watch(id(0), moment(100)).since.non_full_blocks, 0, "it is known");
+        assert_eq!(watching.watch(id(99), moment(101)).since.non_full_blocks, 101);
         assert_eq!(watching.watched.len(), WATCHED_MAX);
-        assert_eq!(watching.watch(id(0), moment(102)).since.roomy, 102, "the first went");
+        assert_eq!(watching.watch(id(0), moment(102)).since.non_full_blocks, 102, "the first went");
     }
 
     #[test]
     fn r40_what_was_passed_over_is_remembered_for_so_many() {
-        let mut passed_over = PassedOver::default();
+        let mut passed_over = OmittedTransactions::default();
         let id = |i: usize| TransactionId([u8::try_from(i).unwrap(); 32]);
         for i in 0..=SUSPECTED_MAX {
             assert_eq!(passed_over.by(ValidatorIndex(0), id(i)), 1);

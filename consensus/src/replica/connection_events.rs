@@ -6,7 +6,7 @@
 //! that hold more proposals relay them (R34). Correctness does not depend on these events. They cost at most
 //! one Status per validator every `status_ms`.
 
-use super::retransmission::Help;
+use super::retransmission::ResponseKind;
 use super::{Phase, Replica};
 use crate::time::Time;
 use quorate_types::ValidatorIndex;
@@ -19,12 +19,12 @@ impl Replica {
     /// Handles a new connection by sending the peer a progress report (`Status`), and retransmitting messages
     /// that it may have missed.
     pub(super) fn on_connected(&mut self, peer: ValidatorIndex) {
-        let mute = self.view.phase != Phase::Normal && mistaken!(self, MuteRelaysNothing);
-        if self.epoch.me.is_some() && !mute && self.may_help(peer, Help::NewWire) {
-            self.look_up_to(peer);
+        let mute = self.view.phase != Phase::Normal && has_bug!(self, MuteRelaysNothing);
+        if self.epoch.me.is_some() && !mute && self.may_respond(peer, ResponseKind::Connected) {
+            self.send_status_to(peer);
             self.resend_now();
         }
-        self.repeat_recall(peer, Help::RecallOnNewWire);
+        self.repeat_recall(peer, ResponseKind::RecallOnNewWire);
         self.repeat_answer(peer);
     }
 
@@ -32,7 +32,7 @@ impl Replica {
     /// relays proposals to the validators that lack them.
     pub(super) fn on_disconnected(&mut self, peer: ValidatorIndex) {
         let matters = peer == self.primary() && self.view.phase == Phase::Normal && self.epoch.me.is_some();
-        if !matters || !self.may_help(peer, Help::LostWire) {
+        if !matters || !self.may_respond(peer, ResponseKind::Disconnected) {
             return;
         }
         self.send_status();
@@ -48,7 +48,7 @@ impl Replica {
     /// single progress report (`Status`) from `peer` is enough to relay the proposals that it lacks.
     pub(super) fn has_new_wire(&self, peer: ValidatorIndex) -> bool {
         let recent = |at: &Time| *at + self.settings.status_ms > self.now.time;
-        let changed = [(peer, Help::NewWire), (self.primary(), Help::LostWire)];
+        let changed = [(peer, ResponseKind::Connected), (self.primary(), ResponseKind::Disconnected)];
         changed.iter().any(|key| self.epoch.sent.helped.get(key).is_some_and(recent))
     }
 }

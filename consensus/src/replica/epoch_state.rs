@@ -1,14 +1,14 @@
 //! The part of a replica's state that lasts for one epoch, and is replaced as a whole by the next (R45).
 
-use super::blocks::{Blocks, Broken};
-use super::censorship_detection::PassedOver;
+use super::blocks::{Blocks, BrokenChain};
+use super::censorship_detection::OmittedTransactions;
 use super::late_votes::LateVotes;
-use super::pipelining::Overlap;
-use super::retransmission::Sent;
-use super::startup_vote_check::{Recalling, Recorded, Seen};
+use super::pipelining::PipelineLatencies;
+use super::retransmission::LastSent;
+use super::startup_vote_check::{SeenSignatures, StartupCheck, VoteLogAtStartup};
 use super::timers::{Timeout, Timers};
 use super::turnaround::Suspicions;
-use super::view_change_requests::Asks;
+use super::view_change_requests::ViewChangeRequests;
 use super::votes::Votes;
 use super::{CommittedTip, Settings};
 use crate::evidence::EvidenceKind;
@@ -39,12 +39,12 @@ pub(super) struct EpochState {
 
     /// The pending startup check, which asks peers whether this replica has signed anything that its vote log
     /// lacks. The replica does not vote until a quorum has responded (R47).
-    pub(super) recalling: Option<Recalling>,
+    pub(super) recalling: Option<StartupCheck>,
     /// The vote log as it was at startup, with which the peers' reports of what this replica has signed are
     /// compared (R47).
-    pub(super) recorded: Recorded,
+    pub(super) recorded: VoteLogAtStartup,
     /// The newest messages that each validator is known to have signed (R42).
-    pub(super) seen: Seen,
+    pub(super) seen: SeenSignatures,
     /// The equivocations that have been reported, so that each validator is reported once per kind (R37).
     pub(super) accused: BTreeSet<(ValidatorIndex, EvidenceKind)>,
 
@@ -71,10 +71,10 @@ pub(super) struct EpochState {
     pub(super) late: LateVotes,
     /// Each validator's latest view change request, complaint about the primary (`Suspect`) and progress
     /// report (`Status`).
-    pub(super) asks: Asks,
+    pub(super) asks: ViewChangeRequests,
 
     /// The transactions for whose censorship primaries were suspected (R40).
-    pub(super) passed_over: PassedOver,
+    pub(super) passed_over: OmittedTransactions,
     /// How often this replica has suspected a primary of proposing late (R60).
     pub(super) suspicions: Suspicions,
     /// The adaptive view timeout (R31).
@@ -84,9 +84,9 @@ pub(super) struct EpochState {
     /// The time of this replica's last proposal, from which the wait for the next batch is measured.
     pub(super) proposed_at: Time,
     /// The measurements that decide whether pipelining blocks is worthwhile.
-    pub(super) overlap: Overlap,
+    pub(super) overlap: PipelineLatencies,
     /// The times of recent messages, which rate-limit retransmissions and responses (R30).
-    pub(super) sent: Sent,
+    pub(super) sent: LastSent,
 }
 
 impl EpochState {
@@ -109,8 +109,8 @@ impl EpochState {
             #[cfg(debug_assertions)]
             has_new_key: false,
             recalling: None,
-            recorded: Recorded::default(),
-            seen: Seen::default(),
+            recorded: VoteLogAtStartup::default(),
+            seen: SeenSignatures::default(),
             accused: BTreeSet::new(),
             highest_prepared: None,
             highest_commit: tip.certificate.clone(),
@@ -120,14 +120,14 @@ impl EpochState {
             early: BTreeMap::new(),
             votes: Votes::default(),
             late: LateVotes::default(),
-            asks: Asks::default(),
-            passed_over: PassedOver::default(),
+            asks: ViewChangeRequests::default(),
+            passed_over: OmittedTransactions::default(),
             suspicions: Suspicions::default(),
             timeout: Timeout::new(settings.timeout_base_ms, settings.timeout_max_ms, quorum.f()),
             timers: Timers::default(),
             proposed_at: now,
-            overlap: Overlap::default(),
-            sent: Sent::default(),
+            overlap: PipelineLatencies::default(),
+            sent: LastSent::default(),
             tip,
         }
     }
@@ -162,7 +162,7 @@ impl EpochState {
     ///
     /// # Errors
     /// Fails if a block is missing, or if `block` does not descend from the tip.
-    pub(super) fn path_to(&self, block: BlockHash) -> Result<Vec<SealedBlock>, Broken> {
+    pub(super) fn path_to(&self, block: BlockHash) -> Result<Vec<SealedBlock>, BrokenChain> {
         self.blocks.path_from((self.tip.height, self.tip.block), block)
     }
 

@@ -29,7 +29,7 @@ impl Replica {
         let is_recorded = self.later.as_ref().is_some_and(|durable| durable.epoch >= context.epoch);
         if of_new_key.is_some() {
             self.later = None;
-            self.has_lost_record &= mistaken!(self, LossFollowsNode);
+            self.has_lost_record &= has_bug!(self, LossFollowsNode);
         } else if !is_recorded {
             self.persist(Record::Epoch(context.epoch));
         }
@@ -41,10 +41,10 @@ impl Replica {
         self.view = ViewState::new(View::ZERO, self.epoch.first_anchor(), self.now);
         let has_new_key = of_new_key.is_some();
         match of_new_key {
-            Some(record) => self.take_up(record, Vec::new()),
+            Some(record) => self.resume_from(record, Vec::new()),
             None => self.resume_later_epoch(),
         }
-        self.go_on_mistaken(before, has_new_key);
+        self.carry_over_bugs(before, has_new_key);
         // R47: responses from the previous epoch do not cover what this key signed in the new one
         // before a restart.
         self.begin_recall();
@@ -111,16 +111,16 @@ impl Replica {
     /// Checks whether the driver should erase one of its consensus keys.
     ///
     /// A key is retired if it has been in a validator set, is not in the current one, and the current epoch has a
-    /// committed block. `seated_in` is the epoch in which the key joined the validator set, or `None` if the ledger
+    /// committed block. `joined_in` is the epoch in which the key joined the validator set, or `None` if the ledger
     /// records none. The ledger may be one epoch ahead of the replica.
     ///
     /// Call this for each key at startup and on [`Effect::ReleaseOldEpoch`] (R46).
     #[must_use]
-    pub fn is_retired(&self, key: PublicKey, seated_in: Option<Epoch>) -> bool {
-        let had_seat =
-            seated_in.is_some_and(|epoch| epoch <= self.epoch()) || mistaken!(self, ErasesUnseatedKey);
+    pub fn is_retired(&self, key: PublicKey, joined_in: Option<Epoch>) -> bool {
+        let was_validator =
+            joined_in.is_some_and(|epoch| epoch <= self.epoch()) || has_bug!(self, ErasesUnseatedKey);
         let is_needed = self.is_opening() || self.epoch.context.set.index_of(key).is_some();
-        had_seat && !is_needed && !mistaken!(self, KeepsOldKeys)
+        was_validator && !is_needed && !has_bug!(self, KeepsOldKeys)
     }
 
     /// Releases the previous epoch's votes and retired consensus keys, once the first block of this epoch is

@@ -1,7 +1,7 @@
 //! Processes commit certificates: executes their blocks in order, advances the committed tip and
 //! discards obsolete data (R8, R22, R36, R42, R43).
 
-use super::blocks::{Broken, Execution};
+use super::blocks::{BrokenChain, Execution};
 use super::effect::{Effect, Halt};
 use super::{AHEAD_MAX, CommittedTip, DECIDED_MAX, Phase, RECENT_MAX, Replica};
 use crate::message::SealedBlock;
@@ -88,11 +88,11 @@ impl Replica {
                 return false;
             }
             Ok(path) => path,
-            Err(Broken::Missing(hash)) => {
+            Err(BrokenChain::Missing(hash)) => {
                 self.fetch_decided(hash, certificate);
                 return false;
             }
-            Err(Broken::Fork { height, other }) => {
+            Err(BrokenChain::Fork { height, other }) => {
                 self.halt(Halt::Chain { height, view: certificate.view, own: self.epoch.tip.block, other });
                 return false;
             }
@@ -143,7 +143,7 @@ impl Replica {
         if let Some(settings) = self.decisions.remove(&hash) {
             self.on_parameters(hash, settings);
         }
-        if mistaken!(self, LowersPAtCommit) {
+        if has_bug!(self, LowersPAtCommit) {
             self.epoch.highest_prepared =
                 self.epoch.highest_prepared.take().filter(|p| p.vote.height > height);
         }
@@ -183,7 +183,7 @@ impl Replica {
         let hash = self.epoch.tip.block;
         let Some((last, block)) = self.view.chain.last_key_value().map(|(h, b)| (*h, *b)) else { return };
         let overridden = if last > height {
-            matches!(self.epoch.path_to(block), Err(Broken::Fork { .. }))
+            matches!(self.epoch.path_to(block), Err(BrokenChain::Fork { .. }))
         } else {
             self.view.chain.get(&height).is_some_and(|accepted| *accepted != hash)
         };

@@ -75,7 +75,7 @@ impl Replica {
             // R17: at the anchor's height, a vote counts even if that height is committed.
             && slot.height != self.view.anchor.height
             && slot.height.0 <= tip.0 + self.settings.window;
-        let quorum = self.q() - usize::from(mistaken!(self, SetsNeededVoteAside));
+        let quorum = self.q() - usize::from(has_bug!(self, SetsNeededVoteAside));
         let is_late = is_usual && (slot.height <= tip || self.epoch.votes.has_enough_of(vote, quorum));
         if is_late {
             self.epoch.late.keep(signer, (slot, vote.clone()), (view, tip));

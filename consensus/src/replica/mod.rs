@@ -36,10 +36,10 @@
 //! | `outbox.rs` | Withholding messages until their records are durable | R9–R13 |
 //! | `votes.rs`, `view_change_requests.rs`, `blocks.rs`, `timers.rs` | Tables of votes, view requests, blocks and timers | |
 //! | `effect.rs`, `accessors.rs` | Inputs, effects and accessors | |
-//! | `mistakes.rs` | Injected bugs, for test builds only | |
+//! | `injected_bugs.rs` | Injected bugs, for test builds only | |
 
 #[macro_use]
-mod mistakes;
+mod injected_bugs;
 
 mod accessors;
 mod block_interval;
@@ -76,7 +76,7 @@ mod tests;
 pub use accessors::InFlight;
 pub use effect::{Effect, Halt, Hint, Input, Lost, OldEpoch, Peer, Pending};
 #[cfg(debug_assertions)]
-pub use mistakes::Mistake;
+pub use injected_bugs::InjectedBug;
 pub use term_limit::OVERDUE_TIMEOUTS;
 
 use crate::evidence::Evidence;
@@ -262,7 +262,7 @@ pub struct Replica {
     persisted: PersistId,
     /// The bugs that a test has injected.
     #[cfg(debug_assertions)]
-    mistakes: BTreeSet<Mistake>,
+    injected_bugs: BTreeSet<InjectedBug>,
     /// An injected wrong number of slow probes (transactions that a backup times until they are proposed)
     /// after which the primary is suspected (R60).
     #[cfg(debug_assertions)]
@@ -383,16 +383,16 @@ impl Replica {
     /// Returns whether this replica currently votes. It must be allowed to sign, must not be
     /// changing views, and its epoch must not have ended (R45).
     fn votes_now(&self) -> bool {
-        let normal = self.view.phase == Phase::Normal || mistaken!(self, VotesAfterViewChange);
+        let normal = self.view.phase == Phase::Normal || has_bug!(self, VotesAfterViewChange);
         self.may_sign() && normal && !self.epoch.has_ended() && !self.waits_with_new_key()
     }
 
     /// Returns the quorum size of the current validator set.
     fn q(&self) -> usize {
-        if mistaken!(self, QuorumOf2f) {
+        if has_bug!(self, QuorumOf2f) {
             return 2 * self.epoch.quorum().f();
         }
-        if mistaken!(self, QuorumOf2fPlus1) {
+        if has_bug!(self, QuorumOf2fPlus1) {
             return 2 * self.epoch.quorum().f() + 1;
         }
         self.epoch.quorum().q()

@@ -1,13 +1,13 @@
 //! Creates and processes NewView messages, and starts a view from the block that they determine (the anchor)
 //! (R12, R16, R17, R19–R25, R29; PBFT §4.4).
 
-use super::blocks::{Asked, Broken};
+use super::blocks::{BrokenChain, RequestState};
 use super::effect::{Effect, Halt};
-use super::outbox::Withheld;
+use super::outbox::WithheldMessage;
 use super::view_state::ViewState;
 use super::{Phase, Replica};
 use crate::evidence::Evidence;
-use crate::message::Highest;
+use crate::message::HighestCertificates;
 use crate::message::{
     Anchor, AnchorKind, KeyCertificate, Message, NewView, NewViewContents, Outgoing, SealedBlock, Unsigned,
     ViewChange,
@@ -23,8 +23,8 @@ impl Replica {
     /// of ViewChange messages for it.
     pub(super) fn make_new_view(&mut self) {
         let Phase::Changing { target } = self.view.phase else { return };
-        let mine = Some(self.epoch.primary(target)) == self.epoch.me;
-        if !mine || !self.may_sign() || self.view.new_view_signed >= Some(target) {
+        let is_own_view = Some(self.epoch.primary(target)) == self.epoch.me;
+        if !is_own_view || !self.may_sign() || self.view.new_view_signed >= Some(target) {
             return;
         }
         let mut view_changes = self.epoch.asks.view_changes(target);
@@ -68,14 +68,14 @@ impl Replica {
         // R13: no withheld message of the old view is sent, except an Ask for a still higher view (R26).
         self.view = ViewState {
             new_view: Some((Arc::clone(&new_view), record)),
-            own_ask: self.view.own_ask.and_then(|ask| ask.brought_into(number, anchor)),
+            own_ask: self.view.own_ask.and_then(|ask| ask.carried_into(number, anchor)),
             ..ViewState::new(number, anchor, self.now)
         };
         if let Some(first) = self.epoch.enter(number) {
             self.view.proposals.insert(first.block.height(), first);
         }
         if self.is_primary() {
-            self.withhold(record, Withheld::NewView(Arc::clone(&new_view)));
+            self.withhold(record, WithheldMessage::NewView(Arc::clone(&new_view)));
         }
         self.adopt_certificates(&new_view);
         self.drop_off_anchor();
@@ -88,7 +88,7 @@ impl Replica {
     /// primary (R19, R25).
     pub(super) fn anchor_of(&self, new_view: &NewView) -> Option<Anchor> {
         #[cfg(debug_assertions)]
-        if let Some(anchor) = self.mistaken_anchor(&new_view.contents) {
+        if let Some(anchor) = self.buggy_anchor(&new_view.contents) {
             return Some(anchor);
         }
         new_view.contents.anchor()
@@ -97,7 +97,7 @@ impl Replica {
     /// Processes the commit certificates in a NewView, which must happen before voting in its view (R21).
     pub(super) fn adopt_certificates(&mut self, new_view: &NewView) {
         let above =
-            |c: &CommitCertificate| c.height > self.view.anchor.height && mistaken!(self, NoHeightFloor);
+            |c: &CommitCertificate| c.height > self.view.anchor.height && has_bug!(self, NoHeightFloor);
         if let Some(certificate) = new_view.contents.committed.clone().filter(|c| !above(c)) {
             self.on_certificate(certificate);
         }
@@ -176,7 +176,7 @@ impl Replica {
         }
         match self.epoch.path_to(anchor.block) {
             Ok(path) => self.adopt_path(&path),
-            Err(Broken::Missing(hash)) => {
+            Err(BrokenChain::Missing(hash)) => {
                 // R21: reach the highest commit certificate first. The anchor is at most one window
                 // above it (R7). Certified blocks are downloaded many at a time, but bodies only
                 // one by one from the top.
@@ -188,7 +188,7 @@ impl Replica {
                     self.out.push(Effect::FetchBlock(hash));
                 }
             }
-            Err(Broken::Fork { height, other }) => {
+            Err(BrokenChain::Fork { height, other }) => {
                 // R36: halt, unless a pending certificate will reveal the same conflict when it is executed.
                 if self.epoch.decided.is_empty() && self.must_extend_own_chain() {
                     self.halt(Halt::Chain {
@@ -218,7 +218,7 @@ impl Replica {
             }
             if block.hash() == self.view.anchor.block {
                 if let Some(entry) = self.epoch.blocks.get_mut(block.hash()) {
-                    entry.valid = Asked::Answer(true);
+                    entry.valid = RequestState::Answer(true);
                 }
                 self.accept_block(block);
                 // R14: after a restart, continue along the votes that were cast above the anchor.
@@ -235,7 +235,7 @@ impl Replica {
 /// Builds a NewView from a quorum of ViewChange messages. It includes all their claims, but only
 /// the highest certificate by view and height and the highest commit certificate (R24).
 pub(super) fn new_view_contents(view: View, view_changes: &[Arc<ViewChange>]) -> Option<NewViewContents> {
-    let highest = Highest::of(view_changes.iter().map(|v| &v.claims.payload))?;
+    let highest = HighestCertificates::of(view_changes.iter().map(|v| &v.claims.payload))?;
     let key = highest.key;
     let proof = |of: &ViewChange| match key.kind {
         AnchorKind::Prepared => of

@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 /// An outgoing message that waits until the vote log records that it depends on are durable.
 #[derive(Clone, Debug)]
-pub(super) enum Withheld {
+pub(super) enum WithheldMessage {
     Prepare(PrepareVote),
     Commit(CommitVote),
     Ask(Ask),
@@ -19,7 +19,7 @@ pub(super) enum Withheld {
     NewView(Arc<NewView>),
 }
 
-impl Withheld {
+impl WithheldMessage {
     /// Returns the view, height and block of a Prepare or Commit vote, or `None` for any other message.
     pub(super) const fn vote(&self) -> Option<(View, Height, BlockHash)> {
         match self {
@@ -32,7 +32,7 @@ impl Withheld {
 
 /// A vote of this replica in the current view, and whether it has been sent.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Cast<T> {
+pub(super) struct OwnVote<T> {
     pub(super) vote: T,
     pub(super) released: bool,
 }
@@ -44,7 +44,7 @@ impl Replica {
         self.last_persist
     }
 
-    pub(super) fn withhold(&mut self, until: PersistId, message: Withheld) {
+    pub(super) fn withhold(&mut self, until: PersistId, message: WithheldMessage) {
         self.view.withheld.push_back((until, message));
     }
 
@@ -72,21 +72,21 @@ impl Replica {
                 continue;
             }
             match message {
-                Withheld::Prepare(vote) => {
+                WithheldMessage::Prepare(vote) => {
                     if let Some(cast) = self.view.own_prepares.get_mut(&vote.height) {
                         cast.released = true;
                     }
                     self.broadcast(Unsigned::Prepare(vote));
                 }
-                Withheld::Commit(vote) => {
+                WithheldMessage::Commit(vote) => {
                     if let Some(cast) = self.view.own_commits.get_mut(&vote.height) {
                         cast.released = true;
                     }
                     self.broadcast(Unsigned::Commit(vote));
                 }
-                Withheld::Ask(ask) => self.broadcast(Unsigned::Ask(ask)),
-                Withheld::ViewChange(record) => self.broadcast_view_change(&record),
-                Withheld::NewView(new_view) => {
+                WithheldMessage::Ask(ask) => self.broadcast(Unsigned::Ask(ask)),
+                WithheldMessage::ViewChange(record) => self.broadcast_view_change(&record),
+                WithheldMessage::NewView(new_view) => {
                     self.out.push(Effect::Broadcast(Outgoing::Signed(Message::NewView(new_view))));
                 }
             }
@@ -95,11 +95,11 @@ impl Replica {
 
     /// Returns whether a message whose vote log record is durable may be sent. A vote also needs all blocks
     /// from the tip up to its own to be durable, and is sent only in its own view (R9, R13, R47b).
-    fn may_leave(&self, message: &Withheld) -> bool {
+    fn may_leave(&self, message: &WithheldMessage) -> bool {
         let Some((view, height, block)) = message.vote() else { return true };
         let in_view = self.votes_now() && view == self.view.number;
         let stored = self.is_stored(height, block) || self.leaves_without_parent(message);
-        (in_view || mistaken!(self, KeepsWithheldVotes)) && stored
+        (in_view || has_bug!(self, KeepsWithheldVotes)) && stored
     }
 
     /// Returns whether a block is committed, or is durable with all its ancestors down to the committed tip.

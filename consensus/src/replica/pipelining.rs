@@ -24,16 +24,16 @@ const ONE_BY_ONE_FOR: u32 = 64;
 
 /// The recent commit latencies from which the primary decides whether to pipeline blocks.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Overlap {
+pub(super) struct PipelineLatencies {
     /// The commit latency of the last block that was in flight alone, in milliseconds.
-    alone_ms: Option<u64>,
+    unpipelined_ms: Option<u64>,
     /// Whether the next block to be committed was in flight with its parent.
     has_followed: bool,
     /// The number of commits until pipelining is tried again, or 0 if it is active.
     held_for: u32,
 }
 
-impl Overlap {
+impl PipelineLatencies {
     /// Records the latency from a block's acceptance to its commit. `is_followed` is whether its
     /// child is already in flight.
     pub(super) fn committed(&mut self, latency_ms: u64, is_followed: bool) {
@@ -41,8 +41,11 @@ impl Overlap {
         let was_alone = !self.has_followed && !is_followed;
         self.has_followed = is_followed;
         if was_alone {
-            self.alone_ms = Some(latency_ms);
-        } else if self.alone_ms.is_none_or(|alone_ms| latency_ms > alone_ms + alone_ms / 5) {
+            self.unpipelined_ms = Some(latency_ms);
+        } else if self
+            .unpipelined_ms
+            .is_none_or(|unpipelined_ms| latency_ms > unpipelined_ms + unpipelined_ms / 5)
+        {
             // With two blocks in flight, a transaction waits for a quarter of a commit instead of
             // half. A commit that takes a fifth longer cancels that gain.
             self.held_for = ONE_BY_ONE_FOR;
@@ -72,7 +75,7 @@ mod tests {
 
     #[test]
     fn blocks_overlap_while_that_slows_no_commit_and_it_is_tried_again() {
-        let mut overlap = Overlap::default();
+        let mut overlap = PipelineLatencies::default();
         overlap.committed(100, false);
         for _ in 0..10 {
             overlap.committed(120, true);

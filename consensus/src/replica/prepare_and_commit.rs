@@ -1,10 +1,10 @@
 //! PBFT's normal case, in which a replica accepts a proposal and sends its Prepare and Commit votes
 //! (R4–R11, R15–R17; PBFT §4.2).
 
-use super::blocks::{Asked, Execution};
+use super::blocks::{Execution, RequestState};
 use super::effect::Effect;
-use super::outbox::{Cast, Withheld};
-use super::votes::Counted;
+use super::outbox::{OwnVote, WithheldMessage};
+use super::votes::VoteOutcome;
 use super::{AHEAD_MAX, Replica};
 use crate::evidence::Evidence;
 use crate::message::{AnchorKind, Proposal, SealedBlock, Signed};
@@ -34,7 +34,7 @@ impl Replica {
         let height = proposal.block.height();
         let primary = self.epoch.primary(view);
         if view > self.view.number || height.0 > self.epoch.tip.height.0 + self.settings.window {
-            self.look_up_to(primary);
+            self.send_status_to(primary);
         }
         if view < self.view.number || !self.in_reach(height) {
             return;
@@ -61,20 +61,20 @@ impl Replica {
 
     pub(super) fn on_validated(&mut self, block: BlockHash, valid: bool) {
         if let Some(entry) = self.epoch.blocks.get_mut(block) {
-            entry.valid = Asked::Answer(valid);
+            entry.valid = RequestState::Answer(valid);
         }
     }
 
     pub(super) fn on_prepare(&mut self, vote: &Signed<PrepareVote>) {
         let PrepareVote { view, height, .. } = vote.payload;
         if view > self.view.number || height.0 > self.epoch.tip.height.0 + self.settings.window {
-            self.look_up_to(vote.signer);
+            self.send_status_to(vote.signer);
         }
         // At the anchor's height a vote counts even below the tip (R17).
         if view < self.view.number || !(self.in_reach(height) || height == self.view.anchor.height) {
             return;
         }
-        if let Counted::Conflict(evidence) = self.epoch.votes.prepare(vote) {
+        if let VoteOutcome::Conflict(evidence) = self.epoch.votes.prepare(vote) {
             self.accuse(*evidence);
         }
     }
@@ -83,15 +83,15 @@ impl Replica {
     pub(super) fn on_commit(&mut self, vote: &Signed<CommitVote>) {
         let CommitVote { view, height, .. } = vote.payload;
         if view > self.view.number || height.0 > self.epoch.tip.height.0 + self.settings.window {
-            self.look_up_to(vote.signer);
+            self.send_status_to(vote.signer);
         }
         if !(self.in_reach(height) || height == self.view.anchor.height) {
             return;
         }
         match self.epoch.votes.commit(vote) {
-            Counted::Conflict(evidence) => self.accuse(*evidence),
-            Counted::Old => {}
-            Counted::New => {
+            VoteOutcome::Conflict(evidence) => self.accuse(*evidence),
+            VoteOutcome::Old => {}
+            VoteOutcome::New => {
                 if let Some(certificate) = self.epoch.votes.committed(&vote.payload, self.q()) {
                     self.on_certificate(certificate);
                 } else if let Some(votes) =
@@ -112,9 +112,11 @@ impl Replica {
         match accepted {
             Some((_, hash)) => {
                 let entry = self.epoch.blocks.get(*hash)?;
-                let Asked::Answer(Execution { result, ends_epoch }) = entry.executed else { return None };
+                let RequestState::Answer(Execution { result, ends_epoch }) = entry.executed else {
+                    return None;
+                };
                 // R45: the last block of an epoch has no child in that epoch.
-                if ends_epoch && !mistaken!(self, ChildOfLastBlock) {
+                if ends_epoch && !has_bug!(self, ChildOfLastBlock) {
                     return None;
                 }
                 let header = entry.block.header();
@@ -135,7 +137,7 @@ impl Replica {
     /// Returns whether the committed chain includes the block from which the view started (R5, R21).
     fn is_past_anchor(&self) -> bool {
         self.epoch.tip.height >= self.view.anchor.height && !self.is_off_anchor()
-            || mistaken!(self, PrepareBelowAnchor)
+            || has_bug!(self, PrepareBelowAnchor)
     }
 
     /// Returns whether a block at this height is within the number of blocks that may be in flight above the
@@ -145,7 +147,7 @@ impl Replica {
         height.0 <= self.epoch.tip.height.0 + self.settings.window
             && (self.epoch.commit_view >= Some(self.view.number)
                 || height <= self.view.anchor.height.next()
-                || mistaken!(self, NoWindowBound))
+                || has_bug!(self, NoWindowBound))
     }
 
     /// Accepts the buffered proposals that are valid and extend this view's chain, in order of
@@ -166,13 +168,13 @@ impl Replica {
             }
             let Some(entry) = self.epoch.blocks.get_mut(block.hash()) else { return };
             match entry.valid {
-                Asked::No => {
-                    entry.valid = Asked::Waiting;
+                RequestState::No => {
+                    entry.valid = RequestState::Waiting;
                     self.out.push(Effect::Validate(block));
                     return;
                 }
-                Asked::Waiting | Asked::Answer(false) => return,
-                Asked::Answer(true) => self.accept_block(&block),
+                RequestState::Waiting | RequestState::Answer(false) => return,
+                RequestState::Answer(true) => self.accept_block(&block),
             }
         }
     }
@@ -193,8 +195,8 @@ impl Replica {
     pub(super) fn store(&mut self, hash: BlockHash) {
         let Some(entry) = self.epoch.blocks.get_mut(hash) else { return };
         entry.prepared = true;
-        if entry.stored == Asked::No {
-            entry.stored = Asked::Waiting;
+        if entry.stored == RequestState::No {
+            entry.stored = RequestState::Waiting;
             self.out.push(Effect::StoreBody(entry.block.clone()));
         }
     }
@@ -202,8 +204,8 @@ impl Replica {
     pub(super) fn store_and_execute(&mut self, hash: BlockHash) {
         self.store(hash);
         let Some(entry) = self.epoch.blocks.get_mut(hash) else { return };
-        if entry.executed == Asked::No {
-            entry.executed = Asked::Waiting;
+        if entry.executed == RequestState::No {
+            entry.executed = RequestState::Waiting;
             self.out.push(Effect::Execute(entry.block.clone()));
         }
     }
@@ -213,9 +215,9 @@ impl Replica {
             return;
         }
         let vote = PrepareVote { epoch: self.epoch.context.epoch, view: self.view.number, height, block };
-        self.view.own_prepares.insert(height, Cast { vote, released: false });
+        self.view.own_prepares.insert(height, OwnVote { vote, released: false });
         let id = self.persist(Record::Prepare(vote));
-        self.withhold(id, Withheld::Prepare(vote));
+        self.withhold(id, WithheldMessage::Prepare(vote));
     }
 
     /// Forms a prepared certificate for each accepted block that has a quorum of Prepare votes (R2).
@@ -290,9 +292,9 @@ impl Replica {
         }
         let vote =
             CommitVote { epoch: self.epoch.context.epoch, view: self.view.number, height, block, result };
-        self.view.own_commits.insert(height, Cast { vote, released: false });
+        self.view.own_commits.insert(height, OwnVote { vote, released: false });
         let id = self.persist(Record::Commit(vote, certificate.clone()));
-        self.withhold(id, Withheld::Commit(vote));
+        self.withhold(id, WithheldMessage::Commit(vote));
     }
 
     /// Returns the execution result that this replica obtained for a recently committed or

@@ -1,7 +1,7 @@
 //! The primary's duties: reserving heights in its vote log (leases), requesting batches of transactions, and
 //! proposing blocks, including empty ones (R6, R10).
 
-use super::blocks::Asked;
+use super::blocks::RequestState;
 use super::effect::Effect;
 use super::pipelining::distant_wait_ms;
 use super::retransmission::IDLE_STATUS_FACTOR;
@@ -19,7 +19,7 @@ const LEASE_HEIGHTS: u64 = 64;
 
 /// The primary's state in one view: which heights it has proposed, and which it may propose.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Proposing {
+pub(super) struct ProposerState {
     /// The highest height that a durable reservation in the vote log (a lease) permits the primary to propose
     /// (R10).
     pub(super) lease: Height,
@@ -160,11 +160,11 @@ impl Replica {
     /// restart. Releasing the unused heights lets it continue in the same view. Handle the returned effects like
     /// those of [`Self::step`], and shut down once the record is durable (R10).
     pub fn give_lease_back(&mut self) -> Vec<Effect> {
-        let Proposing { lease, lease_asked, proposed_up_to, inherited, .. } = self.view.proposing;
+        let ProposerState { lease, lease_asked, proposed_up_to, inherited, .. } = self.view.proposing;
         if lease > proposed_up_to || lease_asked.is_some() {
             // Also forget any requested batch, because it depended on that lease.
-            self.view.proposing = Proposing { proposed_up_to, inherited, ..Proposing::default() };
-            let used = if mistaken!(self, GivesBackTooMuch) { self.epoch.tip.height } else { proposed_up_to };
+            self.view.proposing = ProposerState { proposed_up_to, inherited, ..ProposerState::default() };
+            let used = if has_bug!(self, GivesBackTooMuch) { self.epoch.tip.height } else { proposed_up_to };
             self.persist(Record::Lease(self.epoch.context.epoch, self.view.number, used));
         }
         std::mem::take(&mut self.out)
@@ -190,7 +190,7 @@ impl Replica {
             (self.view.proposing.proposed_up_to, self.epoch.proposed_at) = (block.height(), self.now.time);
             if let Some(entry) = self.epoch.blocks.get_mut(block.hash()) {
                 // The driver has chosen the batch by the rules of R6, for this parent and this time.
-                entry.valid = Asked::Answer(true);
+                entry.valid = RequestState::Answer(true);
             }
             // The block holds all pending transactions. The driver will report any new ones.
             self.nothing_on = (!self.pending.is_full()).then(|| block.hash());

@@ -37,7 +37,7 @@ impl Replica {
     /// Requests the next view, as if the timer had expired, once a quorum has suspected the primary
     /// or asked for a later view (R39).
     pub(super) fn follow_suspects(&mut self) {
-        let asks_count = !mistaken!(self, SuspectsLiterally);
+        let asks_count = !has_bug!(self, SuspectsLiterally);
         if self.view.phase == Phase::Normal
             && self.epoch.asks.against(self.view.number, asks_count) >= self.q()
         {
@@ -53,7 +53,7 @@ impl Replica {
         if asked || !self.votes_now() || self.is_primary() {
             return None;
         }
-        let patience_ms = STATUSES_MISSED * IDLE_STATUS_FACTOR * self.settings.status_ms;
-        Some(self.view.primary_heard_at + patience_ms.max(self.epoch.timeout.ms()))
+        let timeout_ms = STATUSES_MISSED * IDLE_STATUS_FACTOR * self.settings.status_ms;
+        Some(self.view.primary_heard_at + timeout_ms.max(self.epoch.timeout.ms()))
     }
 }

@@ -20,7 +20,7 @@ impl Replica {
     pub(super) fn has_voted_otherwise(&self, height: Height, block: BlockHash) -> bool {
         match self.view.own_prepares.get(&height) {
             Some(cast) => cast.vote.block != block,
-            None => height <= self.view.forgotten_up_to && !mistaken!(self, VotesWhereForgotten),
+            None => height <= self.view.forgotten_up_to && !has_bug!(self, VotesWhereForgotten),
         }
     }
 
@@ -32,17 +32,16 @@ impl Replica {
         if !on_parent || header.proposer != self.primary() || header.timestamp_ms <= parent.timestamp_ms {
             return false;
         }
-        if header.version >= BOUNDED_BELOW_SINCE && !mistaken!(self, NoOldestTime) {
+        if header.version >= BOUNDED_BELOW_SINCE && !has_bug!(self, NoOldestTime) {
             // An honest current primary cannot have sent a proposal this old.
-            let apart =
-                if mistaken!(self, OldestTimeTooLate) { self.settings.max_ahead_ms } else { BEHIND_MS };
-            let oldest = self.now.clock.0.saturating_sub(apart + self.settings.timeout_max_ms);
+            let skew = if has_bug!(self, OldestTimeTooLate) { self.settings.max_ahead_ms } else { BEHIND_MS };
+            let oldest = self.now.clock.0.saturating_sub(skew + self.settings.timeout_max_ms);
             if header.timestamp_ms.0 < oldest {
                 return false;
             }
         }
         let by_clock = self.now.clock.0.saturating_add(self.settings.max_ahead_ms);
-        let follows_parent = !mistaken!(self, NoParentPlusOne);
+        let follows_parent = !has_bug!(self, NoParentPlusOne);
         let latest = by_clock.max(if follows_parent { parent.timestamp_ms.next().0 } else { 0 });
         let early_ms = header.timestamp_ms.0.saturating_sub(latest);
         if early_ms > 0 {

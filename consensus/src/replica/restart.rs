@@ -1,12 +1,12 @@
 //! Starts a replica from only its vote log, its ledger's tip and its stored uncommitted blocks (R14).
 
-use super::blocks::{ABANDONED_MAX, Asked};
+use super::blocks::{ABANDONED_MAX, RequestState};
 use super::epoch_state::EpochState;
-use super::outbox::{Cast, Withheld};
-use super::primary::Proposing;
-use super::startup_vote_check::Recorded;
+use super::outbox::{OwnVote, WithheldMessage};
+use super::primary::ProposerState;
+use super::startup_vote_check::VoteLogAtStartup;
 use super::term_limit::Overdue;
-use super::view_change::OwnAsk;
+use super::view_change::OwnRequest;
 use super::view_state::ViewState;
 use super::{CommittedTip, Config, Pending, Phase, RECENT_MAX, Replica, Settings};
 use crate::Effect;
@@ -86,11 +86,11 @@ impl Replica {
             last_persist: PersistId(0),
             persisted: PersistId(0),
             #[cfg(debug_assertions)]
-            mistakes: BTreeSet::new(),
+            injected_bugs: BTreeSet::new(),
             #[cfg(debug_assertions)]
             slow_probes_needed: None,
         };
-        replica.take_up(durable, bodies);
+        replica.resume_from(durable, bodies);
         replica.begin_recall();
         // R33: a replica also sends its Status at startup.
         replica.send_status();
@@ -100,7 +100,7 @@ impl Replica {
 
     /// Resumes from the vote log of the current consensus key, which may be in a different epoch
     /// from the ledger.
-    pub(super) fn take_up(&mut self, durable: DurableState, bodies: Vec<SealedBlock>) {
+    pub(super) fn resume_from(&mut self, durable: DurableState, bodies: Vec<SealedBlock>) {
         let epoch = self.epoch();
         if durable.epoch > epoch {
             self.start_before_record(durable, bodies);
@@ -138,25 +138,25 @@ impl Replica {
         for block in older.iter().filter(|block| is_voted(block)).chain(newest) {
             self.epoch.blocks.insert(block);
             if let Some(entry) = self.epoch.blocks.get_mut(block.hash()) {
-                entry.stored = Asked::Answer(());
+                entry.stored = RequestState::Answer(());
                 // R43: it was kept because it may have been prepared in some view.
                 entry.prepared = true;
             }
         }
         for (height, vote) in prepares {
-            let released = self.restored(height, vote.block, Withheld::Prepare(vote));
-            self.view.own_prepares.insert(height, Cast { vote, released });
+            let released = self.restored(height, vote.block, WithheldMessage::Prepare(vote));
+            self.view.own_prepares.insert(height, OwnVote { vote, released });
         }
         for (height, vote) in commits {
-            let released = self.restored(height, vote.block, Withheld::Commit(vote));
-            self.view.own_commits.insert(height, Cast { vote, released });
+            let released = self.restored(height, vote.block, WithheldMessage::Commit(vote));
+            self.view.own_commits.insert(height, OwnVote { vote, released });
         }
         if self.view.anchor.kind == AnchorKind::Committed || self.view.anchor.height <= self.epoch.tip.height
         {
             self.resume_chain((self.epoch.tip.height, self.epoch.tip.block));
         }
         self.starts = self.starts.max(durable.starts.saturating_add(1));
-        let earlier_ask = OwnAsk { ask: None, goal: self.withdrawal_goal() };
+        let earlier_ask = OwnRequest { ask: None, goal: self.withdrawal_goal() };
         self.view.own_ask = (durable.starts > 0).then_some(earlier_ask);
         // The tip's certificate may be a descendant's (R22), and the NewView's may be above the tip.
         if let Some(certificate) = self.epoch.tip.certificate.clone() {
@@ -182,7 +182,7 @@ impl Replica {
             new_view: durable.new_view.clone().map(|new_view| (new_view, on_disk)),
             forgotten_up_to: durable.forgotten_up_to(),
             // R10: after a restart nothing that the lease covers is proposed in this view.
-            proposing: Proposing { proposed_up_to: lease, inherited: lease, ..Proposing::default() },
+            proposing: ProposerState { proposed_up_to: lease, inherited: lease, ..ProposerState::default() },
             ..ViewState::new(durable.view, anchor, self.now)
         }
     }
@@ -190,7 +190,7 @@ impl Replica {
     /// Saves the vote log's contents for the startup check, which compares them with what peers have seen
     /// this replica sign (R47), and notes the other validators' signatures in its certificates (R42).
     fn recall_record(&mut self, durable: &DurableState) {
-        self.epoch.recorded = Recorded::of(durable);
+        self.epoch.recorded = VoteLogAtStartup::of(durable);
         if let Some(certificate) = &durable.highest_prepared {
             self.epoch.seen.prepared(certificate);
         }
@@ -205,7 +205,7 @@ impl Replica {
     /// Returns whether a vote in the vote log may have been sent before the restart. Blocks and
     /// votes become durable separately, so a vote whose block or an ancestor is missing was never
     /// sent, and is withheld again.
-    fn restored(&mut self, height: Height, block: BlockHash, vote: Withheld) -> bool {
+    fn restored(&mut self, height: Height, block: BlockHash, vote: WithheldMessage) -> bool {
         let released = self.is_stored(height, block);
         if !released && self.view.phase == Phase::Normal {
             self.withhold(PersistId(0), vote);
@@ -223,7 +223,7 @@ impl Replica {
             if vote.height != parent.0.next() || entry.block.header().parent != parent.1 {
                 break;
             }
-            entry.valid = Asked::Answer(true);
+            entry.valid = RequestState::Answer(true);
             parent = (vote.height, vote.block);
             self.view.chain.insert(vote.height, vote.block);
             self.view.accepted_at.insert(vote.height, self.now.time);

@@ -19,15 +19,15 @@ pub(super) const HELP_BYTES_MAX: usize = 4 * 1024 * 1024;
 
 /// The kinds of rate-limited responses. A validator is sent each kind at most once every `status_ms` (R30).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Help {
+pub(super) enum ResponseKind {
     NewView,
     Status,
     Proposals,
     /// A progress report (`Status`) that is sent because the validator has just connected.
-    NewWire,
+    Connected,
     /// A progress report (`Status`) that is broadcast because the connection to this validator, the primary,
     /// was lost.
-    LostWire,
+    Disconnected,
     Newest,
     /// A response to a validator's request for the messages that it has signed (`Recall`), if that request is
     /// not its latest one.
@@ -45,9 +45,9 @@ pub(super) enum Help {
 
 /// The times at which rate-limited messages were last sent.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Sent {
+pub(super) struct LastSent {
     /// The time of the last response of each kind to each validator.
-    pub(super) helped: BTreeMap<(ValidatorIndex, Help), Time>,
+    pub(super) helped: BTreeMap<(ValidatorIndex, ResponseKind), Time>,
     /// The time of the last response to each peer that is in another epoch.
     pub(super) peers_helped: BTreeMap<Peer, Time>,
     /// The time at which this replica last broadcast its progress report (`Status`).
@@ -58,7 +58,7 @@ pub(super) struct Sent {
 
 /// The reason why the view timer is running (R28, R32).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Wait {
+pub(super) enum WaitReason {
     /// An accepted block, the view's starting block, or the epoch's first block is not committed.
     Block,
     /// The mempool has transactions that the next block could include.
@@ -95,7 +95,7 @@ impl Replica {
     }
 
     /// Returns the reason why the view timer must run, or `None` if it must not (R28, R32).
-    fn waits_for(&self) -> Option<Wait> {
+    fn waits_for(&self) -> Option<WaitReason> {
         if self.epoch.me.is_none() || self.halted.is_some() || self.epoch.has_ended() {
             return None;
         }
@@ -107,18 +107,18 @@ impl Replica {
                     && self.view.anchor.height > self.epoch.tip.height;
                 let transactions = self.pending.oldest().is_some();
                 if uncommitted || anchor || self.is_opening() {
-                    Some(Wait::Block)
+                    Some(WaitReason::Block)
                 } else {
-                    transactions.then_some(Wait::Transactions)
+                    transactions.then_some(WaitReason::Transactions)
                 }
             }
             Phase::Changing { target } => {
-                let there = if mistaken!(self, TimerForExactView) {
+                let there = if has_bug!(self, TimerForExactView) {
                     self.epoch.asks.view_changes(target).len()
                 } else {
                     self.epoch.asks.at_least(target)
                 };
-                (there >= self.q()).then_some(Wait::View)
+                (there >= self.q()).then_some(WaitReason::View)
             }
         }
     }
@@ -142,7 +142,7 @@ impl Replica {
             self.view.timer.waited_for_block = false;
         }
         self.allow_for_interval(waits_for);
-        self.view.timer.waited_for_block |= waits_for == Some(Wait::Block);
+        self.view.timer.waited_for_block |= waits_for == Some(WaitReason::Block);
         if self.view.phase != Phase::Normal && self.epoch.me.is_some() {
             // R33: during a view change, this fires every half timeout even if the view timer is stopped.
             self.view.timer.half.get_or_insert(now + timeout_ms / 2);
@@ -152,13 +152,14 @@ impl Replica {
     /// Broadcasts a progress report (`Status`) and relays the oldest transactions after half the view timeout
     /// has passed without progress. A primary also resends its proposals (R33).
     fn on_half_time(&mut self) {
-        if self.view.phase != Phase::Normal && mistaken!(self, MuteRelaysNothing) {
+        if self.view.phase != Phase::Normal && has_bug!(self, MuteRelaysNothing) {
             return;
         }
         self.send_status();
         self.out.push(Effect::RelayTransactions { first: self.pending.oldest() });
-        let mine = self.view.proposals.values().filter(|p| self.is_primary() && p.view == self.view.number);
-        let again: Vec<_> = mine.map(|p| Message::Proposal(Arc::clone(p))).collect();
+        let own_proposals =
+            self.view.proposals.values().filter(|p| self.is_primary() && p.view == self.view.number);
+        let again: Vec<_> = own_proposals.map(|p| Message::Proposal(Arc::clone(p))).collect();
         for proposal in again {
             self.out.push(Effect::Broadcast(Outgoing::Signed(proposal)));
         }
@@ -204,7 +205,7 @@ impl Replica {
                 let message = Message::NewView(new_view);
                 self.out.push(Effect::Broadcast(Outgoing::Signed(message)));
             }
-            if let Some(suspect) = self.view.own_suspect.filter(|_| !mistaken!(self, SuspectNotResent)) {
+            if let Some(suspect) = self.view.own_suspect.filter(|_| !has_bug!(self, SuspectNotResent)) {
                 self.broadcast(Unsigned::Suspect(suspect));
             }
         }
@@ -268,7 +269,7 @@ impl Replica {
             self.help_to_view(signer);
         }
         if tip < self.epoch.tip.height || view > self.view.number {
-            self.look_up_to(signer);
+            self.send_status_to(signer);
         }
     }
 
@@ -286,7 +287,7 @@ impl Replica {
         }
     }
 
-    pub(super) fn may_help(&mut self, peer: ValidatorIndex, help: Help) -> bool {
+    pub(super) fn may_respond(&mut self, peer: ValidatorIndex, help: ResponseKind) -> bool {
         let now = self.now.time;
         let again =
             self.epoch.sent.helped.get(&(peer, help)).is_none_or(|at| *at + self.settings.status_ms <= now);
@@ -300,7 +301,7 @@ impl Replica {
     /// Sends the current view's NewView to a peer that is in an earlier view (R30).
     pub(super) fn help_to_view(&mut self, peer: ValidatorIndex) {
         let Some(new_view) = self.durable_new_view() else { return };
-        if self.may_help(peer, Help::NewView) {
+        if self.may_respond(peer, ResponseKind::NewView) {
             self.out.push(Effect::Send(peer, Outgoing::Signed(Message::NewView(new_view))));
         }
     }
@@ -309,7 +310,7 @@ impl Replica {
     /// validator's progress report (`Status`) shows no progress. Any replica that holds a proposal may relay
     /// it (R34).
     pub(super) fn help_with_proposals(&mut self, peer: ValidatorIndex, prepared: Height) {
-        if prepared >= self.view.accepted_up_to() || !self.may_help(peer, Help::Proposals) {
+        if prepared >= self.view.accepted_up_to() || !self.may_respond(peer, ResponseKind::Proposals) {
             return;
         }
         let mut bytes = 0;
@@ -327,8 +328,8 @@ impl Replica {
 
     /// Sends this replica's progress report (`Status`) to a validator in a different view or at a different
     /// height, so that whichever is behind can catch up (R33).
-    pub(super) fn look_up_to(&mut self, peer: ValidatorIndex) {
-        if self.epoch.me.is_some() && self.may_help(peer, Help::Status) {
+    pub(super) fn send_status_to(&mut self, peer: ValidatorIndex) {
+        if self.epoch.me.is_some() && self.may_respond(peer, ResponseKind::Status) {
             let status = self.status();
             self.out.push(Effect::Send(peer, Outgoing::Own(Unsigned::Status(status))));
         }

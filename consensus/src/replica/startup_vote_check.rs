@@ -3,7 +3,7 @@
 
 use super::Replica;
 use super::effect::{Effect, Lost};
-use super::retransmission::Help;
+use super::retransmission::ResponseKind;
 use crate::message::{
     Message, Newest, NewestSigned, Outgoing, Recall, Signed, Unsigned, ViewChange, ViewChangeClaims,
 };
@@ -15,7 +15,7 @@ use std::collections::{BTreeMap, BTreeSet};
 /// A startup check in progress, which determines whether this replica's vote log (its record of own votes)
 /// contains everything that peers have seen it sign.
 #[derive(Clone, Debug)]
-pub(super) struct Recalling {
+pub(super) struct StartupCheck {
     /// This replica's request to its peers for the newest messages that they have seen it sign.
     pub(super) question: Recall,
     /// The validators that have responded without showing a message signed by this replica that its vote log
@@ -26,7 +26,7 @@ pub(super) struct Recalling {
 /// A copy of the vote log as it was at startup, unaffected by later records. It is kept until a quorum has
 /// responded to the request for what peers have seen this replica sign (`Recall`).
 #[derive(Clone, Debug, Default)]
-pub(super) struct Recorded {
+pub(super) struct VoteLogAtStartup {
     pub(super) view: View,
     pub(super) changing: Option<ViewChangeClaims>,
     pub(super) lease: Height,
@@ -34,7 +34,7 @@ pub(super) struct Recorded {
     pub(super) commits: BTreeMap<Height, CommitVote>,
 }
 
-impl Recorded {
+impl VoteLogAtStartup {
     pub(super) fn of(durable: &DurableState) -> Self {
         Self {
             view: durable.view,
@@ -93,14 +93,14 @@ impl Recorded {
 
 /// The newest messages that each validator of the epoch is known to have signed (R42).
 #[derive(Clone, Debug, Default)]
-pub(super) struct Seen {
+pub(super) struct SeenSignatures {
     newest: BTreeMap<ValidatorIndex, NewestSigned>,
     /// The clock time and the start counter in each validator's latest request for the messages that it has
     /// signed (`Recall`).
     recalls: BTreeMap<ValidatorIndex, (TimestampMs, u64)>,
 }
 
-impl Seen {
+impl SeenSignatures {
     pub(super) fn of(&mut self, signer: ValidatorIndex) -> &mut NewestSigned {
         self.newest.entry(signer).or_default()
     }
@@ -143,11 +143,11 @@ impl Replica {
     /// replica sign (`Recall`), which is resent every `status_ms`. The replica does not vote until a quorum
     /// has responded, counting its own vote log as one response (R47).
     pub(super) fn begin_recall(&mut self) {
-        if self.epoch.me.is_none() || mistaken!(self, VotesUnasked) {
+        if self.epoch.me.is_none() || has_bug!(self, VotesUnasked) {
             return;
         }
         let question = Recall { epoch: self.epoch.context.epoch, start: self.starts, clock: self.now.clock };
-        self.epoch.recalling = Some(Recalling { question, answered: BTreeSet::new() });
+        self.epoch.recalling = Some(StartupCheck { question, answered: BTreeSet::new() });
         self.settle_recall();
         self.resend_recall();
     }
@@ -161,10 +161,10 @@ impl Replica {
     /// Resends the request for what peers have seen this replica sign (`Recall`) to a validator that has just
     /// become reachable and has not responded. A validator misses the Recall while it is disconnected, in the
     /// previous epoch or changing its network key, and the next block may be waiting for its response.
-    pub(super) fn repeat_recall(&mut self, peer: ValidatorIndex, why: Help) {
+    pub(super) fn repeat_recall(&mut self, peer: ValidatorIndex, why: ResponseKind) {
         let open = self.epoch.recalling.as_ref().filter(|recalling| !recalling.answered.contains(&peer));
         if let Some(question) = open.map(|recalling| recalling.question)
-            && self.may_help(peer, why)
+            && self.may_respond(peer, why)
         {
             self.out.push(Effect::Send(peer, Outgoing::Own(Unsigned::Recall(question))));
         }
@@ -174,7 +174,7 @@ impl Replica {
         let answers = self.epoch.recalling.as_ref().map(|recalling| recalling.answered.len());
         if answers.is_some_and(|answers| answers + 1 >= self.q()) {
             self.epoch.recalling = None;
-            self.epoch.recorded = Recorded::default();
+            self.epoch.recorded = VoteLogAtStartup::default();
         }
     }
 
@@ -231,13 +231,13 @@ impl Replica {
         let asker = recall.signer;
         // An old Recall has its own rate limit, so that replaying it cannot block a later one.
         let latest = self.epoch.seen.is_latest(asker, &recall.payload);
-        let help = if latest { Help::Newest } else { Help::EarlierNewest };
+        let help = if latest { ResponseKind::Newest } else { ResponseKind::EarlierNewest };
         self.answer_recall(asker, recall.payload, help);
-        self.repeat_recall(asker, Help::Recall);
+        self.repeat_recall(asker, ResponseKind::Recall);
     }
 
-    fn answer_recall(&mut self, asker: ValidatorIndex, recall: Recall, help: Help) {
-        if self.epoch.me.is_some() && self.may_help(asker, help) {
+    fn answer_recall(&mut self, asker: ValidatorIndex, recall: Recall, help: ResponseKind) {
+        if self.epoch.me.is_some() && self.may_respond(asker, help) {
             let seen = self.epoch.seen.of(asker).clone();
             let newest = Box::new(Newest { asker, recall, seen });
             self.out.push(Effect::Send(asker, Outgoing::Own(Unsigned::Newest(newest))));
@@ -249,7 +249,11 @@ impl Replica {
     /// which would delay the next block by two `status_ms`.
     pub(super) fn repeat_answer(&mut self, asker: ValidatorIndex) {
         let Some(&(clock, start)) = self.epoch.seen.recalls.get(&asker) else { return };
-        self.answer_recall(asker, Recall { epoch: self.epoch(), start, clock }, Help::NewestOnNewWire);
+        self.answer_recall(
+            asker,
+            Recall { epoch: self.epoch(), start, clock },
+            ResponseKind::NewestOnNewWire,
+        );
     }
 
     pub(super) fn on_newest(&mut self, newest: &Signed<Newest>) {

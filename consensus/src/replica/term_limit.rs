@@ -53,7 +53,7 @@ impl Replica {
         term.overdue_since = overdue.map(|_| term.overdue_since.map_or(clock, |since| since.min(clock)));
         if let Some((transaction, since)) = overdue.zip(term.overdue_since)
             && clock.0 - since.0 >= TERM_TIMEOUTS * self.epoch.timeout.backoff_ms()
-            && !mistaken!(self, SlownessUnnoticed)
+            && !has_bug!(self, SlownessUnnoticed)
         {
             self.end_term(transaction);
         }

@@ -1,7 +1,7 @@
 //! Lets a replica request a view change with an `Ask` message while it keeps voting, and stop voting with a
 //! ViewChange once enough validators agree (R13, R18, R26–R28; PBFT §4.4).
 
-use super::outbox::Withheld;
+use super::outbox::WithheldMessage;
 use super::{Phase, Replica};
 use crate::evidence::Evidence;
 use crate::message::{Anchor, Ask, AskCounter, Signed, Unsigned, ViewChange, ViewChangeClaims};
@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 /// This replica's outstanding view change request, with the condition for withdrawing it (R26).
 #[derive(Clone, Copy, Debug)]
-pub(super) struct OwnAsk {
+pub(super) struct OwnRequest {
     /// The view change request that was sent. It is `None` after a restart, when peers may still hold an
     /// unknown Ask from before.
     pub(super) ask: Option<Ask>,
@@ -19,7 +19,7 @@ pub(super) struct OwnAsk {
     pub(super) goal: Height,
 }
 
-impl OwnAsk {
+impl OwnRequest {
     /// Returns whether this replica's view change request is, or may be, for a view above `view`.
     fn is_above(&self, view: View) -> bool {
         self.ask.is_none_or(|ask| ask.target > view)
@@ -28,7 +28,7 @@ impl OwnAsk {
     /// Returns this replica's view change request as it carries over into a newly entered view, or `None` if
     /// that view satisfies it. Its withdrawal then waits only for the view's starting block (anchor), not for
     /// blocks that the view drops.
-    pub(super) fn brought_into(self, view: View, anchor: Anchor) -> Option<Self> {
+    pub(super) fn carried_into(self, view: View, anchor: Anchor) -> Option<Self> {
         self.is_above(view).then_some(Self { goal: anchor.height, ..self })
     }
 }
@@ -49,7 +49,7 @@ impl Replica {
         if self.view.asked_for() >= Some(target) {
             return;
         }
-        if mistaken!(self, SilentAsker) && self.may_sign() {
+        if has_bug!(self, SilentAsker) && self.may_sign() {
             return self.change_to(target);
         }
         self.ask(target, self.withdrawal_goal());
@@ -65,8 +65,8 @@ impl Replica {
         let counter = AskCounter { start: self.starts, sequence: self.next_ask_sequence };
         self.next_ask_sequence += 1;
         let ask = Ask { epoch: self.epoch.context.epoch, target, counter };
-        self.view.own_ask = Some(OwnAsk { ask: Some(ask), goal });
-        self.withhold(self.start_record, Withheld::Ask(ask));
+        self.view.own_ask = Some(OwnRequest { ask: Some(ask), goal });
+        self.withhold(self.start_record, WithheldMessage::Ask(ask));
     }
 
     /// Withdraws this replica's view change request once the current view has committed the delayed
@@ -74,7 +74,7 @@ impl Replica {
     pub(super) fn withdraw_ask(&mut self) {
         let Some(own) = self.view.own_ask.filter(|own| own.is_above(self.view.number)) else { return };
         let own_view = self.epoch.commit_view == Some(self.view.number);
-        if self.view.is_given_up || mistaken!(self, NeverWithdraws) {
+        if self.view.is_given_up || has_bug!(self, NeverWithdraws) {
             return;
         }
         if self.view.phase == Phase::Normal
@@ -145,13 +145,13 @@ impl Replica {
         self.epoch.timeout.failed();
         self.view.timer.stop();
         self.view.proposing.batch_requested = None;
-        if !mistaken!(self, KeepsWithheldVotes) {
+        if !has_bug!(self, KeepsWithheldVotes) {
             self.view.keep_only_asks();
         }
         let record = self.make_view_change(target);
         let id = self.persist(Record::ViewChange(record.clone()));
         self.view.view_change = Some((record.clone(), id));
-        self.withhold(id, Withheld::ViewChange(Box::new(record)));
+        self.withhold(id, WithheldMessage::ViewChange(Box::new(record)));
     }
 
     /// Builds a ViewChange from this replica's highest commit certificate by height, and its

@@ -41,13 +41,13 @@ impl Latest {
 /// The latest view change request, complaint about the primary (`Suspect`) and progress report (`Status`) of
 /// each validator.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Asks {
+pub(super) struct ViewChangeRequests {
     latest: BTreeMap<ValidatorIndex, Latest>,
     #[cfg(debug_assertions)]
-    pub(super) ask_beats_view_change: bool,
+    pub(super) ask_overrides_view_change: bool,
 }
 
-impl Asks {
+impl ViewChangeRequests {
     pub(super) fn ask(&mut self, signer: ValidatorIndex, ask: &Ask) {
         let latest = self.latest.entry(signer).or_default();
         if latest.ask.is_none_or(|(counter, _)| counter < ask.counter) {
@@ -100,7 +100,7 @@ impl Asks {
 
     fn target(&self, latest: &Latest) -> Option<View> {
         #[cfg(debug_assertions)]
-        if self.ask_beats_view_change {
+        if self.ask_overrides_view_change {
             return latest.asked().or_else(|| latest.changing());
         }
         latest.target()

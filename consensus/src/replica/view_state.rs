@@ -1,13 +1,13 @@
 //! The part of a replica's state that lasts for one view, and is replaced as a whole by the next (R13, R44).
 
 use super::Phase;
-use super::censorship_detection::Watching;
-use super::outbox::{Cast, Withheld};
-use super::primary::Proposing;
+use super::censorship_detection::CensorshipWatch;
+use super::outbox::{OwnVote, WithheldMessage};
+use super::primary::ProposerState;
 use super::term_limit::Term;
 use super::timers::ViewTimer;
 use super::turnaround::Probes;
-use super::view_change::OwnAsk;
+use super::view_change::OwnRequest;
 use crate::message::{Anchor, NewView, Proposal, Suspect};
 use crate::time::{Now, Time};
 use crate::vote_log::{PersistId, ViewChangeRecord};
@@ -43,23 +43,23 @@ pub(super) struct ViewState {
     /// The prepared certificates of this view, by height.
     pub(super) prepared: BTreeMap<Height, PreparedCertificate>,
     /// This replica's Prepare votes in the view, by height.
-    pub(super) own_prepares: BTreeMap<Height, Cast<PrepareVote>>,
+    pub(super) own_prepares: BTreeMap<Height, OwnVote<PrepareVote>>,
     /// This replica's Commit votes in the view, by height.
-    pub(super) own_commits: BTreeMap<Height, Cast<CommitVote>>,
+    pub(super) own_commits: BTreeMap<Height, OwnVote<CommitVote>>,
     /// The height up to which the vote log may have discarded this replica's votes (R8).
     pub(super) forgotten_up_to: Height,
     /// The outgoing messages that are withheld, each with the vote log record that must become
     /// durable first (R9–R13).
-    pub(super) withheld: VecDeque<(PersistId, Withheld)>,
+    pub(super) withheld: VecDeque<(PersistId, WithheldMessage)>,
     /// The heights that this replica has proposed and has reserved for proposing, which are used if this
     /// replica is the primary.
-    pub(super) proposing: Proposing,
+    pub(super) proposing: ProposerState,
 
     /// Whether the validators' view change requests have changed since they were last evaluated
     /// (R26, R27, R39).
     pub(super) asks_changed: bool,
     /// This replica's latest view change request, for as long as peers may count it (R26).
-    pub(super) own_ask: Option<OwnAsk>,
+    pub(super) own_ask: Option<OwnRequest>,
     /// The complaint of delay (`Suspect`) that this replica has sent against the view's primary, if any (R39,
     /// R41).
     pub(super) own_suspect: Option<Suspect>,
@@ -72,7 +72,7 @@ pub(super) struct ViewState {
     pub(super) new_view_signed: Option<View>,
 
     /// The transactions that the primary may be censoring (R38).
-    pub(super) watching: Watching,
+    pub(super) watching: CensorshipWatch,
     /// The times from which the primary's term is limited (R41, R72).
     pub(super) term: Term,
     /// The measurement of how long the primary takes to propose transactions (R60).
@@ -99,14 +99,14 @@ impl ViewState {
             own_commits: BTreeMap::new(),
             forgotten_up_to: Height::ZERO,
             withheld: VecDeque::new(),
-            proposing: Proposing::default(),
+            proposing: ProposerState::default(),
             asks_changed: true,
             own_ask: None,
             own_suspect: None,
             is_given_up: false,
             view_change: None,
             new_view_signed: None,
-            watching: Watching::default(),
+            watching: CensorshipWatch::default(),
             term: Term::new(now.clock),
             probes: Probes::default(),
             timer: ViewTimer::default(),
@@ -126,7 +126,7 @@ impl ViewState {
     /// Cancels all messages that wait for a vote log write, except view change requests (`Ask`), so that no
     /// further vote of this view is sent (R13).
     pub(super) fn keep_only_asks(&mut self) {
-        self.withheld.retain(|(_, message)| matches!(message, Withheld::Ask(_)));
+        self.withheld.retain(|(_, message)| matches!(message, WithheldMessage::Ask(_)));
     }
 
     /// Discards the proposals and votes that a commit at `tip` makes obsolete (R42). Those at the height of

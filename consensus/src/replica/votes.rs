@@ -31,7 +31,7 @@ pub(super) struct Votes {
 
 /// The outcome of adding a received vote to the table.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum Counted {
+pub(super) enum VoteOutcome {
     /// The vote is new and has been stored.
     New,
     /// The vote is a duplicate, or the table has the validator's vote from a later view.
@@ -50,34 +50,34 @@ impl Votes {
         &mut slots[index]
     }
 
-    pub(super) fn prepare(&mut self, vote: &Signed<PrepareVote>) -> Counted {
+    pub(super) fn prepare(&mut self, vote: &Signed<PrepareVote>) -> VoteOutcome {
         let slot = self.slot(vote.payload.height, vote.signer);
         match &slot.prepare {
             Some(known) if known.payload == vote.payload || known.payload.view > vote.payload.view => {
-                Counted::Old
+                VoteOutcome::Old
             }
             Some(known) if known.payload.view == vote.payload.view => {
-                Counted::Conflict(Box::new(Evidence::Prepares(known.clone(), vote.clone())))
+                VoteOutcome::Conflict(Box::new(Evidence::Prepares(known.clone(), vote.clone())))
             }
             _ => {
                 slot.prepare = Some(vote.clone());
-                Counted::New
+                VoteOutcome::New
             }
         }
     }
 
-    pub(super) fn commit(&mut self, vote: &Signed<CommitVote>) -> Counted {
+    pub(super) fn commit(&mut self, vote: &Signed<CommitVote>) -> VoteOutcome {
         let slot = self.slot(vote.payload.height, vote.signer);
         match &slot.commit {
             Some(known) if known.payload == vote.payload || known.payload.view > vote.payload.view => {
-                Counted::Old
+                VoteOutcome::Old
             }
             Some(known) if known.payload.view == vote.payload.view => {
-                Counted::Conflict(Box::new(Evidence::Commits(known.clone(), vote.clone())))
+                VoteOutcome::Conflict(Box::new(Evidence::Commits(known.clone(), vote.clone())))
             }
             _ => {
                 slot.commit = Some(vote.clone());
-                Counted::New
+                VoteOutcome::New
             }
         }
     }

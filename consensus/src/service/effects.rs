@@ -53,7 +53,7 @@ impl<S: Service, D: Storage> Host<S, D> {
                     self.carry_out(effect)?;
                 }
             }
-            self.tell_pending();
+            self.report_pending();
             self.sync()?;
             if self.inputs.is_empty() {
                 return Ok(());
@@ -109,11 +109,11 @@ impl<S: Service, D: Storage> Host<S, D> {
             }
             Effect::Excuse(operation) => {
                 self.pool.excuse(operation);
-                self.pool_changed = true;
+                self.mempool_changed = true;
             }
             Effect::Discard(block) => {
                 self.execution.discard(block);
-                self.pool_changed = true;
+                self.mempool_changed = true;
             }
             Effect::Evidence(evidence) => self.alarm(Alarm::Evidence(Box::new(evidence))),
             Effect::ResultsDiffer(votes) => self.alarm(Alarm::ResultsDiffer(votes)),
@@ -206,7 +206,7 @@ impl<S: Service, D: Storage> Host<S, D> {
         self.outputs.push(Output::Committed(Box::new(Committed { block: block.clone(), proof })));
         self.pool.settle(self.execution.next());
         self.renumber();
-        self.pool_changed = true;
+        self.mempool_changed = true;
         let operations = &block.block().transactions;
         let bytes: usize = operations.iter().map(|operation| operation.bytes().len()).sum();
         if operations.len() < BLOCK.operations_max && bytes + TRANSACTION_BYTES_BEFORE_V3 <= BLOCK.bytes_max {
@@ -267,12 +267,12 @@ impl<S: Service, D: Storage> Host<S, D> {
     /// Sends the replica a summary of the mempool. This is repeated after each commit, new
     /// operation and dropped block, because an empty batch makes the replica assume that nothing is
     /// pending.
-    fn tell_pending(&mut self) {
+    fn report_pending(&mut self) {
         let view = self.replica.view();
-        if !self.pool_changed && view == self.told_view {
+        if !self.mempool_changed && view == self.reported_view {
             return;
         }
-        (self.pool_changed, self.told_view) = (false, view);
+        (self.mempool_changed, self.reported_view) = (false, view);
         let waits = self.pool.has_ready(self.execution.next());
         let pending = if waits {
             let oldest = self.pool.oldest(self.execution.next());
@@ -280,8 +280,8 @@ impl<S: Service, D: Storage> Host<S, D> {
         } else {
             Pending::Nothing
         };
-        if waits || self.told_pending {
-            self.told_pending = waits;
+        if waits || self.reported_pending {
+            self.reported_pending = waits;
             self.inputs.push_back(Input::Pending(pending));
         }
     }

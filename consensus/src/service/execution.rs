@@ -95,7 +95,7 @@ impl<S: Service> Execution<S> {
 
     /// Checks the parts of block validity that the replica leaves to its driver: the size limits,
     /// and the format, signatures and nonces of the operations (R6).
-    pub(super) fn is_valid(&self, block: &SealedBlock, pool: &Pool) -> bool {
+    pub(super) fn is_valid(&self, block: &SealedBlock, mempool: &Pool) -> bool {
         let transactions = &block.block().transactions;
         let bytes: usize = transactions.iter().map(|t| t.bytes().len()).sum();
         let fits = transactions.len() <= BLOCK_OPERATIONS_MAX && bytes <= BLOCK_BYTES_MAX;
@@ -109,7 +109,7 @@ impl<S: Service> Execution<S> {
             let Some(expected) = next.get_mut(usize::from(operation.host.0)) else { return false };
             let in_turn = operation.nonce == *expected;
             *expected = expected.next();
-            in_turn && (pool.contains(operation.host, transaction) || self.check(transaction).is_ok())
+            in_turn && (mempool.contains(operation.host, transaction) || self.check(transaction).is_ok())
         })
     }
 
@@ -243,10 +243,10 @@ mod tests {
         let mut execution = Execution::new(CHAIN, Arc::new(validator_set(2)), Still);
         let genesis = CHAIN.genesis_block();
         let first = block(genesis, 1, vec![operation(0, 0), operation(1, 0), operation(0, 1)]);
-        let pool = Pool::new(2);
-        assert!(execution.is_valid(&first, &pool));
+        let mempool = Pool::new(2);
+        assert!(execution.is_valid(&first, &mempool));
         assert!(execution.execute(&first, &BTreeMap::new()).is_some());
-        let valid = |transactions| execution.is_valid(&block(first.hash(), 2, transactions), &pool);
+        let valid = |transactions| execution.is_valid(&block(first.hash(), 2, transactions), &mempool);
         assert!(valid(vec![]));
         assert!(valid(vec![operation(0, 2), operation(1, 1)]));
         assert!(!valid(vec![operation(0, 1)]), "again");
@@ -268,8 +268,8 @@ mod tests {
         assert!(!valid(long(BLOCK_BYTES_MAX / 16_000 + 1)));
         let mut other = block(first.hash(), 2, vec![]).block().as_ref().clone();
         other.header.version += 1;
-        assert!(!execution.is_valid(&SealedBlock::new(other).unwrap(), &pool), "another version");
-        assert!(!execution.is_valid(&block(BlockHash([9; 32]), 2, vec![]), &pool), "from nowhere");
+        assert!(!execution.is_valid(&SealedBlock::new(other).unwrap(), &mempool), "another version");
+        assert!(!execution.is_valid(&block(BlockHash([9; 32]), 2, vec![]), &mempool), "from nowhere");
     }
 
     #[test]

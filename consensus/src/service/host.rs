@@ -73,9 +73,9 @@ pub struct Host<S, D> {
     pub(super) displaced: VecDeque<(Ticket, Vec<u8>)>,
     pub(super) next_ticket: u64,
     /// Whether the replica needs a new summary of the mempool.
-    pub(super) pool_changed: bool,
-    pub(super) told_pending: bool,
-    pub(super) told_view: View,
+    pub(super) mempool_changed: bool,
+    pub(super) reported_pending: bool,
+    pub(super) reported_view: View,
 
     pub(super) storage: D,
     pub(super) durable: DurableState,
@@ -194,7 +194,7 @@ impl<S: Service, D: Storage> Host<S, D> {
         let signed = operation::sign(operation, nonce, self.settings.chain, &self.key)?;
         self.pool.insert(self.me, next, signed.clone(), self.now.time)?;
         self.own.insert(nonce, (ticket, signed.clone()));
-        self.pool_changed = true;
+        self.mempool_changed = true;
         self.broadcast(&Wire::Operations(List::new(vec![signed])?));
         Ok(())
     }

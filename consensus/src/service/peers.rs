@@ -49,7 +49,7 @@ impl<S: Service, D: Storage> Host<S, D> {
             if self.pool.has_room(host, next, transaction) {
                 self.execution.check(transaction)?;
                 self.pool.insert(host, next, transaction.clone(), self.now.time)?;
-                self.pool_changed = true;
+                self.mempool_changed = true;
             }
         }
         Ok(())

@@ -170,8 +170,10 @@ impl Pool {
         let n = self.lanes.len();
         loop {
             let before = taken.len();
-            for seat in (0..n).map(|turn| (first + turn) % n) {
-                let (Some(lane), Some(nonce)) = (self.lanes.get(seat), next.get_mut(seat)) else { continue };
+            for index in (0..n).map(|turn| (first + turn) % n) {
+                let (Some(lane), Some(nonce)) = (self.lanes.get(index), next.get_mut(index)) else {
+                    continue;
+                };
                 let Some(waiting) = lane.waiting.get(nonce) else { continue };
                 let length = waiting.transaction.bytes().len();
                 if taken.len() >= limits.operations_max || bytes + length > limits.bytes_max {
@@ -202,8 +204,8 @@ mod tests {
         sign(&vec![7; length], Nonce(nonce), CHAIN, &consensus_key(host)).unwrap()
     }
 
-    fn insert(pool: &mut Pool, host: u16, nonce: u64, length: usize) -> bool {
-        pool.insert(ValidatorIndex(host), NEXT[0], operation(host, nonce, length), Time(0)).is_ok()
+    fn insert(mempool: &mut Pool, host: u16, nonce: u64, length: usize) -> bool {
+        mempool.insert(ValidatorIndex(host), NEXT[0], operation(host, nonce, length), Time(0)).is_ok()
     }
 
     fn places(taken: &[Transaction]) -> Vec<(bool, u64)> {
@@ -213,46 +215,46 @@ mod tests {
 
     #[test]
     fn operations_come_out_in_turn_and_in_order() {
-        let mut pool = Pool::new(2);
+        let mut mempool = Pool::new(2);
         for (host, nonce) in [(0, 1), (0, 0), (1, 0), (0, 3)] {
-            assert!(insert(&mut pool, host, nonce, 1));
+            assert!(insert(&mut mempool, host, nonce, 1));
         }
-        assert!(!insert(&mut pool, 0, 1, 2), "the place is taken");
+        assert!(!insert(&mut mempool, 0, 1, 2), "the place is taken");
         let all = Limits { operations_max: 9, bytes_max: 9_999 };
-        let taken = pool.take(&NEXT, 1, all);
+        let taken = mempool.take(&NEXT, 1, all);
         assert_eq!(places(&taken), [(false, 0), (true, 0), (true, 1)], "3 waits for 2");
-        assert_eq!(pool.take(&NEXT, 1, Limits { operations_max: 2, ..all }).len(), 2);
+        assert_eq!(mempool.take(&NEXT, 1, Limits { operations_max: 2, ..all }).len(), 2);
         let bytes_max = 2 * operation(0, 0, 1).bytes().len();
-        assert_eq!(pool.take(&NEXT, 1, Limits { bytes_max, ..all }).len(), 2);
-        assert_eq!(pool.oldest(&NEXT), Some(operation(0, 0, 1).id()), "of those that come next");
-        assert_eq!(pool.free_nonce(ValidatorIndex(0), Nonce(0)), Nonce(2));
+        assert_eq!(mempool.take(&NEXT, 1, Limits { bytes_max, ..all }).len(), 2);
+        assert_eq!(mempool.oldest(&NEXT), Some(operation(0, 0, 1).id()), "of those that come next");
+        assert_eq!(mempool.free_nonce(ValidatorIndex(0), Nonce(0)), Nonce(2));
         let limits = |operations_max| Limits { operations_max, bytes_max: usize::MAX };
-        assert!(pool.fills(&NEXT, limits(3)) && !pool.fills(&NEXT, limits(4)), "3 waits for 2");
-        assert_eq!(pool.get(operation(0, 3, 1).id()), Some(&operation(0, 3, 1)));
-        pool.excuse(operation(0, 0, 1).id());
-        assert_eq!(pool.oldest(&NEXT), Some(operation(1, 0, 1).id()), "R40");
-        let overdue = [9, 10].map(|now| pool.overdue(&NEXT, Time(now), 10));
+        assert!(mempool.fills(&NEXT, limits(3)) && !mempool.fills(&NEXT, limits(4)), "3 waits for 2");
+        assert_eq!(mempool.get(operation(0, 3, 1).id()), Some(&operation(0, 3, 1)));
+        mempool.excuse(operation(0, 0, 1).id());
+        assert_eq!(mempool.oldest(&NEXT), Some(operation(1, 0, 1).id()), "R40");
+        let overdue = [9, 10].map(|now| mempool.overdue(&NEXT, Time(now), 10));
         assert_eq!(overdue, [None, Some(operation(1, 0, 1).id())], "R41");
-        pool.excuse(operation(1, 0, 1).id());
-        assert!(pool.oldest(&NEXT).is_none() && pool.has_ready(&NEXT));
-        pool.settle(&[Nonce(4), Nonce(1)]);
-        assert!(!pool.has_ready(&[Nonce(4), Nonce(1)]));
-        assert_eq!(pool.oldest(&[Nonce(4), Nonce(1)]), None);
-        assert!(pool.lanes.iter().all(|lane| lane.bytes == 0 && lane.waiting.is_empty()));
+        mempool.excuse(operation(1, 0, 1).id());
+        assert!(mempool.oldest(&NEXT).is_none() && mempool.has_ready(&NEXT));
+        mempool.settle(&[Nonce(4), Nonce(1)]);
+        assert!(!mempool.has_ready(&[Nonce(4), Nonce(1)]));
+        assert_eq!(mempool.oldest(&[Nonce(4), Nonce(1)]), None);
+        assert!(mempool.lanes.iter().all(|lane| lane.bytes == 0 && lane.waiting.is_empty()));
     }
 
     #[test]
     fn a_lane_is_filled_and_takes_no_more_nor_another_s_place() {
-        let mut pool = Pool::new(2);
+        let mut mempool = Pool::new(2);
         for nonce in 0..WAITING_MAX as u64 {
-            assert!(insert(&mut pool, 0, nonce, 1));
+            assert!(insert(&mut mempool, 0, nonce, 1));
         }
-        assert!(!insert(&mut pool, 0, WAITING_MAX as u64, 1), "count");
+        assert!(!insert(&mut mempool, 0, WAITING_MAX as u64, 1), "count");
         let mut longest = 0;
-        while insert(&mut pool, 1, longest, OPERATION_BYTES_MAX) {
+        while insert(&mut mempool, 1, longest, OPERATION_BYTES_MAX) {
             longest += 1;
         }
         assert!(longest < WAITING_MAX as u64, "bytes");
-        assert!(pool.lanes[1].bytes <= LANE_BYTES_MAX);
+        assert!(mempool.lanes[1].bytes <= LANE_BYTES_MAX);
     }
 }

@@ -2,7 +2,7 @@
 //! key, so later runs reuse them.
 
 use crate::error::BenchError;
-use crate::setup::{patiently, stopped};
+use crate::setup::{stopped, with_retries};
 use crate::target_network::{Network, Node};
 use quorate_rpc_client::types::Call;
 use quorate_rpc_client::types::state::{Account as AccountCall, AccountView};
@@ -98,11 +98,11 @@ fn refresh(accounts: &mut [Account], node: &Node, stop: &AtomicBool) -> Result<(
         if stop.load(Ordering::Relaxed) {
             return Err(stopped());
         }
-        let mut views = query_together(batch, node).unwrap_or_default().into_iter();
+        let mut views = query_batch(batch, node).unwrap_or_default().into_iter();
         let mut does_any_exist = false;
         for account in batch {
             let view = views.next().filter(|view| view.address == account.address);
-            match view.map_or_else(|| patiently(stop, || node.client.account(account.address)), Ok) {
+            match view.map_or_else(|| with_retries(stop, || node.client.account(account.address)), Ok) {
                 Ok(view) => {
                     (account.nonce, account.balance) = (view.nonce, native_balance(&view));
                     does_any_exist = true;
@@ -119,7 +119,7 @@ fn refresh(accounts: &mut [Account], node: &Node, stop: &AtomicBool) -> Result<(
 }
 
 /// Fetches accounts with one JSON-RPC batch. Returns `None` if any call fails, for which single calls give the reason.
-fn query_together(accounts: &[Account], node: &Node) -> Option<Vec<AccountView>> {
+fn query_batch(accounts: &[Account], node: &Node) -> Option<Vec<AccountView>> {
     #[derive(Deserialize)]
     struct Response {
         result: AccountView,

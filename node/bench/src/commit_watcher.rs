@@ -16,7 +16,7 @@ const WAIT: Duration = Duration::from_millis(500);
 const PAUSE: Duration = Duration::from_millis(50);
 
 /// The commit watcher, which follows the chain and records when each transaction of the run is committed.
-pub(crate) struct Follower<'a> {
+pub(crate) struct CommitWatcher<'a> {
     /// All nodes. The watcher uses one at a time, and switches to the next if it does not respond.
     pub(crate) nodes: &'a [Node],
     /// The first height that may hold a transaction of the run.
@@ -35,7 +35,7 @@ pub(crate) struct Follower<'a> {
     pub(crate) over: &'a AtomicBool,
 }
 
-impl Follower<'_> {
+impl CommitWatcher<'_> {
     /// Follows the chain until the run is over, and returns the number of blocks that held transactions of
     /// the run.
     pub(crate) fn run(&self) -> u64 {

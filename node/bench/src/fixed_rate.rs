@@ -1,20 +1,20 @@
 //! One run at a fixed rate. It starts the senders and the commit watcher, and prints progress once a second.
 
 use crate::accounts::Accounts;
-use crate::commit_watcher::Follower;
+use crate::commit_watcher::CommitWatcher;
 use crate::erc20::Token;
 use crate::error::BenchError;
-use crate::hostile_clients::{Hostile, Hostilities};
+use crate::hostile_clients::{HostileClient, HostileCounts};
 use crate::latency::Timeline;
 use crate::options::{Kind, Options};
 use crate::resource_usage::{Processes, Usage};
-use crate::results::Figures;
+use crate::results::RunResults;
 use crate::schedule::Schedule;
 use crate::sender::{Lane, Window};
 use crate::signature_bound;
 use crate::target_network::Network;
 use crate::tracker::Tally;
-use crate::workload::{Recipe, Work, sign};
+use crate::workload::{Workload, WorkloadSettings, sign};
 use quorate_platform::output::Output;
 use quorate_types::AssetId;
 use std::collections::BTreeMap;
@@ -25,7 +25,7 @@ use std::time::{Duration, Instant};
 /// The delay between the end of the preparations and the time at which the first transaction is due.
 const LEAD: Duration = Duration::from_millis(100);
 /// The interval at which the run's progress is checked.
-const LOOK_EVERY: Duration = Duration::from_millis(20);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// The time without a commit after Ctrl-C at which the remaining transactions count as lost.
 const SETTLE_STOPPED: Duration = Duration::from_secs(2);
 /// How long after the end of its schedule a single run may still send overdue transactions.
@@ -43,7 +43,7 @@ pub(crate) struct Bench<'a> {
     pub(crate) token: Option<Token>,
     /// The issued asset of each kind of transaction that has one.
     pub(crate) assets: Vec<(Kind, AssetId)>,
-    pub(crate) hostile: Vec<Hostile>,
+    pub(crate) hostile: Vec<HostileClient>,
     pub(crate) lanes: usize,
     pub(crate) output: Output,
     pub(crate) stop: &'a AtomicBool,
@@ -52,7 +52,7 @@ pub(crate) struct Bench<'a> {
 /// The state that the threads of one run share.
 struct Run<'a> {
     bench: &'a Bench<'a>,
-    work: &'a Work,
+    work: &'a Workload,
     schedule: Schedule,
     tally: Tally,
     timeline: Mutex<Timeline>,
@@ -64,17 +64,17 @@ struct Run<'a> {
 impl Bench<'_> {
     /// Performs the single run that the options describe. Late transactions are still sent for two minutes
     /// after the end of the schedule, or for a day with `--in-flight`.
-    pub(crate) fn run_alone(&mut self) -> Result<Figures, BenchError> {
+    pub(crate) fn run_once(&mut self) -> Result<RunResults, BenchError> {
         let overtime = if self.options.in_flight.is_some() { OVERTIME_WITH_WINDOW } else { OVERTIME };
         self.run(self.options.rate, overtime)
     }
 
     /// Performs one run at `rate` transactions per second. Transactions that are still unsent `overtime`
     /// after the end of the schedule stay unsent.
-    pub(crate) fn run(&mut self, rate: u32, overtime: Duration) -> Result<Figures, BenchError> {
+    pub(crate) fn run(&mut self, rate: u32, overtime: Duration) -> Result<RunResults, BenchError> {
         let schedule = Schedule::new(rate, self.options.duration, self.lanes);
         let Options { mix, payload, .. } = self.options;
-        let recipe = Recipe {
+        let recipe = WorkloadSettings {
             chain: self.network.chain,
             mix,
             payload: *payload,
@@ -99,7 +99,7 @@ impl Bench<'_> {
             over: AtomicBool::new(false),
             start: Instant::now() + LEAD,
         };
-        run.go(rate, overtime).map(|figures| Figures { signatures_per_s, ..figures })
+        run.run_at(rate, overtime).map(|figures| RunResults { signatures_per_s, ..figures })
     }
 
     /// Queries the accounts' nonces again, because the previous run may have left a gap.
@@ -109,7 +109,7 @@ impl Bench<'_> {
 }
 
 impl Run<'_> {
-    fn go(&self, rate: u32, overtime: Duration) -> Result<Figures, BenchError> {
+    fn run_at(&self, rate: u32, overtime: Duration) -> Result<RunResults, BenchError> {
         let Bench { options, network, hostile, lanes, output, stop, .. } = self.bench;
         let Some(first) = network.nodes.first() else {
             return Err(BenchError::Invalid("there are no nodes to send transactions to".to_owned()));
@@ -128,7 +128,7 @@ impl Run<'_> {
                 .map(|lane| scope.spawn(move || lane.run()))
                 .collect();
             let nodes = network.nodes.iter().cycle();
-            let harming: Vec<_> = hostile
+            let hostile_threads: Vec<_> = hostile
                 .iter()
                 .zip(nodes)
                 .map(|(one, node)| scope.spawn(|| one.run(node, &self.over)))
@@ -138,10 +138,10 @@ impl Run<'_> {
                 sending.into_iter().filter_map(|lane| lane.join().ok()).flatten().collect();
             self.over.store(true, Ordering::Relaxed);
             let blocks = follower.join().unwrap_or(0);
-            let harm = harming.into_iter().filter_map(|one| one.join().ok());
-            let hostilities = harm.fold(Hostilities::default(), Hostilities::and);
+            let counts = hostile_threads.into_iter().filter_map(|one| one.join().ok());
+            let hostile_counts = counts.fold(HostileCounts::default(), HostileCounts::and);
             let timeline = self.timeline.lock().unwrap_or_else(PoisonError::into_inner).clone();
-            Ok(Figures {
+            Ok(RunResults {
                 rate,
                 duration: options.duration,
                 elapsed: self.elapsed(),
@@ -150,7 +150,7 @@ impl Run<'_> {
                 timeline,
                 blocks,
                 submitted,
-                hostilities,
+                hostile_counts,
                 usages,
                 transaction_bytes: self.work.mean_bytes(),
                 signatures_per_s: None,
@@ -158,8 +158,8 @@ impl Run<'_> {
         })
     }
 
-    fn follower(&self, from: quorate_types::Height) -> Follower<'_> {
-        Follower {
+    fn follower(&self, from: quorate_types::Height) -> CommitWatcher<'_> {
+        CommitWatcher {
             nodes: &self.bench.network.nodes,
             from,
             numbers: &self.work.numbers,
@@ -173,7 +173,7 @@ impl Run<'_> {
 
     fn lane(&self, number: usize, end: Instant) -> Option<Lane<'_>> {
         let Bench { options, lanes, .. } = self.bench;
-        let window = |all: u32| Window { size: (all as usize / lanes).max(1), patience: options.settle };
+        let window = |all: u32| Window { size: (all as usize / lanes).max(1), stall_timeout: options.settle };
         Some(Lane {
             number,
             work: self.work.lanes.get(number)?,
@@ -203,14 +203,14 @@ impl Run<'_> {
         let mut committed = 0;
         let mut stopped = None;
         loop {
-            std::thread::sleep(LOOK_EVERY);
+            std::thread::sleep(POLL_INTERVAL);
             let elapsed = self.elapsed();
             if elapsed.as_secs() > seconds.len() as u64 {
                 let submitted = self.tally.submitted();
                 seconds.push(submitted - before);
                 before = submitted;
                 processes.sample();
-                self.tell(elapsed);
+                self.print_progress(elapsed);
             }
             let sent = all_sent();
             let now_committed = self.tally.committed();
@@ -230,7 +230,7 @@ impl Run<'_> {
         }
     }
 
-    fn tell(&self, elapsed: Duration) {
+    fn print_progress(&self, elapsed: Duration) {
         let mut timeline = self.timeline.lock().unwrap_or_else(PoisonError::into_inner);
         timeline.close_until(elapsed);
         let last = timeline.seconds.last().copied().unwrap_or_default();

@@ -33,8 +33,8 @@ pub(crate) fn fund(
     stop: &AtomicBool,
 ) -> Result<(), BenchError> {
     let low = lowest_balance(accounts.0.len());
-    let poor = || accounts.0.iter().filter(|account| account.balance < low);
-    let (count @ 1.., Some(node)) = (poor().count(), network.nodes.first()) else { return Ok(()) };
+    let underfunded = || accounts.0.iter().filter(|account| account.balance < low);
+    let (count @ 1.., Some(node)) = (underfunded().count(), network.nodes.first()) else { return Ok(()) };
     let mut held = native_balance(&funding_account(network, node)?);
     if let Some(wallet) = network.reserve.as_ref().filter(|_| share(held, count, low).is_err()) {
         let amount = 2 * FUNDS * count as u128;
@@ -43,7 +43,7 @@ pub(crate) fn fund(
     }
     let amount = Amount(share(held, count, low)?);
     output.progress(&format!("funding {count} sending accounts with {amount} units each"));
-    commit_steps(network, poor().map(|account| transfer(account.address, amount)), stop)
+    commit_steps(network, underfunded().map(|account| transfer(account.address, amount)), stop)
 }
 
 fn transfer(to: AccountId, amount: Amount) -> Instruction {

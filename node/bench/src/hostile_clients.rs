@@ -21,7 +21,7 @@ const REQUESTS: u64 = 8;
 
 /// The counts of the transactions that hostile clients have sent, by outcome.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Hostilities {
+pub(crate) struct HostileCounts {
     /// The number of transactions that the hostile clients have sent.
     pub(crate) sent: u64,
     /// The number of hostile transactions that a node accepted into its mempool, where they wait for a
@@ -33,7 +33,7 @@ pub(crate) struct Hostilities {
     pub(crate) turned_away: u64,
 }
 
-impl Hostilities {
+impl HostileCounts {
     pub(crate) const fn and(self, other: Self) -> Self {
         Self {
             sent: self.sent + other.sent,
@@ -46,11 +46,11 @@ impl Hostilities {
 
 /// A benchmark client that sends invalid transactions, with the requests that it has prepared.
 #[derive(Debug)]
-pub(crate) struct Hostile {
+pub(crate) struct HostileClient {
     requests: Vec<Vec<u8>>,
 }
 
-impl Hostile {
+impl HostileClient {
     /// Prepares the hostile requests for an existing account.
     ///
     /// # Errors
@@ -86,18 +86,18 @@ impl Hostile {
     }
 
     /// Sends the prepared requests to a node repeatedly, until the run is over.
-    pub(crate) fn run(&self, node: &Node, over: &AtomicBool) -> Hostilities {
-        let mut all = Hostilities::default();
+    pub(crate) fn run(&self, node: &Node, over: &AtomicBool) -> HostileCounts {
+        let mut all = HostileCounts::default();
         for request in self.requests.iter().cycle() {
             if over.load(Ordering::Relaxed) {
                 break;
             }
-            let sent = Hostilities { sent: REQUEST, ..Hostilities::default() };
+            let sent = HostileCounts { sent: REQUEST, ..HostileCounts::default() };
             all = all.and(match node.client.broadcast_many(request) {
                 Ok(many) => {
-                    Hostilities { taken: many.taken.into(), refused: many.refused.len() as u64, ..sent }
+                    HostileCounts { taken: many.taken.into(), refused: many.refused.len() as u64, ..sent }
                 }
-                Err(_) => Hostilities { turned_away: REQUEST, ..sent },
+                Err(_) => HostileCounts { turned_away: REQUEST, ..sent },
             });
         }
         all
@@ -116,7 +116,7 @@ mod tests {
         let key = SecretKey::from_seed(&[1; 32]);
         let account =
             Account { wallet: None, address: key.public().into(), key, nonce: Nonce(5), balance: 0 };
-        let hostile = Hostile::new(&account, chain).unwrap();
+        let hostile = HostileClient::new(&account, chain).unwrap();
         let mut signed = Vec::new();
         for request in &hostile.requests {
             let all = decode::<List<Transaction, 0, 1_000>>(request).unwrap();

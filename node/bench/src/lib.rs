@@ -40,7 +40,7 @@ pub use options::{HOSTILE_MAX, Kind, Options};
 use accounts::Accounts;
 pub use error::BenchError;
 use fixed_rate::Bench;
-use hostile_clients::Hostile;
+use hostile_clients::HostileClient;
 use quorate_platform::files;
 use quorate_platform::interruption::stop_flag;
 use quorate_platform::output::Output;
@@ -86,11 +86,11 @@ pub fn run(options: &Options, output: Output) -> Result<(), BenchError> {
         .transpose()?;
     let assets = assets::issue(&options.mix, &network, &accounts, output, &stop)?;
     let hostile =
-        hostile.iter().map(|account| Hostile::new(account, network.chain)).collect::<Result<_, _>>()?;
+        hostile.iter().map(|account| HostileClient::new(account, network.chain)).collect::<Result<_, _>>()?;
     let mut bench =
         Bench { options, network: &network, accounts, token, assets, hostile, lanes, output, stop: &stop };
     let (best, steps) =
-        if options.find_peak { peak_search::find(&mut bench)? } else { (bench.run_alone()?, Vec::new()) };
+        if options.find_peak { peak_search::find(&mut bench)? } else { (bench.run_once()?, Vec::new()) };
     if let Some(path) = &options.report {
         let page = html_report::page(options, &network, &best, &steps);
         files::write_out(path, page.as_bytes(), html_report::is_one)?;

@@ -2,8 +2,8 @@
 
 use crate::error::BenchError;
 use crate::fixed_rate::Bench;
-use crate::results::Figures;
-use crate::results::{Step, judge};
+use crate::results::RunResults;
+use crate::results::{TrialResult, evaluate};
 use std::cmp::Ordering::Equal;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -74,13 +74,13 @@ impl Trials {
 
 /// Searches for the peak rate. Returns the best run at the highest sustained rate, or the run with the most
 /// commits if no rate was sustained, together with the result of each trial run.
-pub(crate) fn find(bench: &mut Bench<'_>) -> Result<(Figures, Vec<Step>), BenchError> {
+pub(crate) fn find(bench: &mut Bench<'_>) -> Result<(RunResults, Vec<TrialResult>), BenchError> {
     let mut search = Search::default();
     let mut trials = Trials::default();
     let mut steps = Vec::new();
     // The best run overall with its rate's verdict, and the best run at the current rate.
-    let mut best = None::<(bool, Figures)>;
-    let mut current = None::<Figures>;
+    let mut best = None::<(bool, RunResults)>;
+    let mut current = None::<RunResults>;
     let mut next = Some(bench.options.rate);
     while let Some(rate) = next.filter(|_| steps.len() < STEPS_MAX * TRIALS) {
         let tried = if steps.is_empty() { Ok(()) } else { bench.refresh() };
@@ -90,7 +90,7 @@ pub(crate) fn find(bench: &mut Bench<'_>) -> Result<(Figures, Vec<Step>), BenchE
             Err(_) if bench.stop.load(Ordering::Relaxed) && !steps.is_empty() => break,
             Err(error) => return Err(error),
         };
-        let step = judge(&figures);
+        let step = evaluate(&figures);
         let verdict = if step.sustained { "sustained" } else { "not sustained" };
         bench
             .output
@@ -119,8 +119,8 @@ pub(crate) fn find(bench: &mut Bench<'_>) -> Result<(Figures, Vec<Step>), BenchE
     ))
 }
 
-fn rank(figures: &Figures) -> (bool, f64) {
-    (judge(figures).sustained, figures.committed_per_s())
+fn rank(figures: &RunResults) -> (bool, f64) {
+    (evaluate(figures).sustained, figures.committed_per_s())
 }
 
 #[cfg(test)]

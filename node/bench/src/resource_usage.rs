@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 #[derive(Debug)]
 struct Process {
     name: String,
-    folder: PathBuf,
+    directory: PathBuf,
     last: Option<(Instant, Duration)>,
     usage: Usage,
 }
@@ -47,11 +47,11 @@ impl Processes {
     pub(crate) fn new(nodes: &[Node]) -> Self {
         let of_node = |node: &Node| {
             let (pid, home) = node.process.as_ref()?;
-            let folder = PathBuf::from(format!("/proc/{pid}"));
+            let directory = PathBuf::from(format!("/proc/{pid}"));
             let home = home.to_string_lossy();
-            let arguments = std::fs::read(folder.join("cmdline")).ok()?;
+            let arguments = std::fs::read(directory.join("cmdline")).ok()?;
             let is_it = arguments.split(|byte| *byte == 0).any(|argument| argument == home.as_bytes());
-            is_it.then(|| Process::new(node.name.clone(), folder))
+            is_it.then(|| Process::new(node.name.clone(), directory))
         };
         let own = Process::new("bench".to_owned(), PathBuf::from("/proc/self"));
         Self(nodes.iter().filter_map(of_node).chain([own]).collect())
@@ -70,13 +70,13 @@ impl Processes {
 }
 
 impl Process {
-    fn new(name: String, folder: PathBuf) -> Self {
-        Self { name, folder, last: None, usage: Usage::default() }
+    fn new(name: String, directory: PathBuf) -> Self {
+        Self { name, directory, last: None, usage: Usage::default() }
     }
 
     fn sample(&mut self) {
         let now = Instant::now();
-        let Some((cpu, rss_bytes)) = read(&self.folder) else { return };
+        let Some((cpu, rss_bytes)) = read(&self.directory) else { return };
         if let Some((then, before)) = self.last.replace((now, cpu)) {
             let spent = cpu.saturating_sub(before);
             let percent = 100.0 * spent.as_secs_f64() / (now - then).as_secs_f64().max(0.001);
@@ -88,9 +88,9 @@ impl Process {
 }
 
 /// Reads a process's CPU time and resident bytes from its directory in `/proc`.
-fn read(folder: &Path) -> Option<(Duration, u64)> {
-    let stat = std::fs::read_to_string(folder.join("stat")).ok()?;
-    let statm = std::fs::read_to_string(folder.join("statm")).ok()?;
+fn read(directory: &Path) -> Option<(Duration, u64)> {
+    let stat = std::fs::read_to_string(directory.join("stat")).ok()?;
+    let statm = std::fs::read_to_string(directory.join("statm")).ok()?;
     let pages: u64 = statm.split(' ').nth(1)?.parse().ok()?;
     Some((cpu_time(&stat, clock_ticks_per_second())?, pages * page_size() as u64))
 }

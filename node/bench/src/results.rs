@@ -1,6 +1,6 @@
 //! The results of a run, as text and as JSON.
 
-use crate::hostile_clients::Hostilities;
+use crate::hostile_clients::HostileCounts;
 use crate::latency::{Second, Timeline};
 use crate::resource_usage::Usage;
 use crate::tracker::Account;
@@ -10,7 +10,7 @@ use std::time::Duration;
 
 /// The results of one benchmark run.
 #[derive(Clone, Debug)]
-pub(crate) struct Figures {
+pub(crate) struct RunResults {
     /// The offered rate, in transactions per second.
     pub(crate) rate: u32,
     /// The length of the period in which transactions were scheduled.
@@ -28,7 +28,7 @@ pub(crate) struct Figures {
     /// The number of transactions that were submitted in each second.
     pub(crate) submitted: Vec<u64>,
     /// The counts of the transactions that hostile clients sent.
-    pub(crate) hostilities: Hostilities,
+    pub(crate) hostile_counts: HostileCounts,
     /// The name and resource usage of each process.
     pub(crate) usages: Vec<(String, Usage)>,
     /// The mean size of a transaction, in bytes.
@@ -38,7 +38,7 @@ pub(crate) struct Figures {
     pub(crate) signatures_per_s: Option<f64>,
 }
 
-impl Figures {
+impl RunResults {
     /// Returns the commits per second during the period in which transactions were scheduled.
     pub(crate) fn committed_per_s(&self) -> f64 {
         self.timeline.in_time as f64 / self.timeline.window().as_secs_f64().max(0.001)
@@ -67,7 +67,7 @@ impl Figures {
     }
 
     /// Renders the results as human-readable text.
-    pub(crate) fn text(&self, steps: &[Step]) -> String {
+    pub(crate) fn text(&self, steps: &[TrialResult]) -> String {
         let account = &self.account;
         let all = &self.timeline.all;
         let ms = |percent| format!("{:.1} ms", all.percentile_ms(percent));
@@ -105,7 +105,7 @@ impl Figures {
             account.rejected.iter().map(|(reason, count)| ("  rejected", format!("{count} {reason}"))),
         );
         rows.extend(self.exception_rows());
-        let Hostilities { sent, taken, refused, turned_away } = self.hostilities;
+        let HostileCounts { sent, taken, refused, turned_away } = self.hostile_counts;
         if sent > 0 {
             rows.push((
                 "hostile",
@@ -176,7 +176,7 @@ impl Figures {
     }
 
     /// Renders the results as JSON.
-    pub(crate) fn json(&self, steps: &[Step]) -> Value {
+    pub(crate) fn json(&self, steps: &[TrialResult]) -> Value {
         let account = &self.account;
         let all = &self.timeline.all;
         let round = |value: f64| (value * 1000.0).round() / 1000.0;
@@ -188,7 +188,7 @@ impl Figures {
                 "name": name, "cpu_percent_mean": cpu, "cpu_us_per_committed": each, "rss_mib_max": rss,
             })
         };
-        let step = |step: &Step| {
+        let step = |step: &TrialResult| {
             json!({
                 "rate": step.rate, "committed_per_s": round(step.committed_per_s), "p50_ms": step.p50_ms,
                 "p99_ms": step.p99_ms, "sustained": step.sustained,
@@ -224,13 +224,13 @@ impl Figures {
             "transaction_bytes": round(self.transaction_bytes),
             "seconds": self.timeline.seconds.iter().map(second).collect::<Vec<_>>(),
         });
-        let Hostilities { sent, taken, refused, turned_away } = self.hostilities;
+        let HostileCounts { sent, taken, refused, turned_away } = self.hostile_counts;
         if sent > 0 {
             json["hostile"] =
                 json!({ "sent": sent, "taken": taken, "refused": refused, "turned_away": turned_away });
         }
         if !steps.is_empty() {
-            json["sustained"] = json!(judge(self).sustained);
+            json["sustained"] = json!(evaluate(self).sustained);
             json["steps"] = steps.iter().map(step).collect();
         }
         json
@@ -238,14 +238,14 @@ impl Figures {
 }
 
 /// Renders the steps of a peak search and its conclusion as text.
-fn peak_text(steps: &[Step]) -> String {
+fn peak_text(steps: &[TrialResult]) -> String {
     if steps.is_empty() {
         return String::new();
     }
     let mut text = "offered, tx/s  committed, tx/s      p50, ms      p99, ms\n".to_owned();
     for step in steps {
         let verdict = if step.sustained { "sustained" } else { "not sustained" };
-        let Step { rate, committed_per_s, p50_ms, p99_ms, .. } = step;
+        let TrialResult { rate, committed_per_s, p50_ms, p99_ms, .. } = step;
         text += &format!("{rate:13}  {committed_per_s:15.1}  {p50_ms:11.1}  {p99_ms:11.1}  {verdict}\n");
     }
     let peak = steps.iter().filter(|step| step.sustained).map(|step| step.rate).max();
@@ -264,14 +264,14 @@ pub(crate) mod tests {
     use std::collections::BTreeMap;
 
     /// Returns the results of a run with four transactions: two committed, one rejected and one lost.
-    pub(crate) fn figures() -> Figures {
+    pub(crate) fn figures() -> RunResults {
         let mut timeline = Timeline::new(Duration::from_secs(2));
         timeline.record(Duration::ZERO, Duration::from_millis(5));
         timeline.record(Duration::from_millis(500), Duration::from_millis(1_500));
         timeline.close_until(Duration::from_secs(2));
         let usage =
             Usage { cpu_percent: vec![10.0, 30.0], rss_mib: vec![5.0, 9.0], cpu: Duration::from_millis(400) };
-        Figures {
+        RunResults {
             rate: 2,
             duration: Duration::from_secs(2),
             elapsed: Duration::from_secs(3),
@@ -286,7 +286,7 @@ pub(crate) mod tests {
             timeline,
             blocks: 2,
             submitted: vec![2, 2],
-            hostilities: Hostilities::default(),
+            hostile_counts: HostileCounts::default(),
             usages: vec![("validator-<0>".to_owned(), usage.clone()), ("bench".to_owned(), usage)],
             transaction_bytes: 176.0,
             signatures_per_s: Some(4.0),
@@ -312,7 +312,7 @@ pub(crate) mod tests {
 
     #[test]
     fn the_json_has_the_names_that_programs_read() {
-        let step = judge(&figures());
+        let step = evaluate(&figures());
         let json = figures().json(&[step]);
         assert!(!step.sustained, "something was lost");
         assert_eq!(
@@ -343,7 +343,7 @@ const FOLLOWS_PERCENT: f64 = 97.0;
 
 /// The result of one trial run of the peak search, which runs each rate more than once.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) struct Step {
+pub(crate) struct TrialResult {
     /// The offered rate, in transactions per second.
     pub(crate) rate: u32,
     /// The measured throughput, in committed transactions per second.
@@ -358,14 +358,14 @@ pub(crate) struct Step {
 
 /// Decides whether a run sustained its rate. It did if no transaction was lost or rejected, and commits kept
 /// up while the load was offered.
-pub(crate) fn judge(figures: &Figures) -> Step {
+pub(crate) fn evaluate(figures: &RunResults) -> TrialResult {
     let account = &figures.account;
     let committed_per_s = figures.committed_per_s();
     // In the first second commits lag behind by their latency, in a steady state too.
     let follows =
         committed_per_s.max(figures.steady_per_s()) >= f64::from(figures.rate) * FOLLOWS_PERCENT / 100.0;
     let clean = account.lost == 0 && account.rejected() == 0 && !figures.interrupted;
-    Step {
+    TrialResult {
         rate: figures.rate,
         committed_per_s,
         p50_ms: figures.timeline.all.percentile_ms(50.0),

@@ -39,7 +39,7 @@ pub(crate) struct Window {
     pub(crate) size: usize,
     /// The time after which a sending connection gives up if its window of uncommitted transactions stays
     /// full.
-    pub(crate) patience: Duration,
+    pub(crate) stall_timeout: Duration,
 }
 
 /// One sending connection of the benchmark, with its transactions and schedule.
@@ -133,7 +133,7 @@ impl Lane<'_> {
 
     fn is_stuck(&self, progress: &Progress, now: Instant) -> bool {
         let full = self.window.zip(progress.full_since);
-        full.is_some_and(|(window, since)| now.saturating_duration_since(since) >= window.patience)
+        full.is_some_and(|(window, since)| now.saturating_duration_since(since) >= window.stall_timeout)
     }
 
     fn node(&self, progress: &Progress) -> Option<&Node> {
@@ -169,7 +169,7 @@ impl Lane<'_> {
                 None if fresh => (progress.next, progress.spare.first().copied().unwrap_or(progress.used)),
                 None => return places,
             };
-            bytes += self.work.stretch(signed..signed + 1).len();
+            bytes += self.work.encoded_range(signed..signed + 1).len();
             if places.len() == MANY_MAX || (bytes > REQUEST_BYTES_MAX && !places.is_empty()) {
                 return places;
             }
@@ -196,7 +196,7 @@ impl Lane<'_> {
         let mut list = (places.len() as u32).to_le_bytes().to_vec();
         for place in places {
             let signed = progress.carried[*place];
-            list.extend(self.work.stretch(signed..signed + 1));
+            list.extend(self.work.encoded_range(signed..signed + 1));
             self.tally.send(self.schedule.number(self.number, *place));
         }
         match node.client.broadcast_many(&list) {
@@ -232,8 +232,8 @@ impl Lane<'_> {
         let busy = reason == "busy";
         let open = |place: &usize| self.tally.is_open(self.schedule.number(self.number, *place));
         let places: Vec<_> = if busy { places.to_vec() } else { (0..progress.next).filter(open).collect() };
-        let anew: BTreeSet<_> = places.iter().copied().collect();
-        progress.again.retain(|(_, waiting)| !anew.contains(waiting));
+        let resent: BTreeSet<_> = places.iter().copied().collect();
+        progress.again.retain(|(_, waiting)| !resent.contains(waiting));
         for place in places {
             progress.again.insert((again, place));
             progress.reasons.insert(self.schedule.number(self.number, place), reason.clone());
@@ -276,8 +276,8 @@ mod tests {
     #[test]
     fn a_window_moves_with_its_oldest_transaction_and_ends_a_lane_that_is_stuck() {
         with_lane(|lane| {
-            let patience = Duration::from_secs(5);
-            let lane = Lane { window: Some(Window { size: 3, patience }), ..*lane };
+            let stall_timeout = Duration::from_secs(5);
+            let lane = Lane { window: Some(Window { size: 3, stall_timeout }), ..*lane };
             let mut progress = Progress::default();
             let mut step = |now| {
                 lane.slide_window(&mut progress, now);
@@ -289,9 +289,9 @@ mod tests {
             lane.tally.commit(1, true);
             assert_eq!(step(lane.end), (vec![], false));
             lane.tally.refuse(0);
-            assert_eq!(step(lane.end + patience), (vec![3, 4], false));
-            assert_eq!(step(lane.end + patience), (vec![], false));
-            assert_eq!(step(lane.end + 2 * patience), (vec![], true));
+            assert_eq!(step(lane.end + stall_timeout), (vec![3, 4], false));
+            assert_eq!(step(lane.end + stall_timeout), (vec![], false));
+            assert_eq!(step(lane.end + 2 * stall_timeout), (vec![], true));
         });
     }
 
@@ -320,7 +320,7 @@ mod tests {
             let requests = [(); 4].map(|()| lane.due(&mut progress, lane.end));
             assert_eq!(requests.each_ref().map(Vec::len), [90, 90, 20, 0]);
             assert_eq!(requests.concat(), Vec::from_iter(0..COUNT as usize));
-            assert_eq!(lane.work.stretch(0..90).len(), REQUEST_BYTES_MAX);
+            assert_eq!(lane.work.encoded_range(0..90).len(), REQUEST_BYTES_MAX);
         });
     }
 

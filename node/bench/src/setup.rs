@@ -13,9 +13,9 @@ use std::time::{Duration, Instant};
 
 /// The number of transactions that are pending at a time. A block that creates many more accounts could outlast the timeout of
 /// validators that share a machine.
-const TOGETHER: usize = 64;
+const PENDING_MAX: usize = 64;
 /// The time without progress after which the preparation fails.
-const PATIENCE: Duration = Duration::from_secs(20);
+const STALL_TIMEOUT: Duration = Duration::from_secs(20);
 
 pub(crate) fn stopped() -> BenchError {
     BenchError::Invalid("the benchmark was stopped before it sent any load".to_owned())
@@ -40,7 +40,7 @@ pub(crate) fn commit_steps(
     stop: &AtomicBool,
 ) -> Result<(), BenchError> {
     let Some(node) = network.nodes.first() else { return Ok(()) };
-    let sign = patiently(stop, || node.client.signer(network.chain, &network.funder))?;
+    let sign = with_retries(stop, || node.client.signer(network.chain, &network.funder))?;
     let mut steps = steps.into_iter().peekable();
     let signed = std::iter::from_fn(|| {
         steps.peek()?;
@@ -60,11 +60,11 @@ pub(crate) fn commit(
     while transactions.peek().is_some() {
         let from = node.client.status()?.height.next();
         let mut ids = BTreeSet::new();
-        for transaction in transactions.by_ref().take(TOGETHER) {
+        for transaction in transactions.by_ref().take(PENDING_MAX) {
             let transaction = transaction.map_err(|error| {
                 BenchError::Invalid(format!("cannot build a transaction that prepares the run: {}", error.0))
             })?;
-            patiently(stop, || node.client.deliver(&transaction, false, Duration::from_secs(1)))?;
+            with_retries(stop, || node.client.deliver(&transaction, false, Duration::from_secs(1)))?;
             ids.insert(transaction.id());
         }
         let last = wait_for(&node.client, from, ids, stop)?;
@@ -73,13 +73,13 @@ pub(crate) fn commit(
     Ok(())
 }
 
-/// Retries a call after a transient error, such as a busy node or a rate limit, until `PATIENCE` has passed
+/// Retries a call after a transient error, such as a busy node or a rate limit, until `STALL_TIMEOUT` has passed
 /// or the run is stopped.
-pub(crate) fn patiently<T>(
+pub(crate) fn with_retries<T>(
     stop: &AtomicBool,
     call: impl Fn() -> Result<T, ClientError>,
 ) -> Result<T, ClientError> {
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + STALL_TIMEOUT;
     loop {
         match call() {
             Err(error)
@@ -99,12 +99,12 @@ fn wait_for(
     mut waiting: BTreeSet<TransactionId>,
     stop: &AtomicBool,
 ) -> Result<Height, BenchError> {
-    let mut deadline = Instant::now() + PATIENCE;
+    let mut deadline = Instant::now() + STALL_TIMEOUT;
     while !waiting.is_empty() {
-        for block in patiently(stop, || node.outcomes(from, Duration::from_secs(1)))? {
+        for block in with_retries(stop, || node.outcomes(from, Duration::from_secs(1)))? {
             for (id, succeeded) in block.transactions {
                 if waiting.remove(&id) {
-                    deadline = Instant::now() + PATIENCE;
+                    deadline = Instant::now() + STALL_TIMEOUT;
                     if !succeeded {
                         return Err(funding_failed(node, id));
                     }
@@ -119,7 +119,7 @@ fn wait_for(
             return Err(BenchError::Invalid(format!(
                 "no transaction that funds the sending accounts was committed for {} s. Check the network \
                  with `quorate why`",
-                PATIENCE.as_secs()
+                STALL_TIMEOUT.as_secs()
             )));
         }
     }
@@ -145,9 +145,9 @@ fn funding_failed(node: &Client, id: TransactionId) -> BenchError {
 /// Waits until every node has reached `height`, because a node rejects transactions from accounts that it
 /// does not know yet.
 fn wait_until_all_are_at(network: &Network, height: Height, stop: &AtomicBool) -> Result<(), BenchError> {
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + STALL_TIMEOUT;
     for node in &network.nodes {
-        while patiently(stop, || node.client.status())?.height < height {
+        while with_retries(stop, || node.client.status())?.height < height {
             if stop.load(Ordering::Relaxed) {
                 return Err(stopped());
             }
@@ -156,7 +156,7 @@ fn wait_until_all_are_at(network: &Network, height: Height, stop: &AtomicBool) -
                     "the node {} did not reach height {height} within {} s. Wait until it has caught up, or \
                      list only the other nodes with --rpc",
                     node.name,
-                    PATIENCE.as_secs()
+                    STALL_TIMEOUT.as_secs()
                 )));
             }
             std::thread::sleep(Duration::from_millis(20));

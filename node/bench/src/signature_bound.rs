@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 /// The duration of the signature throughput measurement.
 const FOR: Duration = Duration::from_millis(500);
 /// The number of signatures that are verified in one batch, as a busy node does.
-const TOGETHER: usize = 256;
+const BATCH_SIZE: usize = 256;
 
 /// Measures the transactions per second that signature operations alone would allow if `validators`
 /// validators shared this machine.
@@ -29,7 +29,7 @@ fn count(validators: usize, start: Instant) -> usize {
     let chain = ChainId([1; 32]);
     let key = |number: usize| SecretKey::from_seed(&[number as u8; 32]);
     // As many keys as a batch has signatures: accounts differ. They are remembered, as a node remembers those of the load.
-    let keys: Vec<_> = (0..TOGETHER).map(key).collect();
+    let keys: Vec<_> = (0..BATCH_SIZE).map(key).collect();
     let public: Vec<_> = keys.iter().map(SecretKey::public).collect();
     let mut counted = 0;
     while start.elapsed() < FOR {
@@ -41,15 +41,15 @@ fn count(validators: usize, start: Instant) -> usize {
             .map(|(key, number)| key.sign(Domain::Transaction, chain, &body(number)))
             .collect();
         let messages: Vec<_> =
-            (0..TOGETHER).map(|number| signed_bytes(Domain::Transaction, chain, &body(number))).collect();
+            (0..BATCH_SIZE).map(|number| signed_bytes(Domain::Transaction, chain, &body(number))).collect();
         let signed = |number: usize| SignedMessage {
             key: public[number],
             message: &messages[number],
             signature: signatures[number],
         };
-        let signed: Vec<_> = (0..TOGETHER).map(signed).collect();
+        let signed: Vec<_> = (0..BATCH_SIZE).map(signed).collect();
         if (0..validators).all(|_| verify_batch(&signed).iter().all(|holds| *holds)) {
-            counted += TOGETHER;
+            counted += BATCH_SIZE;
         }
     }
     counted

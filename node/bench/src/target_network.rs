@@ -117,9 +117,9 @@ fn devnet(given: Option<&Path>) -> Result<(Vec<Node>, PathBuf, Option<Secp256k1K
             "the file lists no account that could fund the benchmark. Use --rpc and --key instead".to_owned();
         return Err(BenchError::in_file(&path, message));
     };
-    let node = |seat: quorate_devnet::Seat| {
-        let client = Client::with_timeout(&seat.rpc, ANSWER_TIMEOUT)?;
-        Ok(Node { name: seat.name, client, process: Some((seat.pid, seat.home)) })
+    let node = |validator: quorate_devnet::DevnetValidator| {
+        let client = Client::with_timeout(&validator.rpc, ANSWER_TIMEOUT)?;
+        Ok(Node { name: validator.name, client, process: Some((validator.pid, validator.home)) })
     };
     let nodes = manifest.validators.into_iter().map(node).collect::<Result<_, BenchError>>()?;
     let wallet = manifest.ethereum.and_then(|mut ethereum| ethereum.accounts.pop());

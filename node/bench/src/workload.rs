@@ -26,7 +26,7 @@ const LENGTH_BYTES: usize = size_of::<u32>();
 /// run.
 const DATA_KEYS: u64 = 16;
 /// The number of transactions that are signed between two checks of the stop signal.
-const LOOK_EVERY: usize = 256;
+const POLL_INTERVAL: usize = 256;
 
 /// The signed transactions of one sending connection. They are stored back to back with length prefixes, so
 /// that any run of them can be copied into a request as it is.
@@ -39,7 +39,7 @@ pub(crate) struct LaneWork {
 
 impl LaneWork {
     /// Returns the transactions at these positions, encoded as a Borsh list without its leading count.
-    pub(crate) fn stretch(&self, places: std::ops::Range<usize>) -> &[u8] {
+    pub(crate) fn encoded_range(&self, places: std::ops::Range<usize>) -> &[u8] {
         let end =
             |place: usize| place.checked_sub(1).and_then(|last| self.ends.get(last)).copied().unwrap_or(0);
         self.bytes.get(end(places.start)..end(places.end)).unwrap_or_default()
@@ -74,14 +74,14 @@ impl Numbers {
 
 /// All signed transactions of a run.
 #[derive(Debug)]
-pub(crate) struct Work {
+pub(crate) struct Workload {
     /// The transactions of each sending connection (lane).
     pub(crate) lanes: Vec<LaneWork>,
     /// The mapping from transaction ids to their numbers in the run.
     pub(crate) numbers: Numbers,
 }
 
-impl Work {
+impl Workload {
     /// Returns the mean size of a transaction in bytes.
     pub(crate) fn mean_bytes(&self) -> f64 {
         let count: usize = self.lanes.iter().map(|lane| lane.ends.len()).sum();
@@ -92,7 +92,7 @@ impl Work {
 
 /// The settings from which all transactions of a run are built.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Recipe<'a> {
+pub(crate) struct WorkloadSettings<'a> {
     /// The id of the chain for which the transactions are signed.
     pub(crate) chain: ChainId,
     /// The kinds of transaction, which are used in rotation.
@@ -114,11 +114,11 @@ pub(crate) struct Recipe<'a> {
 /// # Errors
 /// Fails if there are too many transactions, or if the run is stopped.
 pub(crate) fn sign(
-    recipe: Recipe<'_>,
+    recipe: WorkloadSettings<'_>,
     accounts: &Accounts,
     schedule: Schedule,
     stop: &AtomicBool,
-) -> Result<Work, BenchError> {
+) -> Result<Workload, BenchError> {
     let count = schedule.count();
     let lanes = schedule.lanes();
     if count > SIGNED_AHEAD_MAX {
@@ -139,7 +139,8 @@ pub(crate) fn sign(
         return Err(stopped());
     }
     signed.sort_unstable_by_key(|(lane, _)| *lane);
-    let mut work = Work { lanes: Vec::with_capacity(lanes), numbers: Numbers(HashMap::with_capacity(count)) };
+    let mut work =
+        Workload { lanes: Vec::with_capacity(lanes), numbers: Numbers(HashMap::with_capacity(count)) };
     for (lane, done) in signed {
         let (transactions, ids) = done.map_err(|error| {
             BenchError::Invalid(format!("cannot build the benchmark's transactions: {}", error.0))
@@ -153,7 +154,7 @@ pub(crate) fn sign(
 }
 
 fn sign_lane(
-    recipe: Recipe<'_>,
+    recipe: WorkloadSettings<'_>,
     accounts: &[Account],
     schedule: Schedule,
     lane: usize,
@@ -163,10 +164,10 @@ fn sign_lane(
     let mut work = LaneWork::default();
     let mut ids = Vec::new();
     for place in 0..count {
-        if place % LOOK_EVERY == 0 && stop.load(Ordering::Relaxed) {
+        if place % POLL_INTERVAL == 0 && stop.load(Ordering::Relaxed) {
             break;
         }
-        if place == LOOK_EVERY {
+        if place == POLL_INTERVAL {
             // A buffer of gigabytes that grows by doubling would need twice its size while it is copied.
             let expected = (work.bytes.len() / place + 1) * (count - place);
             work.bytes.try_reserve_exact(expected).map_err(|_| too_large(expected * schedule.lanes()))?;
@@ -197,7 +198,7 @@ fn random_value(account: AccountId, nonce: Nonce, bytes: usize) -> Vec<u8> {
 /// Builds transaction `number`. Its receiver is the next account that uses the same connection, so that each
 /// account receives funds as fast as it spends them.
 fn make(
-    recipe: Recipe<'_>,
+    recipe: WorkloadSettings<'_>,
     accounts: &[Account],
     lanes: usize,
     number: usize,
@@ -235,9 +236,9 @@ fn make(
             let there = pay(next.address, Bytes::new(text)?).into();
             // An account that is alone pays itself.
             let back = pay(own.address, Bytes::default());
-            let alone = own.address == next.address;
-            let keys = if alone { vec![&own.key] } else { vec![&own.key, &next.key] };
-            (vec![there, if alone { back.into() } else { back.by(next.address) }], keys)
+            let is_same_account = own.address == next.address;
+            let keys = if is_same_account { vec![&own.key] } else { vec![&own.key, &next.key] };
+            (vec![there, if is_same_account { back.into() } else { back.by(next.address) }], keys)
         }
     };
     let body = TransactionBody {
@@ -270,10 +271,17 @@ mod tests {
         Accounts((1..=count).map(account).collect())
     }
 
-    fn work(rate: u32, lanes: usize, accounts: &Accounts, mix: &[Kind]) -> (Schedule, Work) {
+    fn work(rate: u32, lanes: usize, accounts: &Accounts, mix: &[Kind]) -> (Schedule, Workload) {
         let schedule = Schedule::new(rate, Duration::from_secs(1), lanes);
-        let recipe =
-            Recipe { chain: CHAIN, mix, payload: 9, token: None, assets: &[], operation: "", gas: None };
+        let recipe = WorkloadSettings {
+            chain: CHAIN,
+            mix,
+            payload: 9,
+            token: None,
+            assets: &[],
+            operation: "",
+            gas: None,
+        };
         (schedule, sign(recipe, accounts, schedule, &AtomicBool::new(false)).unwrap())
     }
 
@@ -286,7 +294,7 @@ mod tests {
             let mut next: BTreeMap<AccountId, (usize, Nonce)> = BTreeMap::new();
             for (lane, transactions) in work.lanes.iter().enumerate() {
                 let count = schedule.of_lane(lane);
-                let list = [&(count as u32).to_le_bytes(), transactions.stretch(0..count)].concat();
+                let list = [&(count as u32).to_le_bytes(), transactions.encoded_range(0..count)].concat();
                 for (place, transaction) in decode::<Many>(&list).unwrap().iter().enumerate() {
                     assert!(transaction.verify_signatures(CHAIN));
                     let number = schedule.number(lane, place);
@@ -304,18 +312,26 @@ mod tests {
     #[test]
     fn any_stretch_is_the_inside_of_a_request() {
         let (_, work) = work(10, 1, &accounts(2), &[Kind::Transfer]);
-        let list = [&3_u32.to_le_bytes(), work.lanes[0].stretch(4..7)].concat();
+        let list = [&3_u32.to_le_bytes(), work.lanes[0].encoded_range(4..7)].concat();
         let numbers: Vec<_> =
             decode::<Many>(&list).unwrap().iter().map(|t| work.numbers.get(&t.id()).unwrap()).collect();
         assert_eq!(numbers, [4, 5, 6]);
-        assert!(work.lanes[0].stretch(4..4).is_empty());
+        assert!(work.lanes[0].encoded_range(4..4).is_empty());
     }
 
     #[test]
     fn the_mean_size_excludes_the_length_prefixes() {
-        let (_, work) = work(2 * LOOK_EVERY as u32, 1, &accounts(2), &[Kind::Transfer]);
+        let (_, work) = work(2 * POLL_INTERVAL as u32, 1, &accounts(2), &[Kind::Transfer]);
         let first = make(
-            Recipe { chain: CHAIN, mix: &[], payload: 9, token: None, assets: &[], operation: "", gas: None },
+            WorkloadSettings {
+                chain: CHAIN,
+                mix: &[],
+                payload: 9,
+                token: None,
+                assets: &[],
+                operation: "",
+                gas: None,
+            },
             &accounts(2).0,
             1,
             0,
@@ -334,7 +350,7 @@ mod tests {
     fn so_many_are_signed_ahead_and_more_are_refused_with_what_to_do() {
         let schedule = Schedule::new(1, Duration::from_secs(SIGNED_AHEAD_MAX as u64), 1);
         assert_eq!(schedule.count(), SIGNED_AHEAD_MAX);
-        let recipe = Recipe {
+        let recipe = WorkloadSettings {
             chain: CHAIN,
             mix: &[Kind::Data],
             payload: 0,

@@ -104,8 +104,8 @@ pub(crate) fn start(dir: &Path, index: u16, request: &Request) -> Result<u32, De
     let node = readiness::client(plan, index)?;
     let deadline = Instant::now() + START_TIMEOUT;
     while node.status().is_err() {
-        let current = Manifest::load(dir)?.validators.into_iter().find(|seat| seat.index == index);
-        let gone = has_exited(pid) || current.is_none_or(|seat| seat.pid != pid);
+        let current = Manifest::load(dir)?.validators.into_iter().find(|validator| validator.index == index);
+        let gone = has_exited(pid) || current.is_none_or(|validator| validator.pid != pid);
         if gone || Instant::now() >= deadline {
             let name = Plan::name(index);
             let tail = log_tail(&dir.join(&name).join("node.log"));
@@ -134,14 +134,14 @@ pub(crate) fn connect(dir: &Path) -> Result<UnixStream, DevnetError> {
 fn ask(dir: &Path, request: &Request) -> Result<Answer, DevnetError> {
     let path = socket_path(dir);
     let mut stream = connect(dir)?;
-    let talk = || -> std::io::Result<Answer> {
+    let exchange = || -> std::io::Result<Answer> {
         stream.set_read_timeout(Some(ANSWER_TIMEOUT))?;
         stream.write_all((serde_json::to_string(&request)? + "\n").as_bytes())?;
         let mut line = String::new();
         BufReader::new(stream.take(LINE_BYTES_MAX)).read_line(&mut line)?;
         Ok(serde_json::from_str(&line)?)
     };
-    talk().map_err(DevnetError::file("send a request to the devnet's control socket", &path))
+    exchange().map_err(DevnetError::file("send a request to the devnet's control socket", &path))
 }
 
 #[cfg(test)]

@@ -16,13 +16,13 @@ const MARKER: &str = "generated.json";
 
 /// A devnet's directory, locked by this process.
 #[derive(Debug)]
-pub(crate) struct Folder {
+pub(crate) struct DevnetDirectory {
     given: PathBuf,
     absolute: PathBuf,
     _lock: File,
 }
 
-impl Folder {
+impl DevnetDirectory {
     /// Locks the directory, and creates it if it is missing. With `fresh`, deletes all files of an earlier
     /// devnet in it.
     pub(crate) fn open(dir: &Path, fresh: bool) -> Result<Self, DevnetError> {
@@ -49,11 +49,11 @@ impl Folder {
             Err(TryLockError::Error(error)) => return Err(DevnetError::file("lock", &lock_path)(error)),
         }
         let absolute = dir.canonicalize().map_err(DevnetError::file("resolve the path", dir))?;
-        let folder = Self { given: dir.to_owned(), absolute, _lock: lock };
+        let directory = Self { given: dir.to_owned(), absolute, _lock: lock };
         if fresh {
-            folder.clear()?;
+            directory.clear()?;
         }
-        Ok(folder)
+        Ok(directory)
     }
 
     /// Returns the directory's path as it was given on the command line.
@@ -128,36 +128,36 @@ mod tests {
     #[test]
     fn a_folder_has_one_devnet_at_a_time() {
         let dir = tempfile::tempdir().unwrap();
-        let folder = Folder::open(dir.path(), false).unwrap();
-        let error = Folder::open(dir.path(), true).unwrap_err().to_string();
+        let directory = DevnetDirectory::open(dir.path(), false).unwrap();
+        let error = DevnetDirectory::open(dir.path(), true).unwrap_err().to_string();
         assert!(error.contains("is running"), "{error}");
-        drop(folder);
-        assert!(Folder::open(dir.path(), false).is_ok());
+        drop(directory);
+        assert!(DevnetDirectory::open(dir.path(), false).is_ok());
     }
 
     #[test]
     fn fresh_deletes_a_devnet_only() {
         let dir = tempfile::tempdir().unwrap();
         std::fs::write(dir.path().join("thesis.tex"), "precious").unwrap();
-        assert!(Folder::open(dir.path(), true).is_err());
+        assert!(DevnetDirectory::open(dir.path(), true).is_err());
         assert!(dir.path().join("thesis.tex").exists());
         std::fs::remove_file(dir.path().join("thesis.tex")).unwrap();
-        let folder = Folder::open(dir.path(), false).unwrap();
-        folder.mark_generated(PLAN).unwrap();
-        assert_eq!(folder.generated().unwrap(), Some(PLAN));
+        let directory = DevnetDirectory::open(dir.path(), false).unwrap();
+        directory.mark_generated(PLAN).unwrap();
+        assert_eq!(directory.generated().unwrap(), Some(PLAN));
         std::fs::create_dir_all(dir.path().join("validator-0/keys")).unwrap();
-        drop(folder);
-        let folder = Folder::open(dir.path(), true).unwrap();
-        assert_eq!(folder.generated().unwrap(), None);
+        drop(directory);
+        let directory = DevnetDirectory::open(dir.path(), true).unwrap();
+        assert_eq!(directory.generated().unwrap(), None);
         assert_eq!(entries(dir.path()).unwrap(), [dir.path().join(LOCK)]);
     }
 
     #[test]
     fn a_half_written_folder_says_what_to_do() {
         let dir = tempfile::tempdir().unwrap();
-        let folder = Folder::open(dir.path(), false).unwrap();
+        let directory = DevnetDirectory::open(dir.path(), false).unwrap();
         std::fs::create_dir_all(dir.path().join("validator-0/keys")).unwrap();
-        let error = folder.generated().unwrap_err().to_string();
+        let error = directory.generated().unwrap_err().to_string();
         assert!(error.contains("is incomplete") && error.contains("--fresh"), "{error}");
     }
 }

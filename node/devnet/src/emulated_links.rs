@@ -119,7 +119,7 @@ impl Links {
 
     /// Returns the other validators, each with the address at which `from` dials it. These ports follow the
     /// validators' own ports.
-    fn doors(&self, from: u16) -> impl Iterator<Item = (u16, SocketAddr)> {
+    fn dial_addresses(&self, from: u16) -> impl Iterator<Item = (u16, SocketAddr)> {
         let Plan { validators, base_port, .. } = self.plan;
         let ports = base_port + self.plan.port_count() + from * (validators - 1)..;
         self.plan
@@ -132,13 +132,13 @@ impl Links {
     /// Starts the proxies, which end with the runtime.
     pub(crate) async fn start(&self) -> Result<(), DevnetError> {
         for from in self.plan.indices() {
-            for (to, address) in self.doors(from) {
-                let door = TcpListener::bind(address).await.map_err(|error| match error.kind() {
+            for (to, address) in self.dial_addresses(from) {
+                let listener = TcpListener::bind(address).await.map_err(|error| match error.kind() {
                     std::io::ErrorKind::AddrInUse => DevnetError::PortBusy { address },
                     _ => DevnetError::system("cannot listen on 127.0.0.1")(error),
                 })?;
                 let sites = [from, to].map(|index| Arc::clone(&self.sites[usize::from(index)]));
-                tokio::spawn(serve(door, self.plan.p2p(to), sites));
+                tokio::spawn(serve(listener, self.plan.p2p(to), sites));
             }
         }
         Ok(())
@@ -146,7 +146,7 @@ impl Links {
 
     /// Returns the options that make a validator dial the others through the proxies.
     pub(crate) fn node_options(&self, dir: &Path, from: u16) -> Vec<String> {
-        let peers = self.doors(from).flat_map(|(to, address)| {
+        let peers = self.dial_addresses(from).flat_map(|(to, address)| {
             // A validator whose keys are gone reports that itself when it starts.
             let keys = OwnKeys::load(&dir.join(Plan::name(to))).ok();
             let keys = keys.iter().flat_map(OwnKeys::network);
@@ -157,9 +157,9 @@ impl Links {
     }
 }
 
-async fn serve(door: TcpListener, target: SocketAddr, [caller, called]: [Arc<Site>; 2]) {
+async fn serve(listener: TcpListener, target: SocketAddr, [caller, called]: [Arc<Site>; 2]) {
     loop {
-        let Ok((near, _)) = door.accept().await else {
+        let Ok((near, _)) = listener.accept().await else {
             sleep(Duration::from_millis(100)).await;
             continue;
         };
@@ -236,7 +236,7 @@ mod tests {
         assert!(links.describe().ends_with("validator 3: 150 ms one way, 20 Mbit/s"));
         assert!(parse_delay("75ms").is_err() && parse_bandwidth("inf").is_err());
         let ports: Vec<_> =
-            (0..4).flat_map(|from| links.doors(from)).map(|(_, address)| address.port()).collect();
+            (0..4).flat_map(|from| links.dial_addresses(from)).map(|(_, address)| address.port()).collect();
         assert_eq!(ports, Vec::from_iter(3_008..3_020));
         assert_eq!(links.sites.iter().map(|site| site.delay.as_millis()).collect::<Vec<_>>(), [5, 5, 5, 150]);
     }

@@ -2,7 +2,7 @@
 //! members of a real network use.
 
 use crate::chain_settings::ChainSettings;
-use crate::directory::Folder;
+use crate::directory::DevnetDirectory;
 use crate::error::DevnetError;
 use crate::paths::{account_path, genesis_path, identity_path};
 use crate::private_data;
@@ -30,13 +30,17 @@ pub(crate) const BALANCE: Amount = Amount(1_000_000);
 const MEMORY_BYTES: u64 = 512 * 1024 * 1024;
 
 /// Generates all keys and files that a devnet needs, and writes the completion marker last.
-pub(crate) fn generate(folder: &Folder, plan: Plan, settings: ChainSettings) -> Result<(), DevnetError> {
-    let dir = folder.absolute();
-    let mut cards = Vec::new();
+pub(crate) fn generate(
+    directory: &DevnetDirectory,
+    plan: Plan,
+    settings: ChainSettings,
+) -> Result<(), DevnetError> {
+    let dir = directory.absolute();
+    let mut descriptors = Vec::new();
     for index in plan.indices() {
         let name = Plan::name(index);
         let home = dir.join(Plan::name(index));
-        cards.push(member::create(&home, &name, &plan.p2p(index).to_string(), None)?);
+        descriptors.push(member::create(&home, &name, &plan.p2p(index).to_string(), None)?);
         keep_identity(dir, index)?;
     }
     let mut accounts: Vec<_> = ACCOUNTS
@@ -61,17 +65,17 @@ pub(crate) fn generate(folder: &Folder, plan: Plan, settings: ChainSettings) -> 
         }
     }
     let mut genesis =
-        Genesis::merge(cards, accounts, parameters, "devnet", now())?.by_rules(protocol_version)?;
+        Genesis::merge(descriptors, accounts, parameters, "devnet", now())?.by_rules(protocol_version)?;
     if let Some(contracts) = contracts {
         genesis = genesis.with_contracts(contracts)?;
     }
     write_genesis(&genesis, &genesis_path(dir))?;
-    plan.indices().try_for_each(|index| furnish(dir, plan, index))?;
-    folder.mark_generated(plan)
+    plan.indices().try_for_each(|index| write_missing_files(dir, plan, index))?;
+    directory.mark_generated(plan)
 }
 
 /// Writes the node's configuration and the genesis document into a validator's directory if they are missing.
-pub(crate) fn furnish(dir: &Path, plan: Plan, index: u16) -> Result<(), DevnetError> {
+pub(crate) fn write_missing_files(dir: &Path, plan: Plan, index: u16) -> Result<(), DevnetError> {
     let home = dir.join(Plan::name(index));
     std::fs::create_dir_all(&home).map_err(DevnetError::file("create the directory", &home))?;
     let demo_accounts = ACCOUNTS.map(|name| account_path(Path::new(".."), name));
@@ -80,7 +84,7 @@ pub(crate) fn furnish(dir: &Path, plan: Plan, index: u16) -> Result<(), DevnetEr
          explorer can send transactions from these accounts.\ndemo_accounts = {demo_accounts:?}\n{}",
         plan.rpc(index),
         plan.p2p(index),
-        private_data::furnish(dir, plan, index)?
+        private_data::write_missing_files(dir, plan, index)?
     );
     let files = [(home.join("config.toml"), config), (genesis_path(&home), read_text(&genesis_path(dir))?)];
     Ok(files
@@ -119,11 +123,11 @@ mod tests {
     #[test]
     fn every_home_is_a_validators() {
         let dir = tempfile::tempdir().unwrap();
-        let folder = Folder::open(dir.path(), false).unwrap();
+        let directory = DevnetDirectory::open(dir.path(), false).unwrap();
         let plan =
             Plan { version: 1, validators: 4, base_port: 26600, ethereum_port: None, vault_port: None };
-        generate(&folder, plan, usual()).unwrap();
-        assert_eq!(folder.generated().unwrap(), Some(plan));
+        generate(&directory, plan, usual()).unwrap();
+        assert_eq!(directory.generated().unwrap(), Some(plan));
         for index in plan.indices() {
             let home = dir.path().join(Plan::name(index));
             let config = NodeConfig::load(&home, None, &ConfigFile::load(&home).unwrap()).unwrap();
@@ -134,17 +138,17 @@ mod tests {
                 ACCOUNTS.each_ref()
             );
             let keys = quorate_genesis::OwnKeys::load(&config.home).unwrap();
-            let seat = keys.seated(config.genesis.validator_set()).map(|(seat, _)| seat.0);
-            assert_eq!((config.name, seat), (Plan::name(index), Some(index)));
+            let validator = keys.seated(config.genesis.validator_set()).map(|(validator, _)| validator.0);
+            assert_eq!((config.name, validator), (Plan::name(index), Some(index)));
         }
     }
 
     #[test]
     fn keys_of_two_cards_do_not_go_together() {
         let dir = tempfile::tempdir().unwrap();
-        let folder = Folder::open(dir.path(), false).unwrap();
+        let directory = DevnetDirectory::open(dir.path(), false).unwrap();
         generate(
-            &folder,
+            &directory,
             Plan { version: 1, validators: 2, base_port: 26600, ethereum_port: None, vault_port: None },
             usual(),
         )

@@ -38,7 +38,7 @@ mod validator_changes;
 mod validator_process;
 mod wallets;
 
-pub use manifest::{DemoAccount, Ethereum, Manifest, Seat};
+pub use manifest::{DemoAccount, DevnetValidator, Ethereum, Manifest};
 pub use options::{
     Options, block_interval_parser, code_bytes_parser, mode_parser, parse_bandwidth, parse_delay,
 };
@@ -49,9 +49,9 @@ pub use wallets::Wallet;
 pub use ready_message::program;
 
 use chain_settings::ChainSettings;
-use directory::Folder;
+use directory::DevnetDirectory;
 pub use error::DevnetError;
-use monitor::Supervisor;
+use monitor::Monitor;
 use quorate_platform::ErrorContext;
 use quorate_platform::output::Output;
 use topology::Plan;
@@ -65,8 +65,8 @@ use upgrade::Votes;
 /// start.
 pub fn run(options: &Options, output: Output) -> Result<(), DevnetError> {
     let settings_to_vote = chain_settings::settings_to_vote(options)?;
-    let folder = Folder::open(&options.dir, options.fresh)?;
-    let generated = folder.generated()?;
+    let directory = DevnetDirectory::open(&options.dir, options.fresh)?;
+    let generated = directory.generated()?;
     let plan = Plan::new(options, generated)?;
     let links = emulated_links::Links::new(options, plan)?;
     plan.check_ports()?;
@@ -74,9 +74,9 @@ pub fn run(options: &Options, output: Output) -> Result<(), DevnetError> {
         plan.check_ethereum_ports()?;
     }
     if let Some(generated) = generated {
-        chain_settings::check_unchanged(options, &manifest::load_genesis(&folder)?)?;
+        chain_settings::check_unchanged(options, &manifest::load_genesis(&directory)?)?;
         if generated != plan {
-            folder.mark_generated(plan)?;
+            directory.mark_generated(plan)?;
         }
     } else {
         let settings = ChainSettings::new(options, plan.ethereum_port.is_some())?;
@@ -86,9 +86,9 @@ pub fn run(options: &Options, output: Output) -> Result<(), DevnetError> {
             options.dir.display()
         );
         output.progress(&text);
-        keys_and_genesis::generate(&folder, plan, settings)?;
+        keys_and_genesis::generate(&directory, plan, settings)?;
     }
-    plan.indices().try_for_each(|index| keys_and_genesis::keep_identity(folder.absolute(), index))?;
+    plan.indices().try_for_each(|index| keys_and_genesis::keep_identity(directory.absolute(), index))?;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     let runtime = runtime.map_err(DevnetError::system("cannot start the async runtime"))?;
     runtime.block_on(async {
@@ -96,7 +96,7 @@ pub fn run(options: &Options, output: Output) -> Result<(), DevnetError> {
             links.start().await?;
             links.describe().lines().for_each(|line| output.progress(line));
         }
-        let votes = settings_to_vote.map(|settings| Votes { dir: folder.absolute().to_owned(), settings });
-        Box::pin(Supervisor::start(&folder, plan, links, output)?.run(votes)).await
+        let votes = settings_to_vote.map(|settings| Votes { dir: directory.absolute().to_owned(), settings });
+        Box::pin(Monitor::start(&directory, plan, links, output)?.run(votes)).await
     })
 }

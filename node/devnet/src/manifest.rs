@@ -1,6 +1,6 @@
 //! The file `devnet.json`, which describes a running devnet to scripts.
 
-use crate::directory::Folder;
+use crate::directory::DevnetDirectory;
 use crate::error::DevnetError;
 use crate::paths::{account_path, genesis_path};
 use crate::private_data::PrivateSetup;
@@ -22,7 +22,7 @@ pub struct Manifest {
     /// The chain id.
     pub chain_id: ChainId,
     /// All validators. One that has exited keeps its last process id.
-    pub validators: Vec<Seat>,
+    pub validators: Vec<DevnetValidator>,
     /// The demo accounts.
     pub accounts: Vec<DemoAccount>,
     /// Whether the devnet was started with `--delay` or `--bandwidth`.
@@ -54,7 +54,7 @@ pub struct Ethereum {
 
 /// A validator of a devnet.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Seat {
+pub struct DevnetValidator {
     /// The validator's index.
     pub index: u16,
     /// The validator's name.
@@ -85,10 +85,15 @@ pub struct DemoAccount {
 
 impl Manifest {
     /// Describes a devnet that runs these validator processes.
-    pub(crate) fn new(genesis: &Genesis, folder: &Folder, plan: Plan, validators: &[Validator]) -> Self {
+    pub(crate) fn new(
+        genesis: &Genesis,
+        directory: &DevnetDirectory,
+        plan: Plan,
+        validators: &[Validator],
+    ) -> Self {
         let ethereum_url =
             |validator: &Validator| validator.ethereum().map(|address| format!("http://{address}"));
-        let seat = |validator: &Validator| Seat {
+        let member = |validator: &Validator| DevnetValidator {
             index: validator.index(),
             name: Plan::name(validator.index()),
             pid: validator.pid(),
@@ -99,12 +104,12 @@ impl Manifest {
         };
         let accounts = genesis.accounts().iter().filter_map(|account| {
             let name = account.name.as_ref()?.to_string();
-            let key_file = account_path(folder.absolute(), &name);
+            let key_file = account_path(directory.absolute(), &name);
             Some(DemoAccount { name, address: account.address, key_file })
         });
         Self {
             chain_id: genesis.chain_id(),
-            validators: validators.iter().map(seat).collect(),
+            validators: validators.iter().map(member).collect(),
             accounts: accounts.collect(),
             has_emulated_links: false,
             private: None,
@@ -124,10 +129,10 @@ impl Manifest {
     }
 
     /// Writes `devnet.json` atomically.
-    pub(crate) fn write(&self, folder: &Folder) -> Result<(), DevnetError> {
+    pub(crate) fn write(&self, directory: &DevnetDirectory) -> Result<(), DevnetError> {
         let json =
             serde_json::to_string_pretty(self).map_err(|error| DevnetError::State(error.to_string()))?;
-        Ok(replace(&Self::path(folder.absolute()), (json + "\n").as_bytes())?)
+        Ok(replace(&Self::path(directory.absolute()), (json + "\n").as_bytes())?)
     }
 
     /// Reads `devnet.json` in a devnet's directory.
@@ -143,6 +148,6 @@ impl Manifest {
 }
 
 /// Reads the devnet's genesis document.
-pub(crate) fn load_genesis(folder: &Folder) -> Result<Genesis, DevnetError> {
-    Ok(Genesis::load(&genesis_path(folder.absolute()))?)
+pub(crate) fn load_genesis(directory: &DevnetDirectory) -> Result<Genesis, DevnetError> {
+    Ok(Genesis::load(&genesis_path(directory.absolute()))?)
 }

@@ -1,7 +1,7 @@
 //! The devnet's main loop. It reports validators that exit, restarts them on request, and stops all of them at the end.
 
 use crate::control_socket::{self, Answer, Request};
-use crate::directory::Folder;
+use crate::directory::DevnetDirectory;
 use crate::emulated_links::Links;
 use crate::error::DevnetError;
 use crate::manifest::{Manifest, load_genesis};
@@ -28,11 +28,11 @@ const STOP_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long a stopping devnet tries to find its primary.
 const LOOKUP_TIMEOUT: Duration = Duration::from_secs(2);
 /// How long a restart request waits for the validator's old process to exit.
-const DYING_TIMEOUT: Duration = Duration::from_secs(2);
+const EXIT_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The monitor of a running devnet, which owns the validator processes.
-pub(crate) struct Supervisor<'a> {
-    folder: &'a Folder,
+pub(crate) struct Monitor<'a> {
+    directory: &'a DevnetDirectory,
     plan: Plan,
     links: Option<Links>,
     genesis: Genesis,
@@ -44,34 +44,36 @@ pub(crate) struct Supervisor<'a> {
     ready: bool,
 }
 
-impl<'a> Supervisor<'a> {
+impl<'a> Monitor<'a> {
     /// Starts all validators; must be called inside a runtime.
     pub(crate) fn start(
-        folder: &'a Folder,
+        directory: &'a DevnetDirectory,
         plan: Plan,
         links: Option<Links>,
         output: Output,
     ) -> Result<Self, DevnetError> {
-        let genesis = load_genesis(folder)?;
-        let private = PrivateSetup::load(folder.absolute(), plan)?;
+        let genesis = load_genesis(directory)?;
+        let private = PrivateSetup::load(directory.absolute(), plan)?;
         let program = validator_process::program()?;
-        let control = control_socket::listen(folder.absolute())?;
+        let control = control_socket::listen(directory.absolute())?;
         let mut validators = Vec::new();
         for index in plan.indices() {
-            let options =
-                links.as_ref().map(|links| links.node_options(folder.absolute(), index)).unwrap_or_default();
+            let options = links
+                .as_ref()
+                .map(|links| links.node_options(directory.absolute(), index))
+                .unwrap_or_default();
             let ethereum = free_ethereum_address(plan, index, output);
-            let validator = Validator::start(&program, folder.absolute(), index, ethereum, &options)?;
+            let validator = Validator::start(&program, directory.absolute(), index, ethereum, &options)?;
             output.progress(&format!(
                 "started {} (process {}), logging to {}",
                 Plan::name(index),
                 validator.pid(),
-                folder.given().join(Plan::name(index)).join("node.log").display()
+                directory.given().join(Plan::name(index)).join("node.log").display()
             ));
             validators.push(validator);
         }
         let supervisor = Self {
-            folder,
+            directory,
             plan,
             links,
             genesis,
@@ -82,12 +84,12 @@ impl<'a> Supervisor<'a> {
             control,
             ready: false,
         };
-        supervisor.manifest().write(folder)?;
+        supervisor.manifest().write(directory)?;
         Ok(supervisor)
     }
 
     fn manifest(&self) -> Manifest {
-        let manifest = Manifest::new(&self.genesis, self.folder, self.plan, &self.validators);
+        let manifest = Manifest::new(&self.genesis, self.directory, self.plan, &self.validators);
         Manifest { has_emulated_links: self.links.is_some(), private: self.private.clone(), ..manifest }
     }
 
@@ -95,7 +97,7 @@ impl<'a> Supervisor<'a> {
     /// returns. If `votes` is set, the devnet is ready only after them.
     pub(crate) async fn run(mut self, votes: Option<Votes>) -> Result<(), DevnetError> {
         let watched = self.watch(votes).await;
-        control_socket::close(self.folder.absolute());
+        control_socket::close(self.directory.absolute());
         self.stop().await;
         watched
     }
@@ -147,9 +149,10 @@ impl<'a> Supervisor<'a> {
             Report::Ready | Report::Private(Progress::Done { connected: true }) => {
                 self.ready = true;
                 let manifest = self.manifest();
-                let explorer = manifest.validators.first().map(|seat| format!("{}/explorer", seat.rpc));
+                let explorer =
+                    manifest.validators.first().map(|validator| format!("{}/explorer", validator.rpc));
                 let json = json!({ "event": "ready", "explorer": explorer, "devnet": manifest });
-                Ok(self.output.answer(&ready_message::ready(&manifest, self.folder), &json)?)
+                Ok(self.output.answer(&ready_message::ready(&manifest, self.directory), &json)?)
             }
         }
     }
@@ -158,7 +161,7 @@ impl<'a> Supervisor<'a> {
     /// remain for the devnet to finish starting.
     fn on_ended(&self, index: u16, status: &str) -> Result<(), DevnetError> {
         let name = Plan::name(index);
-        let restart = ready_message::restart(self.folder, index);
+        let restart = ready_message::restart(self.directory, index);
         let text = format!("{name} exited ({status}). To restart it, run: {restart}");
         self.output.answer(
             &text,
@@ -195,15 +198,15 @@ impl<'a> Supervisor<'a> {
     /// Starts an additional validator and adds it to the devnet.
     fn grow(&mut self, options: &[String]) -> Result<Answer, DevnetError> {
         let index = self.plan.validators;
-        let plan = self.plan.one_more()?;
+        let plan = self.plan.with_added_validator()?;
         let ethereum = free_ethereum_address(plan, index, self.output);
-        let validator = Validator::start(&self.program, self.folder.absolute(), index, ethereum, options)?;
-        self.folder.mark_generated(plan)?;
+        let validator = Validator::start(&self.program, self.directory.absolute(), index, ethereum, options)?;
+        self.directory.mark_generated(plan)?;
         let pid = validator.pid();
         let rpc = plan.url(index);
         self.plan = plan;
         self.validators.push(validator);
-        self.manifest().write(self.folder)?;
+        self.manifest().write(self.directory)?;
         let text = format!("started {} (process {pid}) with its API at {rpc}", Plan::name(index));
         self.output.answer(&text, &json!({ "event": "added", "index": index, "pid": pid, "rpc": rpc }))?;
         Ok(Answer::Started { pid, plan })
@@ -217,7 +220,7 @@ impl<'a> Supervisor<'a> {
             )));
         };
         // A user who has just killed the process may request the restart before its exit is noticed.
-        if validator.is_running() && tokio::time::timeout(DYING_TIMEOUT, validator.ended()).await.is_err() {
+        if validator.is_running() && tokio::time::timeout(EXIT_TIMEOUT, validator.ended()).await.is_err() {
             let pid = validator.pid();
             return Ok(Answer::Refused(format!(
                 "{} is running (process {pid}), so it cannot be restarted. Stop that process first",
@@ -227,13 +230,13 @@ impl<'a> Supervisor<'a> {
         let peers = self
             .links
             .as_ref()
-            .map(|links| links.node_options(self.folder.absolute(), index))
+            .map(|links| links.node_options(self.directory.absolute(), index))
             .unwrap_or_default();
         if let Err(error) = validator.start_again(&self.program, &[options, &peers].concat()) {
             return Ok(Answer::Refused(error.to_string()));
         }
         let pid = validator.pid();
-        self.manifest().write(self.folder)?;
+        self.manifest().write(self.directory)?;
         let text = format!("restarted {} (process {pid})", Plan::name(index));
         self.output.answer(&text, &json!({ "event": "restarted", "index": index, "pid": pid }))?;
         Ok(Answer::Started { pid, plan: self.plan })

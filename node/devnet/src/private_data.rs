@@ -131,7 +131,7 @@ fn vault_key_copy(dir: &Path, index: u16) -> PathBuf {
 
 /// Creates the private data vault's key and API token that a node's directory lacks, and returns the
 /// `[vault]` table of its configuration. The result is empty for a node without a vault.
-pub(crate) fn furnish(dir: &Path, plan: Plan, index: u16) -> Result<String, DevnetError> {
+pub(crate) fn write_missing_files(dir: &Path, plan: Plan, index: u16) -> Result<String, DevnetError> {
     let Some((address, name)) = plan.vault(index).zip(NAMES.get(usize::from(index))) else {
         return Ok(String::new());
     };

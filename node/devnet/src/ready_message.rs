@@ -1,6 +1,6 @@
 //! The message that is printed when the devnet is ready.
 
-use crate::directory::Folder;
+use crate::directory::DevnetDirectory;
 use crate::keys_and_genesis::BALANCE;
 use crate::manifest::Manifest;
 use crate::paths::account_path;
@@ -18,14 +18,14 @@ pub fn program() -> String {
 
 /// Returns the message with the devnet's addresses, an account and a sample command. Its last line starts
 /// with `ready`.
-pub(crate) fn ready(manifest: &Manifest, folder: &Folder) -> String {
+pub(crate) fn ready(manifest: &Manifest, directory: &DevnetDirectory) -> String {
     let mut lines = vec![String::new()];
     lines.extend(for_ethereum_tools(manifest));
     if let Some(first) = manifest.validators.first() {
         lines.push(format!("explorer   {}/explorer", first.rpc));
     }
-    for seat in &manifest.validators {
-        lines.push(format!("rpc        {}  ({})", seat.rpc, seat.name));
+    for validator in &manifest.validators {
+        lines.push(format!("rpc        {}  ({})", validator.rpc, validator.name));
     }
     for account in &manifest.accounts {
         lines.push(format!(
@@ -35,8 +35,8 @@ pub(crate) fn ready(manifest: &Manifest, folder: &Folder) -> String {
         ));
     }
     if let Some(setup) = &manifest.private {
-        lines.extend(for_private_data(setup, folder));
-    } else if let Some(command) = transfer(manifest, folder) {
+        lines.extend(for_private_data(setup, directory));
+    } else if let Some(command) = transfer(manifest, directory) {
         let hint = "To send a first payment, run this command in another terminal:".to_owned();
         lines.extend([String::new(), hint, format!("  {command}"), String::new()]);
     }
@@ -60,24 +60,24 @@ fn for_ethereum_tools(manifest: &Manifest) -> Vec<String> {
         lines.push(format!("mnemonic   {}", ethereum.mnemonic));
         lines.push(format!("contracts  {}, with EVM chain id {}", ethereum.contracts, ethereum.chain_id));
     }
-    for seat in &manifest.validators {
-        lines.extend(seat.ethereum.iter().map(|url| format!("ethereum   {url}  ({})", seat.name)));
+    for validator in &manifest.validators {
+        lines.extend(validator.ethereum.iter().map(|url| format!("ethereum   {url}  ({})", validator.name)));
     }
     lines
 }
 
 /// Returns the lines with the private data vaults and their collection, and three commands that show who can
 /// read a record.
-fn for_private_data(setup: &PrivateSetup, folder: &Folder) -> Vec<String> {
+fn for_private_data(setup: &PrivateSetup, directory: &DevnetDirectory) -> Vec<String> {
     let [seller, buyer, outsider] = &setup.organisations[..] else { return Vec::new() };
     let PrivateSetup { collection, collection_name, .. } = setup;
     let vault =
         |one: &DemoOrganisation| format!("vault      {}  ({}, organisation {})", one.rpc, one.name, one.id);
     let command = |one: &DemoOrganisation, arguments: String| {
-        let token = quoted(&token_path(folder.given(), &one.name));
+        let token = quoted(&token_path(directory.given(), &one.name));
         format!("  QUORATE_VAULT_TOKEN=$(cat {token}) {} private {arguments} --rpc {}", program(), one.rpc)
     };
-    let key = quoted(&account_path(folder.given(), &seller.name));
+    let key = quoted(&account_path(directory.given(), &seller.name));
     let mut lines: Vec<_> = setup.organisations.iter().map(vault).collect();
     lines.extend([
         format!("collection {collection}  ({collection_name}, shared by the seller and the buyer)"),
@@ -95,9 +95,9 @@ fn for_private_data(setup: &PrivateSetup, folder: &Folder) -> Vec<String> {
 
 /// Returns a sample transfer command that the user can paste. Its paths use the directory as it was given on
 /// the command line.
-fn transfer(manifest: &Manifest, folder: &Folder) -> Option<String> {
+fn transfer(manifest: &Manifest, directory: &DevnetDirectory) -> Option<String> {
     let [from, to] = manifest.accounts.first_chunk()?;
-    let key = account_path(folder.given(), &from.name);
+    let key = account_path(directory.given(), &from.name);
     let rpc = &manifest.validators.first()?.rpc;
     Some(format!(
         "{} tx transfer --key {} --to {} --amount 5 --rpc {rpc}",
@@ -108,8 +108,8 @@ fn transfer(manifest: &Manifest, folder: &Folder) -> Option<String> {
 }
 
 /// Returns the command that restarts a validator.
-pub(crate) fn restart(folder: &Folder, index: u16) -> String {
-    format!("{} devnet --dir {} --restart {index}", program(), quoted(folder.given()))
+pub(crate) fn restart(directory: &DevnetDirectory, index: u16) -> String {
+    format!("{} devnet --dir {} --restart {index}", program(), quoted(directory.given()))
 }
 
 #[cfg(test)]

@@ -120,7 +120,7 @@ impl Plan {
 
     /// Returns the devnet's size and ports with one more validator. Fails if that validator's ports are in
     /// use.
-    pub(crate) fn one_more(self) -> Result<Self, DevnetError> {
+    pub(crate) fn with_added_validator(self) -> Result<Self, DevnetError> {
         let grown = Self { validators: self.validators + 1, ..self }.checked()?;
         grown.check_ports_from(self.validators).map(|()| grown)
     }

@@ -53,16 +53,16 @@ impl Votes {
         turns: impl Iterator<Item = u16>,
         act: impl Fn(u16) -> Result<bool, DevnetError>,
     ) -> Result<(), DevnetError> {
-        let folder = self.folder();
+        let directory = self.directory();
         // An interrupted vote may have left files.
-        let _ = std::fs::remove_dir_all(&folder);
-        std::fs::create_dir_all(&folder).map_err(DevnetError::file("create the directory", &folder))?;
+        let _ = std::fs::remove_dir_all(&directory);
+        std::fs::create_dir_all(&directory).map_err(DevnetError::file("create the directory", &directory))?;
         let mut failure =
             DevnetError::State("the approvals of the devnet's validators were not enough".to_owned());
         for index in turns {
             match act(index) {
                 Ok(true) => {
-                    std::fs::remove_dir_all(&folder).map_err(DevnetError::file("delete", &folder))?;
+                    std::fs::remove_dir_all(&directory).map_err(DevnetError::file("delete", &directory))?;
                     return Ok(());
                 }
                 Ok(false) => {}
@@ -104,11 +104,11 @@ impl Votes {
         arguments
     }
 
-    fn folder(&self) -> PathBuf {
+    fn directory(&self) -> PathBuf {
         self.dir.join("approvals")
     }
 
     fn file(&self, index: u16) -> PathBuf {
-        self.folder().join(Plan::name(index) + ".yes")
+        self.directory().join(Plan::name(index) + ".yes")
     }
 }

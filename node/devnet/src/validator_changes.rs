@@ -3,8 +3,8 @@
 
 use crate::control_socket::{self, Request};
 use crate::error::DevnetError;
-use crate::keys_and_genesis::{furnish, keep_identity};
-use crate::manifest::{Manifest, Seat};
+use crate::keys_and_genesis::{keep_identity, write_missing_files};
+use crate::manifest::{DevnetValidator, Manifest};
 use crate::paths::{account_path, identity_path};
 use crate::topology::Plan;
 use crate::validator_process::run_program;
@@ -62,9 +62,9 @@ impl<'a> Operator<'a> {
     }
 
     /// Returns a running validator that is in the validator set and is not catching up.
-    fn member(&self) -> Result<&Seat, DevnetError> {
-        let is_member = |seat: &&Seat| {
-            let status = readiness::client(self.plan, seat.index).and_then(|node| node.status());
+    fn member(&self) -> Result<&DevnetValidator, DevnetError> {
+        let is_member = |validator: &&DevnetValidator| {
+            let status = readiness::client(self.plan, validator.index).and_then(|node| node.status());
             status.is_ok_and(|status| status.validator.is_some() && !status.catching_up)
         };
         let none = || {
@@ -79,8 +79,8 @@ impl<'a> Operator<'a> {
 
     /// Returns the JSON output of `quorate validator status`.
     fn status(&self) -> Result<Value, DevnetError> {
-        let said = run_program(&["validator", "status", "--json", "--rpc", &self.member()?.rpc], false)?;
-        serde_json::from_slice(&said).map_err(|error| DevnetError::State(error.to_string()))
+        let output = run_program(&["validator", "status", "--json", "--rpc", &self.member()?.rpc], false)?;
+        serde_json::from_slice(&output).map_err(|error| DevnetError::State(error.to_string()))
     }
 
     /// Asks the devnet to start a node that has no ledger yet, and returns its process id.
@@ -120,14 +120,14 @@ pub fn join(dir: &Path, output: Output) -> Result<(), DevnetError> {
     let status = operator.status()?;
     let plan = operator.plan;
     let seats = status["seats"].as_array().map_or(&[][..], Vec::as_slice);
-    let has_seat = |index: &u16| seats.iter().any(|seat| seat["name"] == Plan::name(*index));
+    let is_validator = |index: &u16| seats.iter().any(|validator| validator["name"] == Plan::name(*index));
     let approvals = |index| dir.join(Plan::name(index)).join("approvals");
-    let interrupted = plan.indices().last().filter(|last| approvals(*last).exists() && !has_seat(last));
-    let index = interrupted.map_or_else(|| plan.one_more().map(|_| plan.validators), Ok)?;
+    let interrupted = plan.indices().last().filter(|last| approvals(*last).exists() && !is_validator(last));
+    let index = interrupted.map_or_else(|| plan.with_added_validator().map(|_| plan.validators), Ok)?;
     let name = Plan::name(index);
     let home = operator.home(index);
-    let card = member::card_path(Path::new(&home));
-    if !card.exists() {
+    let descriptor = member::card_path(Path::new(&home));
+    if !descriptor.exists() {
         operator.run(&[
             "keys",
             "new",
@@ -139,25 +139,25 @@ pub fn join(dir: &Path, output: Output) -> Result<(), DevnetError> {
             &plan.p2p(index).to_string(),
         ])?;
     }
-    furnish(dir, plan, index)?;
+    write_missing_files(dir, plan, index)?;
     keep_identity(dir, index)?;
-    let folder = approvals(index);
+    let directory = approvals(index);
     let rpc = &operator.member()?.rpc;
-    std::fs::create_dir_all(&folder).map_err(DevnetError::file("create the directory", &folder))?;
+    std::fs::create_dir_all(&directory).map_err(DevnetError::file("create the directory", &directory))?;
     let mut arguments = Vec::new();
-    for member in plan.indices().filter(has_seat) {
+    for member in plan.indices().filter(is_validator) {
         if !operator.is_up(member) {
             arguments.extend(["--without".to_owned(), Plan::name(member)]);
             continue;
         }
         let own = operator.home(member);
-        let out = text(&folder.join(Plan::name(member) + ".yes"));
-        let card = text(&card);
+        let out = text(&directory.join(Plan::name(member) + ".yes"));
+        let descriptor = text(&descriptor);
         let identity = text(&identity_path(dir, member));
         operator.run(&[
             "validator",
             "approve",
-            &card,
+            &descriptor,
             "--home",
             &own,
             "--identity",
@@ -170,14 +170,14 @@ pub fn join(dir: &Path, output: Output) -> Result<(), DevnetError> {
         arguments.push(out);
     }
     let running = operator.manifest.validators.get(usize::from(index)).filter(|_| operator.is_up(index));
-    let pid = running.map_or_else(|| operator.first_start(index), |seat| Ok(seat.pid))?;
+    let pid = running.map_or_else(|| operator.first_start(index), |validator| Ok(validator.pid))?;
     let key = operator.account();
     let rpc = plan.url(index);
     let arguments: Vec<_> = arguments.iter().map(String::as_str).collect();
     operator.run(
         &[&["validator", "join"], &arguments[..], &["--home", &home, "--key", &key, "--rpc", &rpc]].concat(),
     )?;
-    std::fs::remove_dir_all(&folder).map_err(DevnetError::file("delete", &folder))?;
+    std::fs::remove_dir_all(&directory).map_err(DevnetError::file("delete", &directory))?;
     output.text("")?;
     operator.report(index, pid, &format!("has joined the validator set, and serves its API at {rpc}"))
 }
@@ -205,7 +205,7 @@ pub fn restart(dir: &Path, index: u16, output: Output) -> Result<(), DevnetError
         "{} has lost its keys or its vote log, so it gets new keys before it restarts",
         Plan::name(index)
     ))?;
-    furnish(dir, operator.plan, index)?;
+    write_missing_files(dir, operator.plan, index)?;
     let identity = text(&identity_path(dir, index));
     let key = operator.account();
     let rpc = &operator.member()?.rpc;

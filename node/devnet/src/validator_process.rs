@@ -182,8 +182,8 @@ pub(crate) fn run_program(arguments: &[impl AsRef<OsStr>], shown: bool) -> Resul
     }
     let words: Vec<_> = arguments.iter().take(2).map(|word| word.as_ref().to_string_lossy()).collect();
     let command = words.join(" ");
-    let said = String::from_utf8_lossy(&done.stderr);
-    let why = said.rsplit_once("error: ").map_or("see its output above", |(_, why)| why.trim_end());
+    let stderr = String::from_utf8_lossy(&done.stderr);
+    let why = stderr.rsplit_once("error: ").map_or("see its output above", |(_, why)| why.trim_end());
     Err(DevnetError::State(format!(
         "`quorate {command}` failed: {why}. Fix the cause, and then repeat the `quorate devnet` command"
     )))

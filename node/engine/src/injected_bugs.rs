@@ -10,7 +10,7 @@ use std::sync::OnceLock;
 
 /// A bug that a test can inject into the engine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Mistake {
+pub(crate) enum InjectedBug {
     /// `cluster/machine.rs`: vote log records are reported as durable before they are synced.
     VotesNotDurable,
     /// `vote_log_writer.rs`: a disk failure is ignored.
@@ -50,25 +50,25 @@ pub(crate) enum Mistake {
 }
 
 /// Checks whether this bug is injected into the current process.
-pub(crate) fn makes(mistake: Mistake) -> bool {
+pub(crate) fn is_injected(bug: InjectedBug) -> bool {
     static MADE: OnceLock<Option<String>> = OnceLock::new();
     let made = MADE.get_or_init(|| std::env::var("QUORATE_MISTAKE").ok());
-    made.as_ref().is_some_and(|made| *made == format!("{mistake:?}"))
+    made.as_ref().is_some_and(|made| *made == format!("{bug:?}"))
 }
 
 /// Runs the test of each rule in a process into which a violation of that rule is injected, and expects it to fail.
 #[test]
 fn the_bugs_of_the_threads_are_found() {
-    for (mistake, test) in [
-        (Mistake::StoredBeforeSync, "r61_a_body"),
-        (Mistake::MempoolLags, "r62_a_job"),
-        (Mistake::ResultsOutOfOrder, "r63_tasks"),
-        (Mistake::SmallOrderVotes, "r74_points"),
-        (Mistake::ShedsEverybody, "r75_a_flood"),
+    for (bug, test) in [
+        (InjectedBug::StoredBeforeSync, "r61_a_body"),
+        (InjectedBug::MempoolLags, "r62_a_job"),
+        (InjectedBug::ResultsOutOfOrder, "r63_tasks"),
+        (InjectedBug::SmallOrderVotes, "r74_points"),
+        (InjectedBug::ShedsEverybody, "r75_a_flood"),
     ] {
         let mut command = std::process::Command::new(std::env::current_exe().unwrap());
-        let output = command.arg(test).env("QUORATE_MISTAKE", format!("{mistake:?}")).output().unwrap();
+        let output = command.arg(test).env("QUORATE_MISTAKE", format!("{bug:?}")).output().unwrap();
         let printed = String::from_utf8_lossy(&output.stdout);
-        assert!(printed.contains("0 passed; 1 failed"), "{mistake:?} was not found: {printed}");
+        assert!(printed.contains("0 passed; 1 failed"), "{bug:?} was not found: {printed}");
     }
 }

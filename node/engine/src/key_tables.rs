@@ -4,7 +4,7 @@
 //! would take the most time just when the validators are already too slow, and so keep a large network from recovering.
 
 #[cfg(test)]
-use crate::injected_bugs::{Mistake, makes};
+use crate::injected_bugs::{InjectedBug, is_injected};
 use quorate_types::crypto::key_table::KeyTable;
 use quorate_types::validator::VALIDATORS_MAX;
 use quorate_types::{PublicKey, Signature};
@@ -64,7 +64,7 @@ impl KnownKey {
 pub(crate) fn strict(key: PublicKey, message: &[u8], signature: &Signature) -> bool {
     let Some(known) = KnownKey::of(key) else { return false };
     #[cfg(test)]
-    if makes(Mistake::SmallOrderVotes) {
+    if is_injected(InjectedBug::SmallOrderVotes) {
         return known.table.matching_r(message, signature).is_some();
     }
     known.verify(message, signature)

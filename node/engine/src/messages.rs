@@ -173,7 +173,7 @@ pub(crate) trait Forward: Send + Sync {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct CoreStatus {
     pub(crate) epoch: Epoch,
-    pub(crate) seats: ValidatorKeys,
+    pub(crate) validators: ValidatorKeys,
     pub(crate) me: Option<ValidatorIndex>,
     pub(crate) view: View,
     pub(crate) primary: ValidatorIndex,
@@ -190,7 +190,7 @@ pub(crate) struct CoreStatus {
 
 /// A query or request from another task to the replica.
 #[derive(Debug)]
-pub(crate) enum Look {
+pub(crate) enum ReplicaRequest {
     /// Return a dump of the replica's whole state, for debugging.
     Summary(oneshot::Sender<String>),
     /// Return the replica's committed tip and the blocks above it that are still being voted on.
@@ -204,7 +204,7 @@ pub(crate) enum Look {
 }
 
 /// A message or event from a peer for the consensus core.
-pub(crate) enum PeerNews {
+pub(crate) enum PeerEvent {
     /// A consensus message that has been verified.
     Message(Verified<Message>),
     /// A Prepare or Commit from this peer that is not verified yet, because it may have arrived too late to

@@ -9,7 +9,7 @@ use crate::options::Options;
 use quorate_config::NodeConfig;
 
 pub use crate::lifecycle::restart::{restart_process, restart_process_with};
-pub use crate::lifecycle::store_probe::{COMMAND as PROBE_COMMAND, look as probe_store};
+pub use crate::lifecycle::store_probe::{COMMAND as PROBE_COMMAND, open_in_child as probe_store};
 
 /// Runs a node until `shutdown` completes or the node fails. A shutdown during the start is orderly too.
 ///

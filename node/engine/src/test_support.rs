@@ -3,7 +3,7 @@
 use crate::messages::CoreStatus;
 use crate::network::peer_status::PeerStatuses;
 use crate::network::transaction_broadcast::{Readers, TransactionSender};
-use crate::network::wire_format::{Request, Said};
+use crate::network::wire_format::{Request, StatusResponse};
 use quorate_consensus::{EpochContext, Message, SealedBlock, Unsigned};
 use quorate_ledger::fixture::{block_by, commit, next_block};
 use quorate_ledger::{GenesisState, Ledger, LedgerOptions, Reader};
@@ -106,9 +106,9 @@ pub(crate) struct Chain {
 
 impl Chain {
     pub(crate) fn open() -> Self {
-        let folder = tempfile::tempdir().unwrap();
-        let opened = LedgerOptions::default().open(folder.path(), &genesis()).unwrap();
-        Self { ledger: opened.ledger, reader: opened.reader, _folder: folder }
+        let directory = tempfile::tempdir().unwrap();
+        let opened = LedgerOptions::default().open(directory.path(), &genesis()).unwrap();
+        Self { ledger: opened.ledger, reader: opened.reader, _folder: directory }
     }
 
     /// Commits a block that changes the test chain's validator set; see [`change_seat`].
@@ -155,7 +155,7 @@ pub(crate) fn readers() -> Readers {
 }
 
 /// Returns the handle through which a node sends transactions on this network.
-pub(crate) fn outlet(network: &Network) -> TransactionSender {
+pub(crate) fn broadcaster(network: &Network) -> TransactionSender {
     TransactionSender::new(network.clone(), readers())
 }
 
@@ -163,7 +163,7 @@ pub(crate) fn outlet(network: &Network) -> TransactionSender {
 pub(crate) fn primary(key: NetworkKey) -> CoreStatus {
     CoreStatus {
         epoch: Epoch(0),
-        seats: [key].into_iter().collect(),
+        validators: [key].into_iter().collect(),
         me: Some(ValidatorIndex(0)),
         view: View(0),
         primary: ValidatorIndex(0),
@@ -228,7 +228,11 @@ pub(crate) async fn hello((_network, mut events): Wire, height: Height) {
         if let Event::Request { request, responder, .. } = event
             && decode(&request) == Ok(Request::Hello)
         {
-            let said = Said { clock: crate::runtime::clock::now(), height, version: Text::new("1").unwrap() };
+            let said = StatusResponse {
+                clock: crate::runtime::clock::now(),
+                height,
+                version: Text::new("1").unwrap(),
+            };
             responder.respond(encode(&said).into());
         }
     }

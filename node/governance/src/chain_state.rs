@@ -12,11 +12,11 @@ use quorate_rpc_client::types::state::{
     ConsensusParams, Rules, RulesView, SeatOf, SeatView, StateCall, Validators,
 };
 use quorate_types::contracts::ContractSettings;
-use quorate_types::decision::Decision;
+use quorate_types::decision::GovernanceProposal;
 use quorate_types::parameters::Parameters;
-use quorate_types::proof::Pin;
+use quorate_types::proof::TrustedCheckpoint;
 use quorate_types::service::ServiceId;
-use quorate_types::validator::{SeatChange, VALIDATORS_MAX, Validator};
+use quorate_types::validator::{VALIDATORS_MAX, Validator, ValidatorSetChange};
 use quorate_types::{ChainId, Instruction, PublicKey, TimestampMs, ValidatorSet};
 use std::path::Path;
 
@@ -42,7 +42,7 @@ pub struct ChainState {
     /// The validator set.
     pub set: ValidatorSet,
     /// The epoch and hash of the validator set, in the form of a trusted checkpoint.
-    pub pin: Pin,
+    pub pin: TrustedCheckpoint,
 }
 
 /// Describes the quorum of a validator set and the number of faults that it tolerates.
@@ -52,7 +52,7 @@ pub fn describe_quorum(set: &ValidatorSet) -> String {
 
 /// Joins the names of validators with commas.
 pub fn validator_names<'a>(seats: impl IntoIterator<Item = &'a Validator>) -> String {
-    seats.into_iter().map(|seat| &*seat.name).collect::<Vec<_>>().join(", ")
+    seats.into_iter().map(|validator| &*validator.name).collect::<Vec<_>>().join(", ")
 }
 
 impl Source for ChainState {
@@ -87,7 +87,8 @@ impl ChainState {
             }
             all.validators.extend(more);
         }
-        let set = ValidatorSet::new(all.validators.into_iter().map(|seat| seat.validator).collect());
+        let set =
+            ValidatorSet::new(all.validators.into_iter().map(|validator| validator.validator).collect());
         let set = set.map_err(|error| GovernanceError::Invalid(error.to_string()))?;
         let status = node.status()?;
         Ok(Self {
@@ -96,7 +97,7 @@ impl ChainState {
             status,
             parameters: node.ask(&ConsensusParams::new())?.value,
             rules: node.ask(&Rules::new())?.value,
-            pin: Pin { epoch: all.epoch, set: set.hash() },
+            pin: TrustedCheckpoint { epoch: all.epoch, set: set.hash() },
             set,
         })
     }
@@ -151,10 +152,10 @@ impl ChainState {
     pub fn named(&self, name: &str) -> Result<&Validator, GovernanceError> {
         let seats = self.set.validators();
         let key = name.parse().ok();
-        let by_key = key.and_then(|key| self.set.seat_of(key));
-        let by_name: Vec<_> = seats.iter().filter(|seat| &*seat.name == name).collect();
+        let by_key = key.and_then(|key| self.set.find_by_identity(key));
+        let by_name: Vec<_> = seats.iter().filter(|validator| &*validator.name == name).collect();
         match (by_key, &by_name[..]) {
-            (Some((_, seat)), _) | (None, &[seat]) => Ok(seat),
+            (Some((_, validator)), _) | (None, &[validator]) => Ok(validator),
             (None, []) => Err(GovernanceError::Invalid(format!(
                 "{name:?} is not in the validator set. The current validators are: {}",
                 validator_names(seats)
@@ -171,13 +172,13 @@ impl ChainState {
     }
 
     /// Returns the validator set that a change would produce.
-    pub fn after(&self, change: SeatChange<'_>) -> Result<ValidatorSet, GovernanceError> {
+    pub fn after(&self, change: ValidatorSetChange<'_>) -> Result<ValidatorSet, GovernanceError> {
         self.governance().after(change)
     }
 
     /// Returns the time after which the validators' approvals (signatures) of a governance proposal must be
     /// dated (R53).
-    pub fn approved_after(&self, decision: Decision<'_>) -> Result<TimestampMs, GovernanceError> {
+    pub fn approved_after(&self, decision: GovernanceProposal<'_>) -> Result<TimestampMs, GovernanceError> {
         self.governance().approved_after(decision.into())
     }
 
@@ -187,10 +188,10 @@ impl ChainState {
         // The node that was asked comes first: it has approved, or it would not be asked.
         let up = self.status.validator.into_iter().chain(connected.iter().filter_map(|peer| peer.validator));
         let mut options = vec!["--trust".to_owned(), self.pin.to_string()];
-        for seat in up.filter_map(|index| self.set.get(index)).take(PEERS_NAMED) {
+        for validator in up.filter_map(|index| self.set.get(index)).take(PEERS_NAMED) {
             // A validator without an address in the state has the one in the genesis document.
-            if let Some(address) = self.seat(seat.identity)?.address {
-                options.extend(["--peer".to_owned(), format!("{}@{}", seat.network, &*address)]);
+            if let Some(address) = self.seat(validator.identity)?.address {
+                options.extend(["--peer".to_owned(), format!("{}@{}", validator.network, &*address)]);
             }
         }
         Ok(options)
@@ -203,11 +204,15 @@ impl ChainState {
 }
 
 /// Returns the address of a validator's node, or an empty string if it has none.
-pub fn validator_address(seat: &SeatView, genesis: &Genesis) -> String {
-    let first = genesis.members().iter().find(|card| card.validator.identity == seat.seat.validator.identity);
-    seat.address
+pub fn validator_address(validator: &SeatView, genesis: &Genesis) -> String {
+    let first = genesis
+        .members()
+        .iter()
+        .find(|descriptor| descriptor.validator.identity == validator.seat.validator.identity);
+    validator
+        .address
         .as_ref()
-        .or(first.map(|card| &card.address))
+        .or(first.map(|descriptor| &descriptor.address))
         .map(|address| address.to_string())
         .unwrap_or_default()
 }

@@ -7,7 +7,7 @@ use quorate_ledger::tools::ToolError;
 use quorate_platform::PlatformError;
 use quorate_rpc_client::ClientError;
 use quorate_signer::SignerError;
-use quorate_types::proof::Pin;
+use quorate_types::proof::TrustedCheckpoint;
 
 /// A failure to check a validator set change, a trusted checkpoint or a disaster recovery.
 #[derive(Debug, thiserror::Error)]
@@ -50,8 +50,8 @@ pub enum GovernanceError {
     )]
     Untrusted {
         /// The trusted checkpoint: the epoch and validator set hash that the operator has configured.
-        trusted: Pin,
+        trusted: TrustedCheckpoint,
         /// The validator set hash that the ledger has for the same epoch.
-        found: Pin,
+        found: TrustedCheckpoint,
     },
 }

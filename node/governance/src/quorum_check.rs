@@ -4,7 +4,7 @@
 
 use crate::chain_state::{ChainState, validator_names};
 use crate::error::GovernanceError;
-use quorate_consensus::roll_call::{Missing, Reply, roll_call};
+use quorate_consensus::readiness::{NotReady, ValidatorState, check_readiness};
 use quorate_platform::clock::now;
 use quorate_platform::output::quoted;
 use quorate_rpc_client::types::node::NetInfo;
@@ -34,18 +34,27 @@ impl Reachability {
         let absent = chain.node.health()?.absent;
         let peers = chain.node.ask(&NetInfo {})?.peers;
         let reports = ValidatorReports::new(&chain.set, &chain.status, &absent, &peers);
-        let report = |seat: &Validator| peers.iter().find(|peer| peer.network == seat.network)?.said.as_ref();
-        let clock = |(index, seat): (ValidatorIndex, &Validator)| {
+        let report = |validator: &Validator| {
+            peers.iter().find(|peer| peer.network == validator.network)?.said.as_ref()
+        };
+        let clock = |(index, validator): (ValidatorIndex, &Validator)| {
             let time = if chain.status.validator == Some(index) {
                 // The queried node has dated the arrival of each report.
-                peers.iter().flat_map(|peer| &peer.said).map(|said| said.at_ms).max()
+                peers.iter().flat_map(|peer| &peer.said).map(|reported| reported.at_ms).max()
             } else {
-                report(seat).map(|said| TimestampMs(said.at_ms.0.saturating_add_signed(said.clock_ahead_ms)))
+                report(validator).map(|reported| {
+                    TimestampMs(reported.at_ms.0.saturating_add_signed(reported.clock_ahead_ms))
+                })
             };
-            Some((seat.identity, time?))
+            Some((validator.identity, time?))
         };
         Ok(Self {
-            clocks: chain.set.seats().filter(|(_, seat)| reports.votes(seat)).filter_map(clock).collect(),
+            clocks: chain
+                .set
+                .enumerate()
+                .filter(|(_, validator)| reports.votes(validator))
+                .filter_map(clock)
+                .collect(),
             reports,
             asked_at,
             peers: peers.iter().map(|peer| peer.network).collect(),
@@ -53,14 +62,18 @@ impl Reachability {
     }
 
     /// Returns whether a current validator counts towards the quorum.
-    pub fn reply(&self, seat: &Validator) -> Reply {
-        if self.reports.program(seat).is_some() && self.reports.votes(seat) { Reply::Up } else { Reply::Down }
+    pub fn reply(&self, validator: &Validator) -> ValidatorState {
+        if self.reports.program(validator).is_some() && self.reports.votes(validator) {
+            ValidatorState::Up
+        } else {
+            ValidatorState::Down
+        }
     }
 
     /// Explains why a validator does not count towards the quorum.
-    pub fn why_not(&self, seat: &Validator) -> String {
-        let name = &*seat.name;
-        match (self.reports.program(seat), self.reports.votes(seat)) {
+    pub fn explain_absence(&self, validator: &Validator) -> String {
+        let name = &*validator.name;
+        match (self.reports.program(validator), self.reports.votes(validator)) {
             (None, true) => format!("{name} is not connected to the queried node"),
             (None, false) => format!("{name} is unreachable or does not vote"),
             (Some(_), false) => format!("{name} is running but does not vote"),
@@ -76,19 +89,19 @@ impl Reachability {
         &self,
         present: &ValidatorSet,
         next: &ValidatorSet,
-        reply: impl Fn(&Validator) -> Reply,
+        reply: impl Fn(&Validator) -> ValidatorState,
     ) -> Result<(), String> {
-        let voters = present.validators().iter().filter(|seat| self.reports.votes(seat)).count();
+        let voters = present.validators().iter().filter(|validator| self.reports.votes(validator)).count();
         let last_resort = if voters < present.quorum().q() {
             ". If a quorum is permanently lost, see docs/operating/disaster-recovery.md"
         } else {
             ""
         };
         let why = |set: &ValidatorSet, when: &str, missing| match missing {
-            Missing::Deaf(deaf) => {
+            NotReady::Deaf(deaf) => {
                 let deaf = || deaf.iter().filter_map(|index| set.get(*index));
                 let without: Vec<_> =
-                    deaf().map(|seat| format!("--without {}", quoted(&*seat.name))).collect();
+                    deaf().map(|validator| format!("--without {}", quoted(&*validator.name))).collect();
                 format!(
                     "the new node is not connected to {}. Each member must admit it with `quorate validator \
                      approve` and open its firewall. Run `quorate why` to see the connection errors. If a \
@@ -97,10 +110,10 @@ impl Reachability {
                     without.join(" ")
                 )
             }
-            Missing::Quorum(down) => {
+            NotReady::Quorum(down) => {
                 let quorum = set.quorum();
                 let down = down.iter().filter_map(|index| set.get(*index));
-                let down: Vec<_> = down.map(|seat| self.why_not(seat)).collect();
+                let down: Vec<_> = down.map(|validator| self.explain_absence(validator)).collect();
                 format!(
                     "{when}, {} of {} validators are needed, but {}. Fix that first. Run `quorate why` for \
                      details{last_resort}",
@@ -110,8 +123,8 @@ impl Reachability {
                 )
             }
         };
-        roll_call(next, reply).map_err(|missing| why(next, "after the change", missing))?;
-        roll_call(present, |seat| self.reply(seat))
+        check_readiness(next, reply).map_err(|missing| why(next, "after the change", missing))?;
+        check_readiness(present, |validator| self.reply(validator))
             .map_err(|missing| why(present, "to commit the change", missing))
     }
 
@@ -149,27 +162,29 @@ impl Reachability {
         without: &[PublicKey],
     ) -> Result<(), String> {
         let is_upgrade = matches!(proposal, Instruction::SetParameters { rules, .. } if *rules > version);
-        let obstacle = |seat: &Validator| match self.reports.program(seat) {
+        let obstacle = |validator: &Validator| match self.reports.program(validator) {
             Some(program) if can_decode(program, proposal.readable_since()) => None,
-            Some(program) => Some(format!("{} runs release {}", shown(&seat.name), shown(program))),
-            None => is_upgrade.then(|| format!("{} is not connected to the queried node", shown(&seat.name))),
+            Some(program) => Some(format!("{} runs release {}", shown(&validator.name), shown(program))),
+            None => {
+                is_upgrade.then(|| format!("{} is not connected to the queried node", shown(&validator.name)))
+            }
         };
         let mut obstacles = Vec::new();
         let mut left_out = Vec::new();
         // The validators with an obstacle that `without` does not name, and the options that would name them.
         let mut outdated = Vec::new();
         let mut options = Vec::new();
-        for seat in set.validators() {
-            let is_named = without.contains(&seat.identity);
-            if let Some(why) = obstacle(seat) {
+        for validator in set.validators() {
+            let is_named = without.contains(&validator.identity);
+            if let Some(why) = obstacle(validator) {
                 if !is_named {
                     outdated.push(why.clone());
-                    options.push(format!("--without {}", quoted(&*seat.name)));
+                    options.push(format!("--without {}", quoted(&*validator.name)));
                 }
                 obstacles.push(why);
-                left_out.push(seat);
+                left_out.push(validator);
             } else if is_named {
-                left_out.push(seat);
+                left_out.push(validator);
             }
         }
         let size = set.quorum();
@@ -207,7 +222,7 @@ impl Reachability {
 mod tests {
     use super::*;
     use quorate_types::codec::List;
-    use quorate_types::decision::Decision;
+    use quorate_types::decision::GovernanceProposal;
     use quorate_types::validator::fixture::{identity_key, validator_set};
     use quorate_types::{AccountId, ChainId};
 
@@ -223,13 +238,13 @@ mod tests {
     #[test]
     fn a_validator_that_is_connected_but_does_not_vote_counts_as_down() {
         let present = validator_set(3);
-        let identities = || present.validators().iter().map(|seat| seat.identity);
+        let identities = || present.validators().iter().map(|validator| validator.identity);
         let reports = ValidatorReports {
             programs: identities().map(|identity| (identity, "0.4.0".to_owned())).collect(),
             voting: identities().filter(|identity| *identity != present.validators()[1].identity).collect(),
         };
         let heard = Reachability { reports, ..nobody() };
-        let why = heard.check(&present, &validator_set(2), |seat| heard.reply(seat)).unwrap_err();
+        let why = heard.check(&present, &validator_set(2), |validator| heard.reply(validator)).unwrap_err();
         assert!(
             why.starts_with("after the change, 2 of 2") && why.contains("validator-1 is running but"),
             "{why}"
@@ -240,10 +255,11 @@ mod tests {
     fn disaster_recovery_is_named_only_if_the_chain_has_no_quorum() {
         let present = validator_set(4);
         for (voters, is_halted) in [(2, true), (3, false)] {
-            let voting = present.validators().iter().take(voters).map(|seat| seat.identity).collect();
+            let voting =
+                present.validators().iter().take(voters).map(|validator| validator.identity).collect();
             let reports = ValidatorReports { voting, ..ValidatorReports::default() };
             let heard = Reachability { reports, ..nobody() };
-            let why = heard.check(&present, &present, |_| Reply::Down).unwrap_err();
+            let why = heard.check(&present, &present, |_| ValidatorState::Down).unwrap_err();
             assert_eq!(why.contains("disaster-recovery.md"), is_halted, "{why}");
         }
     }
@@ -254,7 +270,7 @@ mod tests {
         let asked_at = TimestampMs(APPROVAL_AHEAD_MS + 1);
         let allows = |others: &[u64]| {
             let times = [asked_at].into_iter().chain(others.iter().copied().map(TimestampMs));
-            let clocks = set.validators().iter().map(|seat| seat.identity).zip(times).collect();
+            let clocks = set.validators().iter().map(|validator| validator.identity).zip(times).collect();
             Reachability { clocks, asked_at, ..nobody() }.check_clock(&set.validators()[0]) == Ok(asked_at)
         };
         assert!(allows(&[]) && allows(&[0, 1]) && allows(&[0, 1, u64::MAX]));
@@ -265,10 +281,10 @@ mod tests {
     fn check_releases(releases: [&str; 4], rules: u16, without: &[usize]) -> Result<(), String> {
         let set = validator_set(4);
         let known = set.validators().iter().zip(releases).filter(|(_, release)| !release.is_empty());
-        let programs = known.map(|(seat, release)| (seat.identity, release.to_owned())).collect();
+        let programs = known.map(|(validator, release)| (validator.identity, release.to_owned())).collect();
         let reports = ValidatorReports { programs, ..ValidatorReports::default() };
         let heard = Reachability { reports, ..nobody() };
-        let approval = Decision::Admin(AccountId([1; 32])).approve(
+        let approval = GovernanceProposal::Admin(AccountId([1; 32])).approve(
             ChainId([1; 32]),
             ValidatorIndex(0),
             TimestampMs(1),

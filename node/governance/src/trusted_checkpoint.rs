@@ -5,13 +5,13 @@
 
 use crate::error::GovernanceError;
 use quorate_ledger::Reader;
-use quorate_types::proof::Pin;
+use quorate_types::proof::TrustedCheckpoint;
 
 /// Fails if the ledger has reached the epoch of the trusted checkpoint `trust`, and has another validator set
 /// in it than the checkpoint names.
-pub fn check_trust(trust: Option<Pin>, reader: &Reader) -> Result<(), GovernanceError> {
+pub fn check_trust(trust: Option<TrustedCheckpoint>, reader: &Reader) -> Result<(), GovernanceError> {
     let Some(trusted) = trust else { return Ok(()) };
-    match reader.validators_of(trusted.epoch)?.map(|set| Pin { set: set.hash(), ..trusted }) {
+    match reader.validators_of(trusted.epoch)?.map(|set| TrustedCheckpoint { set: set.hash(), ..trusted }) {
         Some(found) if found != trusted => Err(GovernanceError::Untrusted { trusted, found }),
         _ => Ok(()),
     }

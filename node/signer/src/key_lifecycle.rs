@@ -19,7 +19,8 @@ pub fn next_key_place(home: &Path) -> Result<KeyPlace, SignerError> {
     let external =
         HotKeyFiles::found(home)?.into_iter().filter(|keys| keys.consensus().reference().is_some());
     // A replaced key, or one that a failed rotation has left behind, may be in another token.
-    let named = member::load_card(&member::card_path(home)).ok().map(|card| card.validator.consensus);
+    let named =
+        member::load_card(&member::card_path(home)).ok().map(|descriptor| descriptor.validator.consensus);
     let rank =
         |keys: &HotKeyFiles| (named == Some(keys.consensus().public()), VoteJournal::was_taken_up(keys));
     let Some(current) = external.max_by_key(rank) else {

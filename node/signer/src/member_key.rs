@@ -7,8 +7,8 @@ use quorate_genesis::{GenesisError, KeyFile, KeyKind, KeyReference, StoredKey, T
 use quorate_keys::{AccountKeyFile, KeySource, OpenKey, Pkcs11Key, SecretSource};
 use quorate_types::codec::Text;
 use quorate_types::crypto::{Domain, KeyKind as Algorithm, SecretKey, signed_bytes};
-use quorate_types::decision::{Approval, Decision};
-use quorate_types::validator::{ADDRESS_BYTES_MAX, Card, Presence, SeatChange, Validator};
+use quorate_types::decision::{Approval, GovernanceProposal};
+use quorate_types::validator::{ADDRESS_BYTES_MAX, Card, Presence, Validator, ValidatorSetChange};
 use quorate_types::{ChainId, PublicKey, Signature, TimestampMs, ValidatorIndex};
 use std::path::Path;
 use std::sync::Arc;
@@ -155,7 +155,7 @@ impl MemberKey {
     ///
     /// # Errors
     /// Fails if a key cannot sign, or is not the one that `validator` names.
-    pub fn sign_card(
+    pub fn sign_descriptor(
         &self,
         validator: Validator,
         address: Text<ADDRESS_BYTES_MAX>,
@@ -164,56 +164,58 @@ impl MemberKey {
     ) -> Result<Card, SignerError> {
         let payload = (validator, address);
         let no_chain = ChainId::default();
-        let card = Card {
+        let descriptor = Card {
             identity_signature: self.sign(Domain::Card, no_chain, &payload)?,
             consensus_signature: consensus.sign(Domain::CardPossession, no_chain, &payload)?,
             network_signature: network.sign(Domain::CardPossession, no_chain, &payload),
             validator: payload.0,
             address: payload.1,
         };
-        card.verify().map_err(GenesisError::from)?;
-        Ok(card)
+        descriptor.verify().map_err(GenesisError::from)?;
+        Ok(descriptor)
     }
 
-    /// Signs a validator set change like [`SeatChange::attend`], with this key as the new consensus key.
+    /// Signs a validator set change like [`ValidatorSetChange::attend`], with this key as the new consensus key.
     ///
     /// # Errors
     /// Fails like [`Self::sign_bytes`].
     pub fn attend(
         &self,
-        change: &SeatChange<'_>,
+        change: &ValidatorSetChange<'_>,
         chain: ChainId,
         time_ms: TimestampMs,
     ) -> Result<Presence, SignerError> {
         Ok(Presence { time_ms, signature: self.sign_change(change, chain, time_ms)? })
     }
 
-    /// Approves a governance proposal like [`Decision::approve`], with this key as the identity key of the validator at
+    /// Approves a governance proposal like [`GovernanceProposal::approve`], with this key as the identity key of the validator at
     /// index `seat`.
     ///
     /// # Errors
     /// Fails like [`Self::sign_bytes`].
     pub fn approve(
         &self,
-        decision: &Decision<'_>,
+        decision: &GovernanceProposal<'_>,
         chain: ChainId,
         seat: ValidatorIndex,
         time_ms: TimestampMs,
     ) -> Result<Approval, SignerError> {
         let signature = match decision {
-            Decision::Parameters(parameters, rules) => {
+            GovernanceProposal::Parameters(parameters, rules) => {
                 self.sign(Domain::Parameters, chain, &(parameters, rules, time_ms))
             }
-            Decision::Admin(account) => self.sign(Domain::Admin, chain, &(account, time_ms)),
-            Decision::Contracts(settings) => self.sign(Domain::Contracts, chain, &(settings, time_ms)),
-            Decision::Seat(change) => self.sign_change(change, chain, time_ms),
+            GovernanceProposal::Admin(account) => self.sign(Domain::Admin, chain, &(account, time_ms)),
+            GovernanceProposal::Contracts(settings) => {
+                self.sign(Domain::Contracts, chain, &(settings, time_ms))
+            }
+            GovernanceProposal::Seat(change) => self.sign_change(change, chain, time_ms),
         };
         Ok(Approval { seat, time_ms, signature: signature? })
     }
 
     fn sign_change(
         &self,
-        change: &SeatChange<'_>,
+        change: &ValidatorSetChange<'_>,
         chain: ChainId,
         time_ms: TimestampMs,
     ) -> Result<Signature, SignerError> {
@@ -312,23 +314,23 @@ mod tests {
             recovering: false,
         };
         let address: Text<ADDRESS_BYTES_MAX> = Text::new("bank.example:26601").unwrap();
-        let card = own.sign_card(validator.clone(), address.clone(), &voter, network).unwrap();
-        assert_eq!(card, Card::sign(validator, address, identity, consensus, network));
+        let descriptor = own.sign_descriptor(validator.clone(), address.clone(), &voter, network).unwrap();
+        assert_eq!(descriptor, Card::sign(validator, address, identity, consensus, network));
 
         let chain = ChainId([7; 32]);
-        let seat = ValidatorIndex(2);
+        let member = ValidatorIndex(2);
         let time = TimestampMs(9);
-        let change = SeatChange { leaves: Some(own.public()), card: Some(&card) };
+        let change = ValidatorSetChange { leaves: Some(own.public()), card: Some(&descriptor) };
         assert_eq!(voter.attend(&change, chain, time).unwrap(), change.attend(chain, time, consensus));
         let parameters = Parameters::default();
         for decision in [
-            Decision::Parameters(&parameters, 2),
-            Decision::Admin(AccountId([3; 32])),
-            Decision::Contracts(ContractSettings::default()),
-            Decision::Seat(change),
+            GovernanceProposal::Parameters(&parameters, 2),
+            GovernanceProposal::Admin(AccountId([3; 32])),
+            GovernanceProposal::Contracts(ContractSettings::default()),
+            GovernanceProposal::Seat(change),
         ] {
-            let expected = decision.approve(chain, seat, time, identity);
-            assert_eq!(own.approve(&decision, chain, seat, time).unwrap(), expected);
+            let expected = decision.approve(chain, member, time, identity);
+            assert_eq!(own.approve(&decision, chain, member, time).unwrap(), expected);
         }
     }
 }

@@ -5,7 +5,7 @@
 
 use crate::error::SignerError;
 use crate::node_ticket::NodeTicket;
-use crate::remote_protocol::{Answer, Greeting, Hello, Keys, PATIENCE, Request, VERSION, frame, room};
+use crate::remote_protocol::{Answer, Greeting, Hello, Keys, REQUEST_TIMEOUT, Request, VERSION, frame, room};
 use crate::signer_trait::{HeldKeys, Signer, Voter};
 use crate::transport::SignerAddress;
 use borsh::{BorshDeserialize, BorshSerialize};
@@ -44,27 +44,27 @@ pub struct RemoteSigner {
 
 fn socket(path: &Path) -> io::Result<Box<dyn Stream>> {
     let stream = UnixStream::connect(path)?;
-    stream.set_read_timeout(Some(PATIENCE))?;
-    stream.set_write_timeout(Some(PATIENCE))?;
+    stream.set_read_timeout(Some(REQUEST_TIMEOUT))?;
+    stream.set_write_timeout(Some(REQUEST_TIMEOUT))?;
     Ok(Box::new(stream))
 }
 
 fn tls(address: &str, config: ClientConfig) -> io::Result<Box<dyn Stream>> {
     let mut stream = Err(ErrorKind::AddrNotAvailable.into());
     for address in address.to_socket_addrs()? {
-        stream = stream.or_else(|_: io::Error| TcpStream::connect_timeout(&address, PATIENCE));
+        stream = stream.or_else(|_: io::Error| TcpStream::connect_timeout(&address, REQUEST_TIMEOUT));
     }
     let stream = stream?;
     stream.set_nodelay(true)?;
-    stream.set_read_timeout(Some(PATIENCE))?;
-    stream.set_write_timeout(Some(PATIENCE))?;
+    stream.set_read_timeout(Some(REQUEST_TIMEOUT))?;
+    stream.set_write_timeout(Some(REQUEST_TIMEOUT))?;
     let host = address.rsplit_once(':').map_or(address, |(host, _)| host).trim_matches(['[', ']']);
     let name = ServerName::try_from(host.to_owned()).map_err(io::Error::other)?;
     let connection = ClientConnection::new(config.into(), name).map_err(io::Error::other)?;
     Ok(Box::new(StreamOwned::new(connection, stream)))
 }
 
-fn gone(link: &SignerAddress, error: &io::Error) -> SignerError {
+fn connection_lost(link: &SignerAddress, error: &io::Error) -> SignerError {
     let why = match error.kind() {
         ErrorKind::NotFound | ErrorKind::ConnectionRefused => "nothing is listening at that address. Check \
              the address, and start `quorate signer` if it is not running"
@@ -73,7 +73,7 @@ fn gone(link: &SignerAddress, error: &io::Error) -> SignerError {
             "the signer closed the connection. Check the signer's log for the reason".into()
         }
         ErrorKind::WouldBlock | ErrorKind::TimedOut => {
-            format!("the signer did not respond within {} s", PATIENCE.as_secs())
+            format!("the signer did not respond within {} s", REQUEST_TIMEOUT.as_secs())
         }
         _ => error.to_string(),
     };
@@ -94,10 +94,11 @@ impl RemoteSigner {
             SignerAddress::Socket(path) => socket(path),
             SignerAddress::Tls(address, certificates) => tls(address, certificates.of_node()?),
         };
-        let mut this = Self { link: link.clone(), stream: stream.map_err(|error| gone(link, &error))? };
+        let mut this =
+            Self { link: link.clone(), stream: stream.map_err(|error| connection_lost(link, &error))? };
         let greeting = Greeting { hello: Hello { version: VERSION, chain }, ticket };
-        let welcome: Answer<()> = this.exchange(&greeting)?;
-        welcome.map_err(|why| SignerError::Unavailable { address: link.to_string(), why })?;
+        let response: Answer<()> = this.exchange(&greeting)?;
+        response.map_err(|why| SignerError::Unavailable { address: link.to_string(), why })?;
         Ok(this)
     }
 
@@ -111,7 +112,7 @@ impl RemoteSigner {
             self.stream.read_exact(&mut answer)?;
             borsh::from_slice(&answer)
         };
-        exchange().map_err(|error| gone(&self.link, &error))
+        exchange().map_err(|error| connection_lost(&self.link, &error))
     }
 
     fn ask<T: BorshDeserialize>(&mut self, request: &Request) -> Result<T, SignerError> {

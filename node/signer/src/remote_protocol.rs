@@ -22,7 +22,7 @@ pub(crate) const RECORDS_MAX: usize = 65_536;
 /// The interval at which a node must send an empty write to keep its connection to a remote signer.
 pub const PING_EVERY: Duration = Duration::from_secs(1);
 /// The time without any message after which the other side counts as disconnected.
-pub(crate) const PATIENCE: Duration = Duration::from_secs(10);
+pub(crate) const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The first frame that a node sends to its signer. The signer responds with `()` once the node has exclusive
 /// use of the keys.

@@ -8,7 +8,7 @@ use crate::error::SignerError;
 use crate::guarded_signer::{GuardedSigner, OpenKeys};
 use crate::key_lifecycle::finish_erasing_in_background;
 use crate::node_ticket::NodeTicket;
-use crate::remote_protocol::{Answer, Greeting, Hello, Keys, PATIENCE, Request, VERSION, frame, room};
+use crate::remote_protocol::{Answer, Greeting, Hello, Keys, REQUEST_TIMEOUT, Request, VERSION, frame, room};
 use crate::signer_trait::Signer;
 use crate::transport::SignerAddress;
 use borsh::{BorshDeserialize, BorshSerialize};
@@ -30,7 +30,7 @@ use tokio_rustls::TlsAcceptor;
 
 /// The maximum number of connections that have not presented a certificate yet. A further one closes the
 /// oldest, so that idle connections cannot lock the node out.
-pub(crate) const STRANGERS_MAX: usize = 64;
+pub(crate) const UNAUTHENTICATED_MAX: usize = 64;
 
 enum Listener {
     Socket(UnixListener),
@@ -40,11 +40,11 @@ enum Listener {
 /// The server side of a remote signer.
 pub struct SignerServer {
     listener: Listener,
-    keys: Arc<Folder>,
+    keys: Arc<KeyDirectory>,
 }
 
 /// The directory with the signer's keys, and the lock that gives one node at a time access to them.
-struct Folder {
+struct KeyDirectory {
     home: PathBuf,
     chain: ChainId,
     turn: Mutex<OpenKeys>,
@@ -93,14 +93,14 @@ impl SignerServer {
             .map_err(|error| SignerError::Invalid(format!("the signer cannot listen on {link}: {error}")))?;
         finish_erasing_in_background(home, &pin)?;
         let turn = Mutex::new(OpenKeys::new(home, pin)?);
-        Ok(Self { listener, keys: Arc::new(Folder { home: home.to_owned(), chain, turn }) })
+        Ok(Self { listener, keys: Arc::new(KeyDirectory { home: home.to_owned(), chain, turn }) })
     }
 
     /// Serves nodes until the listener fails.
     pub async fn run(self) -> Result<(), SignerError> {
-        let mut strangers = VecDeque::new();
+        let mut unauthenticated = VecDeque::new();
         loop {
-            match self.accept(&mut strangers).await {
+            match self.accept(&mut unauthenticated).await {
                 Err(error) if error.kind() != ErrorKind::ConnectionAborted => {
                     return Err(SignerError::system("the signer cannot accept a connection")(error));
                 }
@@ -109,7 +109,7 @@ impl SignerServer {
         }
     }
 
-    async fn accept(&self, strangers: &mut VecDeque<AbortHandle>) -> io::Result<()> {
+    async fn accept(&self, unauthenticated: &mut VecDeque<AbortHandle>) -> io::Result<()> {
         let keys = Arc::clone(&self.keys);
         let (listener, acceptor) = match &self.listener {
             Listener::Socket(listener) => {
@@ -122,9 +122,9 @@ impl SignerServer {
         // Without `TCP_NODELAY`, responses are slower but still correct.
         let _ = stream.set_nodelay(true);
         let handshake = in_time(acceptor.accept(stream));
-        strangers.retain(|one| !one.is_finished());
-        if strangers.len() >= STRANGERS_MAX {
-            strangers.pop_front().inspect(AbortHandle::abort);
+        unauthenticated.retain(|one| !one.is_finished());
+        if unauthenticated.len() >= UNAUTHENTICATED_MAX {
+            unauthenticated.pop_front().inspect(AbortHandle::abort);
         }
         let greeting = tokio::spawn(async move {
             match handshake.await {
@@ -138,13 +138,13 @@ impl SignerServer {
                 }
             }
         });
-        strangers.push_back(greeting.abort_handle());
+        unauthenticated.push_back(greeting.abort_handle());
         Ok(())
     }
 }
 
 async fn in_time<T>(work: impl Future<Output = io::Result<T>>) -> io::Result<T> {
-    timeout(PATIENCE, work).await?
+    timeout(REQUEST_TIMEOUT, work).await?
 }
 
 async fn read<T: BorshDeserialize>(stream: &mut (impl AsyncRead + Unpin)) -> io::Result<T> {
@@ -160,7 +160,7 @@ async fn write(stream: &mut (impl AsyncWrite + Unpin), frame: &[u8]) -> io::Resu
     in_time(stream.flush()).await
 }
 
-impl Folder {
+impl KeyDirectory {
     async fn serve(self: Arc<Self>, mut stream: impl AsyncRead + AsyncWrite + Unpin, peer: String) {
         match self.session(&mut stream, &peer).await {
             Ok(()) => {}
@@ -207,19 +207,19 @@ impl Folder {
             }
         };
         tracing::info!(peer, "a node connected, and the signer now accepts its signing requests");
-        let mut keeper = GuardedSigner::new(&mut keys, self.chain);
+        let mut signer = GuardedSigner::new(&mut keys, self.chain);
         let served: io::Result<()> = async {
             loop {
                 let request = read(stream).await?;
                 NodeTicket::check(&self.home, fingerprint).map_err(io::Error::other)?;
                 // The disk and the token are waited for right here: nobody else is served meanwhile anyway.
-                let answer = answer(&mut keeper, request).map_err(io::Error::other)?;
+                let answer = answer(&mut signer, request).map_err(io::Error::other)?;
                 write(stream, &answer).await?;
             }
         }
         .await;
         // After the connection has ended, the log is closed and can no longer be repaired.
-        let checked = keeper.check_vote_log().map_err(io::Error::other);
+        let checked = signer.check_vote_log().map_err(io::Error::other);
         match served {
             Err(ended) if ended.kind() != ErrorKind::UnexpectedEof => Err(ended),
             served => checked.and(served),
@@ -229,25 +229,25 @@ impl Folder {
 
 /// Executes one request and returns the encoded response. Fails if the vote log fails, because its state is
 /// then unknown until it is reopened.
-fn answer(keeper: &mut GuardedSigner<'_>, request: Request) -> Result<Vec<u8>, SignerError> {
-    fn said<T: BorshSerialize>(done: Result<T, SignerError>) -> Vec<u8> {
+fn answer(signer: &mut GuardedSigner<'_>, request: Request) -> Result<Vec<u8>, SignerError> {
+    fn encode_response<T: BorshSerialize>(done: Result<T, SignerError>) -> Vec<u8> {
         frame::<Answer<T>>(&done.map_err(|error| error.to_string()))
     }
     Ok(match request {
         Request::Keys => {
-            said(keeper.keys().map(|held| -> Keys {
+            encode_response(signer.keys().map(|held| -> Keys {
                 (held.consensus, held.network.iter().map(|key| *key.seed()).collect())
             }))
         }
-        Request::TakeUp(key, new) => said(keeper.take_up(key, new).map(|voter| voter.record)),
+        Request::TakeUp(key, new) => encode_response(signer.take_up(key, new).map(|voter| voter.record)),
         Request::Write(records) => {
-            keeper.write(records)?;
-            said(Ok(()))
+            signer.write(records)?;
+            encode_response(Ok(()))
         }
-        Request::Sign(what) => match keeper.sign(what) {
+        Request::Sign(what) => match signer.sign(what) {
             Err(error @ SignerError::VoteLog(_)) => return Err(error),
-            signed => said(signed),
+            signed => encode_response(signed),
         },
-        Request::Erase(key) => said(keeper.erase(key)),
+        Request::Erase(key) => encode_response(signer.erase(key)),
     })
 }

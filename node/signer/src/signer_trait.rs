@@ -39,9 +39,9 @@ pub trait Signer: Send {
     fn erase(&mut self, key: PublicKey) -> Result<(), SignerError>;
 
     /// Selects for voting the consensus key that is in this validator set, if the signer holds one.
-    fn take_seat(&mut self, set: &ValidatorSet, new: bool) -> Result<Option<Voter>, SignerError> {
-        let seated = self.keys()?.consensus.into_iter().find(|key| set.index_of(*key).is_some());
-        seated.map(|key| self.take_up(key, new)).transpose()
+    fn select_key(&mut self, set: &ValidatorSet, new: bool) -> Result<Option<Voter>, SignerError> {
+        let in_set = self.keys()?.consensus.into_iter().find(|key| set.index_of(*key).is_some());
+        in_set.map(|key| self.take_up(key, new)).transpose()
     }
 }
 
@@ -57,7 +57,9 @@ pub struct HeldKeys {
 impl HeldKeys {
     /// Returns the network key that belongs to a validator of the set.
     pub fn network_in(&self, set: &ValidatorSet) -> Option<&SecretKey> {
-        self.network.iter().find(|key| set.validators().iter().any(|seat| seat.network == key.public()))
+        self.network
+            .iter()
+            .find(|key| set.validators().iter().any(|validator| validator.network == key.public()))
     }
 }
 

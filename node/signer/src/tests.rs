@@ -3,7 +3,7 @@
 use super::*;
 use crate::error::SignerError;
 use crate::remote_protocol::{FRAME_BYTES_MAX, Greeting, Hello, RECORDS_MAX, Request, VERSION, frame, room};
-use crate::remote_server::STRANGERS_MAX;
+use crate::remote_server::UNAUTHENTICATED_MAX;
 use quorate_consensus::{Record, Unsigned};
 use quorate_genesis::{HotKeyFiles, HotKeys, KeyFile, KeyKind, KeyReference, StoredKey, member};
 use quorate_types::certificate::PrepareVote;
@@ -206,7 +206,7 @@ fn idle_strangers_keep_no_node_out() {
     let served = Served::new();
     let port = served.listen_by_tls();
     let mut idle: Vec<_> =
-        (0..STRANGERS_MAX).map(|_| TcpStream::connect(("127.0.0.1", port)).unwrap()).collect();
+        (0..UNAUTHENTICATED_MAX).map(|_| TcpStream::connect(("127.0.0.1", port)).unwrap()).collect();
     RemoteSigner::connect(&served.tls(port, "ours", "ours"), CHAIN, None).unwrap();
     assert_eq!(idle[0].read(&mut [0]).unwrap(), 0, "the oldest made room");
     idle[1].set_nonblocking(true).unwrap();

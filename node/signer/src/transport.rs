@@ -37,19 +37,19 @@ pub struct Certificates {
 
 impl SignerAddress {
     /// Parses `tls://HOST:PORT`, which needs both files, or the path of a socket, which needs neither. Paths are relative
-    /// to `folder`.
+    /// to `directory`.
     pub fn new(
         address: &str,
-        folder: &Path,
+        directory: &Path,
         identity: Option<&Path>,
         ca: Option<&Path>,
     ) -> Result<Self, SignerError> {
         match (address.strip_prefix("tls://"), identity, ca) {
             (Some(address), Some(identity), Some(ca)) if is_host_port(address) => {
-                let files = Certificates { identity: folder.join(identity), ca: folder.join(ca) };
+                let files = Certificates { identity: directory.join(identity), ca: directory.join(ca) };
                 Ok(Self::Tls(address.to_owned(), files))
             }
-            (None, None, None) if !address.contains(':') => Ok(Self::Socket(folder.join(address))),
+            (None, None, None) if !address.contains(':') => Ok(Self::Socket(directory.join(address))),
             _ => Err(SignerError::Invalid(format!(
                 "invalid remote signer address {address:?}. Use either the path of a Unix socket without \
                  TLS options, or tls://HOST:PORT with both --signer-identity and --signer-ca"
@@ -98,7 +98,7 @@ fn certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>, SignerError
 
 /// Explains why rustls has rejected a certificate. Without extensions, OpenSSL creates version 1
 /// certificates, for which the message of rustls is unhelpful.
-fn unfit(error: &rustls::Error) -> String {
+fn explain_rejection(error: &rustls::Error) -> String {
     format!(
         "cannot use this TLS identity: {error}. The private key must match the certificate, and the \
          certificate needs a subjectAltName. See docs/operating/remote-signer.md"
@@ -124,7 +124,7 @@ impl Certificates {
             .map_err(bad(&self.identity))?
             .with_root_certificates(self.authority()?)
             .with_client_auth_cert(certificates(&self.identity)?, self.key()?)
-            .map_err(|error| bad(&self.identity)(unfit(&error)))
+            .map_err(|error| bad(&self.identity)(explain_rejection(&error)))
     }
 
     pub(crate) fn of_signer(&self) -> Result<ServerConfig, SignerError> {
@@ -136,6 +136,6 @@ impl Certificates {
             .map_err(bad(&self.identity))?
             .with_client_cert_verifier(nodes.build().map_err(bad(&self.ca))?)
             .with_single_cert(certificates(&self.identity)?, self.key()?)
-            .map_err(|error| bad(&self.identity)(unfit(&error)))
+            .map_err(|error| bad(&self.identity)(explain_rejection(&error)))
     }
 }

@@ -9,7 +9,9 @@ mod tests;
 use crate::error::SignerError;
 use quorate_consensus::{DurableState, Record};
 use quorate_genesis::{HotKeyFiles, vote_record};
-use quorate_journal::{Disk, Entry, Found, FsDisk, Journal, Lack, Options, Owner, Survey, Verification};
+use quorate_journal::{
+    DamageScan, Disk, Entry, FsDisk, Journal, Options, Owner, ResourceShortage, ScanItem, Verification,
+};
 use quorate_ledger::LedgerError;
 use quorate_platform::ErrorContext;
 use quorate_platform::files;
@@ -46,10 +48,10 @@ impl VoteJournal {
     /// Returns [`SignerError::VotedElsewhere`] if the key has voted on another chain, and fails if the log cannot be
     /// opened.
     pub fn of(keys: &HotKeyFiles, chain: ChainId, new: bool) -> Result<Self, SignerError> {
-        let folder = keys.record();
-        let mut votes = Self::open(&folder, keys.owner())?;
-        votes.belong_to(&folder, chain, new)?;
-        for path in [folder.join(CHAIN), vote_record::mark(&folder)] {
+        let directory = keys.record();
+        let mut votes = Self::open(&directory, keys.owner())?;
+        votes.belong_to(&directory, chain, new)?;
+        for path in [directory.join(CHAIN), vote_record::mark(&directory)] {
             let content = std::fs::read(&path).map_err(SignerError::file("read", &path))?;
             votes.markers.push((path, content));
         }
@@ -57,13 +59,13 @@ impl VoteJournal {
     }
 
     /// Opens or creates a vote log and reads its records.
-    pub fn open(folder: &Path, owner: Owner) -> Result<Self, LedgerError> {
-        Self::open_on(Arc::new(FsDisk), folder, owner)
+    pub fn open(directory: &Path, owner: Owner) -> Result<Self, LedgerError> {
+        Self::open_on(Arc::new(FsDisk), directory, owner)
     }
 
     /// Opens or creates a vote log on the given disk, which may be a simulated one.
-    pub fn open_on(disk: Arc<dyn Disk>, folder: &Path, owner: Owner) -> Result<Self, LedgerError> {
-        let (journal, recovered) = Journal::open(disk, folder, owner, Options::votes())?;
+    pub fn open_on(disk: Arc<dyn Disk>, directory: &Path, owner: Owner) -> Result<Self, LedgerError> {
+        let (journal, recovered) = Journal::open(disk, directory, owner, Options::votes())?;
         if let Some(torn) = recovered.torn_tail {
             tracing::warn!(
                 position = %torn.position,
@@ -72,7 +74,7 @@ impl VoteJournal {
                  behind"
             );
         }
-        let state = replay(folder, journal.scan(recovered.first), recovered.records)?;
+        let state = replay(directory, journal.scan(recovered.first), recovered.records)?;
         Ok(Self {
             journal,
             state,
@@ -98,8 +100,8 @@ impl VoteJournal {
     /// # Errors
     /// Returns [`SignerError::VotedElsewhere`] if the key has voted on another chain. Also fails if the file
     /// that names the chain cannot be read or cannot be written.
-    fn belong_to(&self, folder: &Path, chain: ChainId, new: bool) -> Result<(), SignerError> {
-        let path = folder.join(CHAIN);
+    fn belong_to(&self, directory: &Path, chain: ChainId, new: bool) -> Result<(), SignerError> {
+        let path = directory.join(CHAIN);
         let ours = chain.to_string();
         let found = match std::fs::read(&path) {
             Ok(found) if found.trim_ascii() == ours.as_bytes() => return Ok(()),
@@ -147,18 +149,18 @@ impl VoteJournal {
         if let Err(error) = keys.check_record() {
             return if keys.is_lost() { Ok(Some(error.to_string())) } else { Err(error.into()) };
         }
-        let folder = keys.record();
+        let directory = keys.record();
         let read = || {
             let mut entries = Vec::new();
-            for found in Survey::open(Arc::new(FsDisk), &folder, keys.owner())? {
+            for found in DamageScan::open(Arc::new(FsDisk), &directory, keys.owner())? {
                 match found {
-                    Found::Record(entry) => entries.push(entry),
-                    Found::Damaged(error) => return Err(error.into()),
-                    Found::Torn(_) => {}
+                    ScanItem::Record(entry) => entries.push(entry),
+                    ScanItem::Damaged(error) => return Err(error.into()),
+                    ScanItem::Torn(_) => {}
                 }
             }
             let written = entries.last().map_or(0, |last| last.sequence);
-            replay(&folder, entries.into_iter().map(Ok), written)
+            replay(&directory, entries.into_iter().map(Ok), written)
         };
         match read() {
             Ok(_) | Err(LedgerError::Locked(_)) => Ok(None),
@@ -266,7 +268,7 @@ impl VoteJournal {
 
 /// Adds up the entries of a vote log to which `written` records have been written, including those that were compacted.
 fn replay(
-    folder: &Path,
+    directory: &Path,
     entries: impl Iterator<Item = Result<Entry, quorate_journal::Error>>,
     written: u64,
 ) -> Result<DurableState, LedgerError> {
@@ -282,7 +284,7 @@ fn replay(
         state.apply(record);
     }
     if covered < written {
-        let path = folder.join("*.journal");
+        let path = directory.join("*.journal");
         let what = quorate_journal::Corruption::MissingRecord;
         return Err(quorate_journal::Error::Corrupt { path, offset: 0, what }.into());
     }
@@ -293,7 +295,7 @@ fn replay(
 fn is_changed((path, content): &(PathBuf, Vec<u8>)) -> bool {
     match std::fs::read(path) {
         Ok(found) => found != *content,
-        Err(error) => !Lack::has_blocked_read(&error),
+        Err(error) => !ResourceShortage::has_blocked_read(&error),
     }
 }
 
@@ -309,6 +311,6 @@ fn is_damage(error: &LedgerError) -> bool {
     match error {
         LedgerError::Journal(error) if error.is_damage() => true,
         LedgerError::Locked(_) => false,
-        _ => error.lack().is_none(),
+        _ => error.resource_shortage().is_none(),
     }
 }

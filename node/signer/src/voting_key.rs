@@ -14,7 +14,7 @@ use std::time::Duration;
 use tokio::sync::watch;
 
 /// How long a request waits for a token or a command. A node gives up on its signer only after ten seconds.
-const SIGN_PATIENCE: Duration = Duration::from_secs(3);
+const SIGN_TIMEOUT: Duration = Duration::from_secs(3);
 /// The interval at which a key that cannot sign is tested again.
 const RETRY_EVERY: Duration = Duration::from_millis(if cfg!(test) { 1 } else { 1_000 });
 /// The message with which a key is tested. It has no domain tag, so its signature means nothing on any chain.
@@ -84,9 +84,9 @@ impl VotingKey {
         }
         let (reply, replied) = sync_channel(1);
         let queued = jobs.try_send(Job { message: message.to_vec(), reply }).ok();
-        let signed = queued.and_then(|()| replied.recv_timeout(SIGN_PATIENCE).ok());
+        let signed = queued.and_then(|()| replied.recv_timeout(SIGN_TIMEOUT).ok());
         let late = || {
-            let seconds = SIGN_PATIENCE.as_secs();
+            let seconds = SIGN_TIMEOUT.as_secs();
             Err(format!("the consensus key's token or command did not respond within {seconds} s"))
         };
         signed.unwrap_or_else(late).map_err(SignerError::Invalid)

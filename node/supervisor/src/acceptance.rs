@@ -8,8 +8,8 @@ use crate::clean_copies::{
     CHANGING, Changed, DIGESTS, Digests, Directory, LASTING, PROGRAM, Staged, called, open,
 };
 use crate::error::SupervisorError;
-use crate::maintenance::{COMMAND, Chore};
-use crate::processes::Errand;
+use crate::maintenance::{COMMAND, MaintenanceTask};
+use crate::processes::HelperProcess;
 use crate::sandbox::Sandbox;
 use quorate_config::{ConfigFile, api_tokens, clean_copy_name, load_genesis};
 use quorate_genesis::HotKeyFiles;
@@ -30,7 +30,7 @@ const LAUNCH: &str = "launch.json";
 const NAMED_FILE_BYTES_MAX: u64 = 1024 * 1024;
 /// How long a new `quorate` executable may take for the trial run that precedes its acceptance as a clean
 /// copy.
-const TRIAL_PATIENCE: Duration = Duration::from_secs(30);
+const TRIAL_TIMEOUT: Duration = Duration::from_secs(30);
 /// The number of bytes of the log that are shown when a new executable fails its trial run.
 const TRIAL_LOG_BYTES: u64 = 2048;
 
@@ -208,9 +208,11 @@ fn check_signer(
 /// Finds a program in `PATH`, as a shell does. Symbolic links are not resolved, because an upgrade may point
 /// them elsewhere.
 fn in_path(program: &Path) -> Result<PathBuf, SupervisorError> {
-    let folders = std::env::var_os("PATH").filter(|_| program.components().count() == 1).unwrap_or_default();
-    let found =
-        std::env::split_paths(&folders).map(|folder| folder.join(program)).find(|path| path.is_file());
+    let directories =
+        std::env::var_os("PATH").filter(|_| program.components().count() == 1).unwrap_or_default();
+    let found = std::env::split_paths(&directories)
+        .map(|directory| directory.join(program))
+        .find(|path| path.is_file());
     std::path::absolute(found.as_deref().unwrap_or(program)).map_err(SupervisorError::file("find", program))
 }
 
@@ -278,8 +280,8 @@ impl Launch {
         let mut log = tempfile::tempfile_in(staged.path()).map_err(failed())?;
         let mut command = self.sandbox.command(staged.path(), &[COMMAND])?;
         command.stderr(log.try_clone().map_err(failed())?);
-        let ended =
-            Errand::start(command, json!(Chore::Trial).to_string().as_bytes())?.answer_within(TRIAL_PATIENCE);
+        let ended = HelperProcess::start(command, json!(MaintenanceTask::Trial).to_string().as_bytes())?
+            .answer_within(TRIAL_TIMEOUT);
         let mut logged = Vec::new();
         log.rewind().and_then(|()| log.take(TRIAL_LOG_BYTES).read_to_end(&mut logged)).map_err(failed())?;
         let logged = String::from_utf8_lossy(&logged).replace(char::is_control, " ");
@@ -287,7 +289,7 @@ impl Launch {
             Some((status, answer)) if status.success() && answer.trim_ascii() == b"true" => return Ok(()),
             Some((status, _)) if status.success() => "it did not respond like a Quorate binary".to_owned(),
             Some((status, _)) => format!("it exited with {status}"),
-            None => format!("it did not finish within {} s", TRIAL_PATIENCE.as_secs()),
+            None => format!("it did not finish within {} s", TRIAL_TIMEOUT.as_secs()),
         };
         let logged = if logged.trim().is_empty() { String::new() } else { format!(" ({})", logged.trim()) };
         Err(SupervisorError::Invalid(format!(
@@ -305,44 +307,45 @@ mod tests {
     /// Returns a supervisor's directory that holds trusted copies of the files of a node whose options name
     /// `ca.pem`.
     fn adopted(home: &Path) -> Directory {
-        let folder = Directory::make(&home.join("supervisor")).unwrap();
-        folder.write(DIGESTS, &Digests::new(home.join(PROGRAM), home.to_owned())).unwrap();
+        let directory = Directory::make(&home.join("supervisor")).unwrap();
+        directory.write(DIGESTS, &Digests::new(home.join(PROGRAM), home.to_owned())).unwrap();
         fs::write(home.join("ca.pem"), "ours").unwrap();
         let mut options = ConfigFile::default();
         options.tls_client_ca = Some("ca.pem".into());
-        folder.adopt(home.join(PROGRAM), &Sandbox::new(home.to_owned(), None, None), &options).unwrap();
-        folder
+        directory.adopt(home.join(PROGRAM), &Sandbox::new(home.to_owned(), None, None), &options).unwrap();
+        directory
     }
 
     #[test]
     fn r54_a_named_file_changes_only_when_it_is_accepted_by_name() {
         let home = tempfile::tempdir().unwrap();
-        let folder = adopted(home.path());
-        let copy = |name: &str| fs::read_to_string(folder.clean().join(clean_copy_name(name.as_ref()))).ok();
+        let directory = adopted(home.path());
+        let copy =
+            |name: &str| fs::read_to_string(directory.clean().join(clean_copy_name(name.as_ref()))).ok();
         fs::write(home.path().join("ca.pem"), "theirs").unwrap();
         fs::write(home.path().join("key.pem"), "key").unwrap();
         fs::write(home.path().join("config.toml"), "tls_key = 'key.pem'").unwrap();
-        folder.accept(&["config", "tokens"]).unwrap();
+        directory.accept(&["config", "tokens"]).unwrap();
         assert_eq!((copy("ca.pem").unwrap(), copy("key.pem").unwrap()), ("ours".into(), "key".into()));
         assert_eq!(
-            folder.check().unwrap(),
+            directory.check().unwrap(),
             ["ca.pem was changed, so the node uses the supervisor's clean copy"]
         );
 
         fs::remove_file(home.path().join("config.toml")).unwrap();
-        folder.accept(&["config", "files"]).unwrap();
+        directory.accept(&["config", "files"]).unwrap();
         assert_eq!((copy("ca.pem").unwrap(), copy("key.pem")), ("theirs".into(), None));
-        assert_eq!(folder.check().unwrap(), [""; 0]);
+        assert_eq!(directory.check().unwrap(), [""; 0]);
     }
 
     /// Returns a supervisor's directory that has accepted tokens with these names.
     fn with_tokens(home: &Path, names: &[&str]) -> Directory {
-        let folder = adopted(home);
+        let directory = adopted(home);
         let entry =
             |(name, number)| format!("[[token]]\nname = '{name}'\nblake3 = '{number:064x}'\nread = true\n");
         fs::write(home.join("tokens.toml"), names.iter().zip(1_u8..).map(entry).collect::<String>()).unwrap();
-        folder.accept(&["tokens"]).unwrap();
-        folder
+        directory.accept(&["tokens"]).unwrap();
+        directory
     }
 
     #[test]
@@ -350,35 +353,35 @@ mod tests {
         let place = tempfile::tempdir().unwrap();
         let home = &place.path().canonicalize().unwrap();
         let names = ["a", "b", "c", "d"];
-        let folder = &with_tokens(home, &names);
+        let directory = &with_tokens(home, &names);
         std::thread::scope(|scope| {
             for name in names {
-                scope.spawn(move || assert!(folder.revoke_token(home, name).unwrap()));
-                scope.spawn(|| folder.accept(&["files"]).unwrap());
+                scope.spawn(move || assert!(directory.revoke_token(home, name).unwrap()));
+                scope.spawn(|| directory.accept(&["files"]).unwrap());
             }
         });
-        assert!(api_tokens::entries(&folder.clean()).unwrap().is_empty());
-        folder.check().unwrap();
+        assert!(api_tokens::entries(&directory.clean()).unwrap().is_empty());
+        directory.check().unwrap();
     }
 
     #[test]
     fn a_revocation_keeps_the_records_of_required_credentials_that_the_node_has_lost() {
         let place = tempfile::tempdir().unwrap();
         let home = place.path().canonicalize().unwrap();
-        let folder = with_tokens(&home, &["teller"]);
+        let directory = with_tokens(&home, &["teller"]);
         let requirement = quorate_config::Requirement::ClientCertificates;
-        requirement.record(&folder.clean()).unwrap();
-        assert!(folder.revoke_token(&home, "teller").unwrap());
-        assert!(requirement.is_recorded(&folder.clean()));
+        requirement.record(&directory.clean()).unwrap();
+        assert!(directory.revoke_token(&home, "teller").unwrap());
+        assert!(requirement.is_recorded(&directory.clean()));
     }
 
     #[test]
     fn a_named_file_is_copied_up_to_its_size_limit() {
         let home = tempfile::tempdir().unwrap();
-        let folder = adopted(home.path());
+        let directory = adopted(home.path());
         for (more, is_accepted) in [(0, true), (1, false)] {
             File::create(home.path().join("ca.pem")).unwrap().set_len(NAMED_FILE_BYTES_MAX + more).unwrap();
-            assert_eq!(folder.accept(&["files"]).is_ok(), is_accepted);
+            assert_eq!(directory.accept(&["files"]).is_ok(), is_accepted);
         }
     }
 
@@ -420,15 +423,15 @@ mod tests {
     #[test]
     fn r54_the_certificates_for_a_remote_signer_get_clean_copies() {
         let home = tempfile::tempdir().unwrap();
-        let folder = adopted(home.path());
+        let directory = adopted(home.path());
         let names = ["node.pem", "signer-ca.pem"];
         names.iter().for_each(|name| fs::write(home.path().join(name), name).unwrap());
         let settings = "signer = 'tls://signer:1'\nsigner_identity = 'node.pem'\nsigner_ca = 'signer-ca.pem'";
         fs::write(home.path().join("config.toml"), settings).unwrap();
-        folder.accept(&["config"]).unwrap();
+        directory.accept(&["config"]).unwrap();
         for name in names {
             assert_eq!(
-                fs::read_to_string(folder.clean().join(clean_copy_name(name.as_ref()))).unwrap(),
+                fs::read_to_string(directory.clean().join(clean_copy_name(name.as_ref()))).unwrap(),
                 name
             );
         }
@@ -437,12 +440,12 @@ mod tests {
     #[test]
     fn settings_with_which_the_node_would_not_start_are_not_accepted() {
         let home = tempfile::tempdir().unwrap();
-        let folder = adopted(home.path());
+        let directory = adopted(home.path());
         for (name, value) in [("workers", "0"), ("rpc_hosts", "['https://a']"), ("rpc_origins", "['a']")] {
             fs::write(home.path().join("config.toml"), format!("{name} = {value}")).unwrap();
-            let error = folder.accept(&["config"]).unwrap_err().to_string();
+            let error = directory.accept(&["config"]).unwrap_err().to_string();
             assert!(error.contains(name), "{error}");
         }
-        assert!(!folder.clean().join("config.toml").exists());
+        assert!(!directory.clean().join("config.toml").exists());
     }
 }

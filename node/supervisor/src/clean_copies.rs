@@ -29,7 +29,7 @@ use std::time::Duration;
 use tempfile::TempDir;
 
 /// The interval at which the progress of a requested recovery is polled.
-const LOOK_EVERY: Duration = Duration::from_millis(50);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// The file name of the node's executable among the supervisor's trusted copies.
 pub(crate) const PROGRAM: &str = "quorate";
 /// The files whose trusted copies in the supervisor's directory an operator may replace with `--accept`.
@@ -119,8 +119,10 @@ pub(crate) fn called(name: &str) -> &str {
     }
 }
 
-fn sync(folder: &Path) -> Result<(), SupervisorError> {
-    File::open(folder).and_then(|folder| folder.sync_all()).map_err(SupervisorError::file("sync", folder))
+fn sync(directory: &Path) -> Result<(), SupervisorError> {
+    File::open(directory)
+        .and_then(|directory| directory.sync_all())
+        .map_err(SupervisorError::file("sync", directory))
 }
 
 /// The supervisor's own directory, which holds its state and the trusted copies of the node's program and
@@ -153,8 +155,8 @@ impl Directory {
 
     /// Opens a directory in which a supervisor has run.
     pub fn open(path: &Path) -> Result<Self, SupervisorError> {
-        let folder = Self { path: path.to_owned() };
-        folder.digests().map(|_| folder)
+        let directory = Self { path: path.to_owned() };
+        directory.digests().map(|_| directory)
     }
 
     /// Returns the path of the directory.
@@ -191,7 +193,7 @@ impl Directory {
     /// Makes a running supervisor start a recovery, and passes each of its stages to `report` until it ends.
     pub fn recover_now(&self, report: impl Fn(&str)) -> Result<(), SupervisorError> {
         replace(&self.request(), b"")?;
-        let mut told = None;
+        let mut reported = None;
         while self.lock()?.is_none() {
             let has_begun = !self.request().exists();
             let notice = Notice::read(&self.clean())?;
@@ -201,11 +203,11 @@ impl Directory {
             });
             match &stage {
                 None if has_begun => return Ok(()),
-                Some(name) if stage != told => report(name),
+                Some(name) if stage != reported => report(name),
                 _ => {}
             }
-            told = stage;
-            std::thread::sleep(LOOK_EVERY);
+            reported = stage;
+            std::thread::sleep(POLL_INTERVAL);
         }
         let dir = quoted(self.path());
         Err(SupervisorError::Invalid(format!(
@@ -253,7 +255,7 @@ impl Directory {
             linked.map_err(SupervisorError::file("copy", &from))?;
         }
         Ok(Staged {
-            folder: self,
+            directory: self,
             new,
             _lock: lock,
             digests,
@@ -311,7 +313,7 @@ impl Directory {
 /// The next version of the supervisor's trusted copies of the node's files, in a directory of its own.
 /// Dropping it changes nothing.
 pub(crate) struct Staged<'a> {
-    folder: &'a Directory,
+    directory: &'a Directory,
     new: TempDir,
     _lock: File,
     pub(crate) digests: Digests,
@@ -382,7 +384,7 @@ impl Staged<'_> {
 
     /// Makes the trusted records of required credentials equal to those in the node's `data/`.
     fn copy_requirements(&self) -> Result<(), SupervisorError> {
-        let clean = self.folder.clean();
+        let clean = self.directory.clean();
         for requirement in Requirement::ALL {
             let copy = clean.join(requirement.file_name());
             if requirement.is_recorded(&self.digests.home.join("data")) {
@@ -400,7 +402,7 @@ impl Staged<'_> {
         if self.accepts_credentials {
             self.copy_requirements()?;
         }
-        let clean = self.folder.clean();
+        let clean = self.directory.clean();
         for name in &self.touched {
             let to = clean.join(name);
             if self.digests.files.contains_key(name) {
@@ -410,7 +412,7 @@ impl Staged<'_> {
             }
         }
         sync(&clean)?;
-        self.folder.write(DIGESTS, &self.digests).map(|()| self.changed)
+        self.directory.write(DIGESTS, &self.digests).map(|()| self.changed)
     }
 }
 
@@ -424,14 +426,14 @@ mod tests {
         let place = tempfile::tempdir().unwrap();
         let program = place.path().join(PROGRAM);
         let data = place.path().join("data");
-        let folder = Directory::make(&place.path().join("supervisor")).unwrap();
+        let directory = Directory::make(&place.path().join("supervisor")).unwrap();
         fs::write(&program, "good").unwrap();
         fs::create_dir(&data).unwrap();
         let is_required_after = |name: &str| {
-            let mut staged = folder.stage(Digests::new(program.clone(), place.path().to_owned())).unwrap();
+            let mut staged = directory.stage(Digests::new(program.clone(), place.path().to_owned())).unwrap();
             staged.take(&[name]).unwrap();
             staged.commit().unwrap();
-            Requirement::Tokens.is_recorded(&folder.clean())
+            Requirement::Tokens.is_recorded(&directory.clean())
         };
         Requirement::Tokens.record(&data).unwrap();
         assert!(!is_required_after(PROGRAM) && is_required_after("tokens.toml"));
@@ -443,33 +445,33 @@ mod tests {
     fn r54_only_what_was_accepted_is_started() {
         let place = tempfile::tempdir().unwrap();
         let [program, config, tokens, _] = CHANGING.map(|name| place.path().join(name));
-        let folder = Directory::make(&place.path().join("supervisor")).unwrap();
+        let directory = Directory::make(&place.path().join("supervisor")).unwrap();
         assert!(Directory::make(place.path()).is_err(), "it has other things");
         fs::write(&program, "good").unwrap();
         let take = |digests, names: &[&str]| {
-            let mut staged = folder.stage(digests)?;
+            let mut staged = directory.stage(digests)?;
             staged.take(names)?;
             staged.commit()
         };
-        let accept = |names: &[&str]| take(folder.digests().unwrap(), names);
+        let accept = |names: &[&str]| take(directory.digests().unwrap(), names);
         take(Digests::new(program.clone(), place.path().to_owned()), &CHANGING).unwrap();
-        assert_eq!(folder.check().unwrap(), [""; 0]);
+        assert_eq!(directory.check().unwrap(), [""; 0]);
 
         File::options().write(true).open(&program).unwrap().set_len(1 << 40).unwrap();
         fs::write(&config, "{\"secret\": 1}").unwrap();
         mkfifoat(CWD, &tokens, Mode::RUSR).unwrap();
-        assert_eq!(folder.check().unwrap().len(), 3);
+        assert_eq!(directory.check().unwrap().len(), 3);
 
         fs::write(&program, "next").unwrap();
         fs::remove_file(&tokens).unwrap();
         assert!(
             accept(&[PROGRAM, "config.toml"]).unwrap_err().to_string().starts_with(config.to_str().unwrap())
         );
-        assert_eq!(fs::read(folder.clean().join(PROGRAM)).unwrap(), b"good");
+        assert_eq!(fs::read(directory.clean().join(PROGRAM)).unwrap(), b"good");
         fs::write(&config, "log = 'warn'").unwrap();
-        assert_eq!((accept(&["config.toml"]).unwrap().len(), folder.check().unwrap().len()), (1, 1));
+        assert_eq!((accept(&["config.toml"]).unwrap().len(), directory.check().unwrap().len()), (1, 1));
 
-        replace(&folder.clean().join(PROGRAM), b"evil").unwrap();
-        assert!(folder.check().unwrap_err().to_string().contains("does not match its recorded hash"));
+        replace(&directory.clean().join(PROGRAM), b"evil").unwrap();
+        assert!(directory.check().unwrap_err().to_string().contains("does not match its recorded hash"));
     }
 }

@@ -4,7 +4,7 @@
 use crate::error::SupervisorError;
 use quorate_config::{ConfigFile, newcomers_folder, webhooks};
 use quorate_genesis::{HotKeys, KeyFile, KeyKind, SecretFile, member};
-use quorate_ledger::{Lack, LedgerError};
+use quorate_ledger::{LedgerError, ResourceShortage};
 use quorate_platform::ErrorContext;
 use quorate_signer::{NodeTicket, VoteJournal};
 use std::fs::{self, Permissions};
@@ -17,7 +17,7 @@ const LEVELS: usize = 6;
 
 /// Cleans up the node's directory, and returns a description of each problem that it found. `clean` is the
 /// directory of the supervisor's trusted copies of the node's files.
-pub(crate) fn tidy(home: &Path, clean: &Path) -> Result<Vec<String>, SupervisorError> {
+pub(crate) fn clean_home(home: &Path, clean: &Path) -> Result<Vec<String>, SupervisorError> {
     let mut trapped = false;
     // The vault's records and key stay, because nothing could replace them. The vault checks its records itself.
     let vault = ConfigFile::load(clean)?.vault.map(|vault| vault.directory_path(home));
@@ -25,9 +25,9 @@ pub(crate) fn tidy(home: &Path, clean: &Path) -> Result<Vec<String>, SupervisorE
     for path in own.into_iter().chain(vault) {
         trapped |= clear_traps(&path, LEVELS).map_err(SupervisorError::file("clean up", &path))?;
     }
-    let mut cards = listed(&newcomers_folder(home));
-    cards.retain(|path| path.extension().is_some_and(|ending| ending == "json" || ending == "peer"));
-    cards.iter().try_for_each(|card| remove(card))?;
+    let mut descriptors = listed(&newcomers_folder(home));
+    descriptors.retain(|path| path.extension().is_some_and(|ending| ending == "json" || ending == "peer"));
+    descriptors.iter().try_for_each(|descriptor| remove(descriptor))?;
     // An intruder may have read or chosen this token. The node generates a new one.
     remove(&home.join("admin.token"))?;
     retire_index(&home.join("data/history"))?;
@@ -48,7 +48,7 @@ pub(crate) fn tidy(home: &Path, clean: &Path) -> Result<Vec<String>, SupervisorE
              out were reset",
         ),
         (
-            !cards.is_empty(),
+            !descriptors.is_empty(),
             "the peer files in peers/ were removed. A validator that is waiting to join must be approved \
              again, and observers must be listed in the `peers` setting",
         ),
@@ -74,7 +74,7 @@ fn retire_index(index: &Path) -> Result<(), SupervisorError> {
     }
     let kept = |outcome: io::Result<Option<PathBuf>>| match outcome {
         Ok(kept) => Ok(kept),
-        Err(error) if Lack::of(&error).is_some_and(Lack::passes) => {
+        Err(error) if ResourceShortage::from_io_error(&error).is_some_and(ResourceShortage::is_temporary) => {
             Err(SupervisorError::file("move aside", index)(error))
         }
         // An intruder could otherwise end every recovery.
@@ -91,8 +91,8 @@ fn retire_index(index: &Path) -> Result<(), SupervisorError> {
     listed(index).iter().filter(|path| !is_kept(path)).try_for_each(|path| remove(path))
 }
 
-fn listed(folder: &Path) -> Vec<PathBuf> {
-    fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path()).collect()
+fn listed(directory: &Path) -> Vec<PathBuf> {
+    fs::read_dir(directory).into_iter().flatten().flatten().map(|entry| entry.path()).collect()
 }
 
 /// Removes a file, symbolic link or directory tree, if it exists.
@@ -188,12 +188,12 @@ fn drop_unsound_keys(home: &Path) -> Result<bool, SupervisorError> {
 /// Checks whether an error is caused by a resource shortage or a held lock, and so is no evidence of damaged
 /// data.
 pub(crate) fn is_of_machine(error: &LedgerError) -> bool {
-    error.lack().is_some() || matches!(error, LedgerError::Locked(_))
+    error.resource_shortage().is_some() || matches!(error, LedgerError::Locked(_))
 }
 
 /// Removes each of the node's peer-to-peer keys whose matching consensus key file is gone. It runs after a
 /// key rotation has created new keys.
-pub(crate) fn remove_lone_network_keys(home: &Path) -> Result<(), SupervisorError> {
+pub(crate) fn remove_orphaned_network_keys(home: &Path) -> Result<(), SupervisorError> {
     let is_lone = |(rest, path): &(String, PathBuf)| {
         let consensus = path.with_file_name(format!("{}{rest}", KeyKind::Consensus));
         // The node may be erasing the two just now.
@@ -215,7 +215,7 @@ mod tests {
         let consumers = home.path().join("data/consumers");
         fs::create_dir_all(&consumers).unwrap();
         assert!(
-            tidy(home.path(), home.path()).unwrap().concat().contains("data/consumers")
+            clean_home(home.path(), home.path()).unwrap().concat().contains("data/consumers")
                 && !consumers.exists()
         );
     }
@@ -231,7 +231,7 @@ mod tests {
         for content in ["first", "second"] {
             fs::write(index.join("manifest"), content).unwrap();
             fs::create_dir(index.join("manifest.new")).unwrap();
-            assert_eq!(tidy(home.path(), home.path()).unwrap(), [""; 0]);
+            assert_eq!(clean_home(home.path(), home.path()).unwrap(), [""; 0]);
             assert_eq!(listed(&index), [index.join("old")]);
             assert_eq!(fs::read_to_string(index.join("old/manifest")).unwrap(), "first");
         }
@@ -239,12 +239,12 @@ mod tests {
         let damaged = index.join(quorate_history::DAMAGED_DIRECTORY);
         fs::create_dir_all(damaged.join("7")).unwrap();
         std::os::unix::fs::symlink(home.path().join("keys"), damaged.join("8")).unwrap();
-        tidy(home.path(), home.path()).unwrap();
+        clean_home(home.path(), home.path()).unwrap();
         assert!(damaged.join("7/untrusted").exists() && !home.path().join("keys/untrusted").exists());
 
         fs::remove_dir_all(&index).unwrap();
         std::os::unix::fs::symlink(home.path().join("keys"), &index).unwrap();
-        tidy(home.path(), home.path()).unwrap();
+        clean_home(home.path(), home.path()).unwrap();
         assert!(!index.is_symlink() && !listed(&home.path().join("keys")).is_empty());
     }
 
@@ -258,7 +258,7 @@ mod tests {
         let kept = ["vault.key", "vault/records.sqlite"].map(path);
         kept.iter().for_each(|file| fs::write(file, "kept").unwrap());
         mkfifoat(CWD, path("vault/record-keys"), Mode::RUSR).unwrap();
-        assert!(tidy(home.path(), home.path()).unwrap().concat().contains("special files"));
+        assert!(clean_home(home.path(), home.path()).unwrap().concat().contains("special files"));
         assert!(!path("vault/record-keys").exists());
         assert!(kept.iter().all(|file| fs::read(file).unwrap() == b"kept"));
     }
@@ -270,7 +270,7 @@ mod tests {
         fs::write(path(NodeTicket::FILE), NodeTicket::generate().as_bytes()).unwrap();
         fs::create_dir(path("audit")).unwrap();
         fs::write(path("audit/0000000001.jsonl"), "kept").unwrap();
-        assert_eq!(tidy(home.path(), home.path()).unwrap(), [""; 0]);
+        assert_eq!(clean_home(home.path(), home.path()).unwrap(), [""; 0]);
         assert!(!path("keys").exists());
         assert_eq!(fs::read(path("audit/0000000001.jsonl")).unwrap(), b"kept");
     }
@@ -284,7 +284,7 @@ mod tests {
         let key =
             StoredKey::external(KeyKind::Consensus, public, KeyReference::Command(vec!["false".into()]));
         planted.iter().for_each(|path| key.write_new(path).unwrap());
-        assert_eq!(tidy(home.path(), home.path()).unwrap().len(), 1);
+        assert_eq!(clean_home(home.path(), home.path()).unwrap().len(), 1);
         assert!(planted.iter().all(|path| !path.exists()));
     }
 
@@ -295,7 +295,7 @@ mod tests {
         fs::set_permissions(key, Permissions::from_mode(0o400)).unwrap();
         let token = home.path().join("admin.token");
         fs::write(&token, "chosen by an intruder").unwrap();
-        assert_eq!(tidy(home.path(), home.path()).unwrap(), [""; 0]);
+        assert_eq!(clean_home(home.path(), home.path()).unwrap(), [""; 0]);
         assert!(!token.exists());
     }
 
@@ -322,7 +322,7 @@ mod tests {
         for (number, (harm, left)) in harms.into_iter().enumerate() {
             let home = tempfile::tempdir().unwrap();
             harm(&HotKeys::make(home.path()).unwrap());
-            assert_eq!(tidy(home.path(), home.path()).unwrap().len(), number.min(1), "harm {number}");
+            assert_eq!(clean_home(home.path(), home.path()).unwrap().len(), number.min(1), "harm {number}");
             assert_eq!(OwnKeys::load(home.path()).unwrap().hot().len(), left, "harm {number}");
         }
     }
@@ -330,11 +330,11 @@ mod tests {
     #[test]
     fn the_admitted_network_key_stays_until_a_pending_rotation_is_complete() {
         let home = tempfile::tempdir().unwrap();
-        let [seated, pending] = [(); 2].map(|()| HotKeys::make(home.path()).unwrap());
-        fs::remove_dir_all(seated.files().record()).unwrap();
-        tidy(home.path(), home.path()).unwrap();
-        assert!(!seated.files().path(KeyKind::Consensus).exists() && seated.network().is_ok());
-        remove_lone_network_keys(home.path()).unwrap();
-        assert!(seated.network().is_err() && pending.network().is_ok());
+        let [in_set, pending] = [(); 2].map(|()| HotKeys::make(home.path()).unwrap());
+        fs::remove_dir_all(in_set.files().record()).unwrap();
+        clean_home(home.path(), home.path()).unwrap();
+        assert!(!in_set.files().path(KeyKind::Consensus).exists() && in_set.network().is_ok());
+        remove_orphaned_network_keys(home.path()).unwrap();
+        assert!(in_set.network().is_err() && pending.network().is_ok());
     }
 }

@@ -37,35 +37,36 @@ pub(crate) fn signature_in(answer: &[u8]) -> Option<Signature> {
 /// Uses an identity key to sign a descriptor of its own validator, or a rotation of that validator's keys
 /// that is not dated too far ahead, and rejects everything else. A caller therefore gains no vote on other
 /// validators or parameters, and no approval that stays valid after the next rotation (R53).
-pub fn sign_renewal(
+pub fn sign_rotation(
     key: &MemberKey,
     input: impl Read,
     now: TimestampMs,
 ) -> Result<Signature, SupervisorError> {
     Ok(match checked(key.public(), input, now)? {
-        Renewal::Card(chain, card) => key.sign(Domain::Card, chain, &*card)?,
-        Renewal::Seat(chain, change) => key.sign(Domain::Seat, chain, &*change)?,
+        RotationMessage::Card(chain, descriptor) => key.sign(Domain::Card, chain, &*descriptor)?,
+        RotationMessage::Seat(chain, change) => key.sign(Domain::Seat, chain, &*change)?,
     })
 }
 
 /// A message that the identity key may sign for a proactive recovery.
-enum Renewal {
+enum RotationMessage {
     Card(ChainId, Box<(Validator, Text<ADDRESS_BYTES_MAX>)>),
     Seat(ChainId, Box<(Option<PublicKey>, Option<Card>, TimestampMs)>),
 }
 
 /// Reads a message, and rejects it unless it belongs to a key rotation of the validator with the identity key `own`.
-fn checked(own: PublicKey, input: impl Read, now: TimestampMs) -> Result<Renewal, SupervisorError> {
+fn checked(own: PublicKey, input: impl Read, now: TimestampMs) -> Result<RotationMessage, SupervisorError> {
     let mut message = Vec::new();
     input
         .take(MESSAGE_BYTES)
         .read_to_end(&mut message)
         .map_err(SupervisorError::system("cannot read the message to sign"))?;
     let of = |domain: Domain| message.strip_prefix(domain.tag()).unwrap_or_default();
-    if let Ok((chain, card)) = decode::<(ChainId, (Validator, Text<ADDRESS_BYTES_MAX>))>(of(Domain::Card))
-        && card.0.identity == own
+    if let Ok((chain, descriptor)) =
+        decode::<(ChainId, (Validator, Text<ADDRESS_BYTES_MAX>))>(of(Domain::Card))
+        && descriptor.0.identity == own
     {
-        return Ok(Renewal::Card(chain, Box::new(card)));
+        return Ok(RotationMessage::Card(chain, Box::new(descriptor)));
     }
     let why = match decode::<(ChainId, Option<PublicKey>, Option<Card>, TimestampMs)>(of(Domain::Seat)) {
         Ok((_, _, _, time)) if time.0 > now.0.saturating_add(APPROVAL_AHEAD_MS) => {
@@ -75,8 +76,10 @@ fn checked(own: PublicKey, input: impl Read, now: TimestampMs) -> Result<Renewal
                 now.utc()
             )
         }
-        Ok((chain, Some(leaves), Some(card), time)) if leaves == own && card.validator.identity == own => {
-            return Ok(Renewal::Seat(chain, Box::new((Some(leaves), Some(card), time))));
+        Ok((chain, Some(leaves), Some(descriptor), time))
+            if leaves == own && descriptor.validator.identity == own =>
+        {
+            return Ok(RotationMessage::Seat(chain, Box::new((Some(leaves), Some(descriptor), time))));
         }
         _ => format!("the message is not a key rotation for the validator with the identity key {own}"),
     };
@@ -89,8 +92,8 @@ mod tests {
     use quorate_genesis::{KeyFile, KeyKind};
     use quorate_types::ValidatorIndex;
     use quorate_types::crypto::signed_bytes;
-    use quorate_types::decision::Decision;
-    use quorate_types::validator::SeatChange;
+    use quorate_types::decision::GovernanceProposal;
+    use quorate_types::validator::ValidatorSetChange;
     use quorate_types::validator::fixture::{card, consensus_key, network_key};
 
     #[test]
@@ -100,19 +103,21 @@ mod tests {
         let file = KeyFile::generate(KeyKind::Identity);
         let key = file.secret();
         let member = MemberKey::from(file.clone());
-        let sign = |message: Vec<u8>| sign_renewal(&member, &message[..], now).ok();
-        let other = card(1, 9);
+        let sign = |message: Vec<u8>| sign_rotation(&member, &message[..], now).ok();
+        let other = descriptor(1, 9);
         let validator = Validator { identity: key.public(), ..other.validator.clone() };
         let own = Card::sign(validator, other.address.clone(), key, &consensus_key(9), &network_key(9));
-        let of =
-            |card: &Card| signed_bytes(Domain::Card, ChainId::default(), &(&card.validator, &card.address));
+        let of = |descriptor: &Card| {
+            signed_bytes(Domain::Card, ChainId::default(), &(&descriptor.validator, &descriptor.address))
+        };
         assert_eq!((sign(of(&own)), sign(of(&other))), (Some(own.identity_signature), None));
 
-        let seat = |leaves: &Card, card: Option<&Card>, time| {
-            signed_bytes(Domain::Seat, chain, &(Some(leaves.validator.identity), card, time))
+        let seat = |leaves: &Card, descriptor: Option<&Card>, time| {
+            signed_bytes(Domain::Seat, chain, &(Some(leaves.validator.identity), descriptor, time))
         };
-        let renewal = Decision::Seat(SeatChange { leaves: Some(key.public()), card: Some(&own) });
-        let wanted = renewal.approve(chain, ValidatorIndex(0), now, key).signature;
+        let rotation =
+            GovernanceProposal::Seat(ValidatorSetChange { leaves: Some(key.public()), card: Some(&own) });
+        let wanted = rotation.approve(chain, ValidatorIndex(0), now, key).signature;
         assert_eq!(sign(seat(&own, Some(&own), now)), Some(wanted));
         for refused in [
             seat(&other, Some(&own), now),
@@ -123,7 +128,7 @@ mod tests {
         ] {
             assert_eq!(sign(refused), None);
         }
-        assert!(sign_renewal(&member, std::io::repeat(0), now).is_err());
+        assert!(sign_rotation(&member, std::io::repeat(0), now).is_err());
         let in_hex = hex::encode(wanted.0) + "\r\n";
         assert_eq!([&wanted.0, in_hex.as_bytes(), b""].map(signature_in), [Some(wanted), Some(wanted), None]);
     }

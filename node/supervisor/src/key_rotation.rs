@@ -2,13 +2,13 @@
 //! trusted files (R54), and waits until a commit certificate has their signature.
 
 use crate::error::SupervisorError;
-use crate::identity_signing::{Identity, sign_renewal, signature_in};
-use crate::maintenance::Chore;
-use crate::processes::{Errand, shell};
+use crate::identity_signing::{Identity, sign_rotation, signature_in};
+use crate::maintenance::MaintenanceTask;
+use crate::processes::{HelperProcess, shell};
 use crate::signer_maintenance::{NewKeys, Task};
-use crate::supervisor::{Awaited, Break, LONGEST_PAUSE, Supervisor};
+use crate::supervisor::{Awaited, Interruption, LONGEST_PAUSE, Supervisor};
 use borsh::BorshSerialize;
-use quorate_consensus::roll_call::Reply;
+use quorate_consensus::readiness::ValidatorState;
 use quorate_genesis::{KeyKind, StoredKey};
 use quorate_governance::ChainState;
 use quorate_governance::Reachability;
@@ -19,22 +19,22 @@ use quorate_rpc_client::types::block::Commit;
 use quorate_types::codec::{Bytes, List};
 use quorate_types::crypto::{Domain, SecretKey, signed_bytes, verify_strict};
 use quorate_types::decision::Approval;
-use quorate_types::validator::{Card, KEYS_KEPT_MS, PRESENCE_MS, Presence, SeatChange, Validator};
+use quorate_types::validator::{Card, KEYS_KEPT_MS, PRESENCE_MS, Presence, Validator, ValidatorSetChange};
 use quorate_types::{Amount, AssetId, ChainId, Instruction, Signature, TimestampMs};
 use std::process::Command;
 use std::time::{Duration, Instant};
 
 /// The timeout of a signing command. It allows for a person who has to touch a hardware token.
-const SIGN_PATIENCE: Duration = Duration::from_secs(300);
+const SIGN_TIMEOUT: Duration = Duration::from_secs(300);
 /// The interval at which the key rotation is resubmitted until it is committed.
 const SEND_EVERY: Duration = Duration::from_secs(1);
 /// How long a node that has committed the key rotation gets to switch to its new network key by itself.
-const OLD_KEY_PATIENCE: Duration = Duration::from_secs(3);
+const OLD_KEY_TIMEOUT: Duration = Duration::from_secs(3);
 /// The text before each failure of a `--via` node.
 const VIA: &str = ". Through the --via node: ";
 
 /// The new keys of a key rotation, with the identity key's signatures for them.
-struct Renewal {
+struct Rotation {
     card: Card,
     /// The new consensus key, unless a remote signer holds it.
     consensus: Option<SecretKey>,
@@ -52,32 +52,32 @@ fn usage(error: impl std::fmt::Display) -> SupervisorError {
 /// Returns the validators that a node can reach, if they are a quorum.
 fn reached_quorum(node: &Client) -> Awaited<Reachability> {
     let chain = ChainState::ask(node).map_err(words)?;
-    let heard = Reachability::ask(&chain).map_err(words)?;
-    heard.check(&chain.set, &chain.set, |seat| heard.reply(seat))?;
-    Ok(heard)
+    let reachability = Reachability::ask(&chain).map_err(words)?;
+    reachability.check(&chain.set, &chain.set, |validator| reachability.reply(validator))?;
+    Ok(reachability)
 }
 
 impl Supervisor {
-    pub(crate) fn new_keys(&mut self) -> Result<(), Break> {
+    pub(crate) fn new_keys(&mut self) -> Result<(), Interruption> {
         loop {
-            if !self.wait(Self::may_renew)? {
+            if !self.wait(Self::may_rotate)? {
                 self.memory.since_ms = now();
                 return self.found(vec![
                     "this member is not in the validator set, so its keys were not rotated".to_owned(),
                 ]);
             }
             let before = self.memory.validator.consensus;
-            let renewal = self.renewal()?;
-            if self.seat(&renewal)? {
+            let rotation = self.rotation()?;
+            if self.submit_rotation(&rotation)? {
                 self.memory.since_ms = now();
                 self.keep()?;
                 self.wait_for_signature()?;
-                let card = Box::new(renewal.card);
+                let descriptor = Box::new(rotation.card);
                 if !self.has_signer() {
-                    return self.chore(&Chore::Settle(card, before));
+                    return self.run_maintenance(&MaintenanceTask::Settle(descriptor, before));
                 }
                 return self.retry("cannot erase the remote signer's old keys", |this| {
-                    Ok(this.ask_signer(Task::Settle(card.clone())))
+                    Ok(this.ask_signer(Task::Settle(descriptor.clone())))
                 });
             }
         }
@@ -87,42 +87,42 @@ impl Supervisor {
     /// it, unless the node is behind the trusted checkpoint. Returns `false` if the node has caught up and
     /// the validator is not in its set.
     fn learn(&mut self) -> Awaited<bool> {
-        let is_level = self.is_level().is_ok();
-        let chain = ChainState::ask(&self.orders.node).map_err(words)?;
-        let Some((place, validator)) = chain.set.seat_of(self.memory.validator.identity) else {
-            return Ok(!is_level);
+        let has_caught_up = self.has_caught_up().is_ok();
+        let chain = ChainState::ask(&self.options.node).map_err(words)?;
+        let Some((place, validator)) = chain.set.find_by_identity(self.memory.validator.identity) else {
+            return Ok(!has_caught_up);
         };
-        let seat = chain.seat(validator.identity).map_err(words)?;
+        let member = chain.submit_rotation(validator.identity).map_err(words)?;
         let memory = &mut self.memory;
-        if seat.seat.validator != *validator {
+        if member.seat.validator != *validator {
             return Err("this validator's entry in the validator set changed during the query".to_owned());
         }
         if memory.trust.is_none_or(|known| known.epoch <= chain.pin.epoch) {
-            (memory.validator, memory.keys_made_ms) = (validator.clone(), seat.changed_ms);
+            (memory.validator, memory.keys_made_ms) = (validator.clone(), member.changed_ms);
             (memory.place, memory.seats) = (place, chain.set.quorum().n());
-            memory.address = seat.address.unwrap_or_else(|| memory.address.clone());
+            memory.address = member.address.unwrap_or_else(|| memory.address.clone());
         }
         Ok(true)
     }
 
     /// Returns the earliest time at which the identity key's signature on a new key rotation is valid (R53).
-    const fn renewable_from(&self) -> TimestampMs {
+    const fn next_rotation_at(&self) -> TimestampMs {
         TimestampMs(self.memory.keys_made_ms.0.saturating_add(KEYS_KEPT_MS))
     }
 
-    fn may_renew(&mut self) -> Awaited<bool> {
+    fn may_rotate(&mut self) -> Awaited<bool> {
         match self.learn()? {
-            true if now() < self.renewable_from() => Err(format!(
+            true if now() < self.next_rotation_at() => Err(format!(
                 "a validator can rotate its keys only once in ten minutes, and the next rotation is allowed \
                  at {}",
-                self.renewable_from().utc()
+                self.next_rotation_at().utc()
             )),
-            has_seat => Ok(has_seat),
+            is_validator => Ok(is_validator),
         }
     }
 
     /// Creates new keys where the node uses them. Also returns the consensus key, unless a remote signer holds it.
-    fn make_keys(&mut self) -> Result<(NewKeys, Option<SecretKey>), Break> {
+    fn make_keys(&mut self) -> Result<(NewKeys, Option<SecretKey>), Interruption> {
         let old = self.memory.validator.clone();
         let address = self.memory.address.clone();
         if self.has_signer() {
@@ -131,44 +131,45 @@ impl Supervisor {
             })?;
             return Ok((keys, None));
         }
-        let [consensus, network] =
-            self.chore::<[[u8; 32]; 2]>(&Chore::MakeKeys)?.map(|seed| SecretKey::from_seed(&seed));
-        let said = (Validator { consensus: consensus.public(), network: network.public(), ..old }, address);
+        let [consensus, network] = self
+            .run_maintenance::<[[u8; 32]; 2]>(&MaintenanceTask::MakeKeys)?
+            .map(|seed| SecretKey::from_seed(&seed));
+        let fields = (Validator { consensus: consensus.public(), network: network.public(), ..old }, address);
         let prove =
-            |key: &SecretKey| (key.public(), key.sign(Domain::CardPossession, ChainId::default(), &said));
+            |key: &SecretKey| (key.public(), key.sign(Domain::CardPossession, ChainId::default(), &fields));
         Ok((NewKeys { consensus: prove(&consensus), network: prove(&network) }, Some(consensus)))
     }
 
-    fn renewal(&mut self) -> Result<Renewal, Break> {
+    fn rotation(&mut self) -> Result<Rotation, Interruption> {
         let (keys, consensus) = self.make_keys()?;
         let validator = Validator {
             consensus: keys.consensus.0,
             network: keys.network.0,
             ..self.memory.validator.clone()
         };
-        let said = (validator, self.memory.address.clone());
+        let fields = (validator, self.memory.address.clone());
         let card = Card {
-            identity_signature: self.sign(Domain::Card, ChainId::default(), &said)?,
+            identity_signature: self.sign(Domain::Card, ChainId::default(), &fields)?,
             consensus_signature: keys.consensus.1,
             network_signature: keys.network.1,
-            validator: said.0,
-            address: said.1,
+            validator: fields.0,
+            address: fields.1,
         };
         let time = self.wait(|this| this.confirmed_time())?;
         let signature =
             self.sign(Domain::Seat, self.chain, &(Some(card.validator.identity), Some(&card), time))?;
-        Ok(Renewal { card, consensus, approved: (time, signature) })
+        Ok(Rotation { card, consensus, approved: (time, signature) })
     }
 
     /// Returns the current time, unless it is ahead of the other validators' clocks. The supervised node decides if it
     /// reaches a quorum. Otherwise any `--via` node may confirm the time, so that none can block the recovery.
     fn confirmed_time(&self) -> Awaited<TimestampMs> {
-        let confirm = |heard: Reachability| heard.check_clock(&self.memory.validator);
-        let mut failures = match reached_quorum(&self.orders.node) {
-            Ok(heard) => return confirm(heard),
+        let confirm = |reachability: Reachability| reachability.check_clock(&self.memory.validator);
+        let mut failures = match reached_quorum(&self.options.node) {
+            Ok(reachability) => return confirm(reachability),
             Err(why) => vec![why],
         };
-        for node in &self.orders.via {
+        for node in &self.options.via {
             match reached_quorum(node).and_then(confirm) {
                 Err(why) => failures.push(why),
                 confirmed => return confirmed,
@@ -184,7 +185,7 @@ impl Supervisor {
         domain: Domain,
         chain: ChainId,
         payload: &impl BorshSerialize,
-    ) -> Result<Signature, Break> {
+    ) -> Result<Signature, Interruption> {
         let message = signed_bytes(domain, chain, payload);
         let identity = self.memory.validator.identity;
         self.retry("cannot get the identity key's signature for the key rotation", |this| {
@@ -197,8 +198,8 @@ impl Supervisor {
         })
     }
 
-    fn ask_identity(&mut self, message: &[u8]) -> Result<Awaited<Signature>, Break> {
-        let path = match self.orders.identity.clone() {
+    fn ask_identity(&mut self, message: &[u8]) -> Result<Awaited<Signature>, Interruption> {
+        let path = match self.options.identity.clone() {
             Identity::File(path) => path,
             Identity::Command(line) => {
                 return self.ask_command("the --sign-with command", shell(&line), message);
@@ -215,9 +216,9 @@ impl Supervisor {
                 .map_err(|error| format!("attach the disk that holds the identity key: {error}"))
         })?;
         if let Some(file) = key.key_file() {
-            return Ok(sign_renewal(&file.clone().into(), message, now()).map_err(words));
+            return Ok(sign_rotation(&file.clone().into(), message, now()).map_err(words));
         }
-        if self.orders.cell.exposes(&path) {
+        if self.options.cell.exposes(&path) {
             return Ok(Err(format!(
                 "{} names a library or a command to run, and the node's user could replace it. Move it to a \
                  directory that only root can write",
@@ -235,15 +236,15 @@ impl Supervisor {
         name: &str,
         command: Command,
         message: &[u8],
-    ) -> Result<Awaited<Signature>, Break> {
-        let mut errand = Errand::start(command, message)?;
+    ) -> Result<Awaited<Signature>, Interruption> {
+        let mut helper = HelperProcess::start(command, message)?;
         let began = Instant::now();
-        self.wait(|_| match errand.answer() {
+        self.wait(|_| match helper.answer() {
             Some((status, _)) if !status.success() => Ok(Err(format!("{name} exited with {status}"))),
-            Some((_, said)) => Ok(signature_in(&said).ok_or_else(|| {
+            Some((_, fields)) => Ok(signature_in(&fields).ok_or_else(|| {
                 format!("{name} must print a 64-byte Ed25519 signature, raw or in hexadecimal")
             })),
-            None if began.elapsed() > SIGN_PATIENCE => {
+            None if began.elapsed() > SIGN_TIMEOUT => {
                 Ok(Err(format!("{name} did not finish within five minutes")))
             }
             None => Err(format!("{name} is still running")),
@@ -252,33 +253,34 @@ impl Supervisor {
 
     /// Returns a recent signature of the new consensus key on the key rotation (R46b). A remote signer is asked only if its
     /// `earlier` signature is about to expire.
-    fn attend(&self, renewal: &Renewal, earlier: Option<Presence>) -> Awaited<Presence> {
-        let card = &renewal.card;
-        if let Some(key) = &renewal.consensus {
-            let change = SeatChange { leaves: Some(card.validator.identity), card: Some(card) };
+    fn attend(&self, rotation: &Rotation, earlier: Option<Presence>) -> Awaited<Presence> {
+        let descriptor = &rotation.card;
+        if let Some(key) = &rotation.consensus {
+            let change =
+                ValidatorSetChange { leaves: Some(descriptor.validator.identity), card: Some(descriptor) };
             return Ok(change.attend(self.chain, now(), key));
         }
         let recent = earlier.filter(|presence| presence.time_ms.0.abs_diff(now().0) < PRESENCE_MS / 3);
-        recent.map_or_else(|| self.ask_signer(Task::Attend(Box::new(card.clone()), now())), Ok)
+        recent.map_or_else(|| self.ask_signer(Task::Attend(Box::new(descriptor.clone()), now())), Ok)
     }
 
     /// Submits the key rotation until the supervised node has committed it. Returns `false` if another change
     /// of this validator came first, which invalidates this one (R53).
-    fn seat(&mut self, renewal: &Renewal) -> Result<bool, Break> {
+    fn submit_rotation(&mut self, rotation: &Rotation) -> Result<bool, Interruption> {
         let mut sent = None::<Instant>;
         let mut lacks = String::new();
         let mut presence = None;
         self.wait(|this| {
-            let has_seat = this.learn()?;
-            if this.memory.validator == renewal.card.validator {
+            let is_validator = this.learn()?;
+            if this.memory.validator == rotation.card.validator {
                 return Ok(true);
             }
-            if !has_seat || renewal.approved.0 < this.renewable_from() {
+            if !is_validator || rotation.approved.0 < this.next_rotation_at() {
                 return Ok(false);
             }
             if sent.is_none_or(|at| at.elapsed() >= SEND_EVERY) {
-                lacks = match this.attend(renewal, presence.take()) {
-                    Ok(signed) => this.send_to_all(renewal, presence.insert(signed), sent.is_none()),
+                lacks = match this.attend(rotation, presence.take()) {
+                    Ok(signed) => this.send_to_all(rotation, presence.insert(signed), sent.is_none()),
                     Err(why) => why,
                 };
                 sent = Some(Instant::now());
@@ -288,15 +290,15 @@ impl Supervisor {
     }
 
     /// Submits the key rotation through the supervised node and the `--via` nodes, and describes what is still missing.
-    fn send_to_all(&mut self, renewal: &Renewal, presence: &Presence, is_first: bool) -> String {
-        let own = self
-            .is_level()
-            .and_then(|()| self.send(renewal, presence, &self.orders.node, Reply::Up).map_err(words));
+    fn send_to_all(&mut self, rotation: &Rotation, presence: &Presence, is_first: bool) -> String {
+        let own = self.has_caught_up().and_then(|()| {
+            self.send(rotation, presence, &self.options.node, ValidatorState::Up).map_err(words)
+        });
         // The supervised node gets the first attempt.
-        let via = self.orders.via.iter().filter(|_| own.is_err() || !is_first);
-        let via: Vec<_> = via.map(|node| self.send(renewal, presence, node, Reply::Down)).collect();
+        let via = self.options.via.iter().filter(|_| own.is_err() || !is_first);
+        let via: Vec<_> = via.map(|node| self.send(rotation, presence, node, ValidatorState::Down)).collect();
         if via.iter().any(|has_it| matches!(has_it, Ok(true))) {
-            self.network = Some(renewal.card.validator.network);
+            self.network = Some(rotation.card.validator.network);
         }
         let via = via.into_iter().filter_map(Result::err).map(words).collect();
         let own =
@@ -309,28 +311,26 @@ impl Supervisor {
     /// rotation as already committed.
     fn send(
         &self,
-        renewal: &Renewal,
+        rotation: &Rotation,
         presence: &Presence,
         node: &Client,
-        own: Reply,
+        own: ValidatorState,
     ) -> Result<bool, SupervisorError> {
         let chain = ChainState::ask(node)?;
-        let Renewal { card, approved: (time_ms, signature), .. } = renewal;
-        let heard = Reachability::ask(&chain)?;
+        let Rotation { card, approved: (time_ms, signature), .. } = rotation;
+        let reachability = Reachability::ask(&chain)?;
         let identity = card.validator.identity;
-        let (seat, seated) = chain
+        let (seat, in_set) = chain
             .set
-            .seat_of(identity)
+            .find_by_identity(identity)
             .ok_or_else(|| usage("the queried node does not have this validator in its validator set"))?;
-        if *seated == card.validator {
+        if *in_set == card.validator {
             return Ok(true);
         }
-        heard
-            .check(
-                &chain.set,
-                &chain.set,
-                |seat| if seat.identity == identity { own } else { heard.reply(seat) },
-            )
+        reachability
+            .check(&chain.set, &chain.set, |seat| {
+                if seat.identity == identity { own } else { reachability.reply(seat) }
+            })
             .map_err(usage)?;
         let change = Instruction::ChangeSeat {
             leaves: Some(identity),
@@ -343,7 +343,7 @@ impl Supervisor {
     }
 
     fn submit(&self, node: &Client, instruction: Instruction) -> Result<(), SupervisorError> {
-        let sign = node.signer(self.chain, self.orders.account.secret())?;
+        let sign = node.signer(self.chain, self.options.account.secret())?;
         node.deliver(&sign(vec![instruction]).map_err(usage)?, false, Duration::ZERO)?;
         Ok(())
     }
@@ -351,23 +351,23 @@ impl Supervisor {
     /// Waits until a commit certificate contains a signature by the validator's new consensus key. A
     /// certificate has only a quorum's signatures and an idle chain produces no new one, so the supervisor's
     /// account sends payments to itself meanwhile.
-    fn wait_for_signature(&mut self) -> Result<(), Break> {
+    fn wait_for_signature(&mut self) -> Result<(), Interruption> {
         let began = Instant::now();
         let mut paid = Instant::now();
         let mut pause = SEND_EVERY / 2;
         self.wait(|this| {
-            if began.elapsed() > OLD_KEY_PATIENCE {
+            if began.elapsed() > OLD_KEY_TIMEOUT {
                 this.network = Some(this.memory.validator.network);
             }
-            let node = &this.orders.node;
-            let to = this.orders.account.public().into();
+            let node = &this.options.node;
+            let to = this.options.account.public().into();
             let chain = ChainState::ask(node).map_err(words)?;
             let commit = node.ask(&Commit { height: At::Latest }).map_err(words)?.commit;
-            let seat = chain
+            let validator = chain
                 .set
                 .index_of(this.memory.validator.consensus)
                 .filter(|_| commit.epoch == chain.pin.epoch);
-            if commit.signatures.iter().any(|signed| Some(signed.validator) == seat) {
+            if commit.signatures.iter().any(|signed| Some(signed.validator) == validator) {
                 // A validator set that contains a key created just now cannot belong to an old fork.
                 this.memory.trust = Some(chain.pin);
                 return Ok(());

@@ -25,7 +25,7 @@ use std::sync::Arc;
 
 /// The part of a ledger that is suspected of being damaged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum Doubt {
+pub(crate) enum SuspectedDamage {
     /// No particular part is suspected. The node has exited, perhaps only because a port was in use, or it
     /// has reported damage before the recovery. The ledger is verified, and is moved aside only if that
     /// fails.
@@ -38,8 +38,8 @@ pub(crate) enum Doubt {
     Journal,
 }
 
-impl Doubt {
-    pub(crate) const fn deeper(self) -> Self {
+impl SuspectedDamage {
+    pub(crate) const fn escalate(self) -> Self {
         match self {
             Self::Nothing => Self::Store,
             Self::Store | Self::Journal => Self::Journal,
@@ -47,9 +47,13 @@ impl Doubt {
     }
 }
 
-/// Repairs the ledger as far as the suspected damage (`doubt`) requires, and returns a description of each
+/// Repairs the ledger as far as the suspected damage (`suspected`) requires, and returns a description of each
 /// problem that it found.
-pub(crate) fn mend(home: &Path, clean: &Path, doubt: Doubt) -> Result<Vec<String>, SupervisorError> {
+pub(crate) fn repair_ledger(
+    home: &Path,
+    clean: &Path,
+    suspected: SuspectedDamage,
+) -> Result<Vec<String>, SupervisorError> {
     let document = load_genesis(clean)?.0;
     let data = home.join("data");
     let genesis = document.load_state(&clean.join("genesis.json"))?;
@@ -62,8 +66,8 @@ pub(crate) fn mend(home: &Path, clean: &Path, doubt: Doubt) -> Result<Vec<String
     if unlink_store(&data)? {
         found.push("data/state was a symbolic link, which was removed. The state store is rebuilt");
     }
-    let is_whole = doubt != Doubt::Journal && passes(verify_journal(&data, &genesis))?;
-    if is_whole && doubt == Doubt::Store {
+    let is_whole = suspected != SuspectedDamage::Journal && passes(verify_journal(&data, &genesis))?;
+    if is_whole && suspected == SuspectedDamage::Store {
         delete_store(&data.join("state"))?;
         found.push("the state store was damaged, and is rebuilt from the block journal");
     } else if !is_whole || !passes(open(&data, &genesis, clean))? {
@@ -80,10 +84,12 @@ pub(crate) fn mend(home: &Path, clean: &Path, doubt: Doubt) -> Result<Vec<String
 /// do not match the chain.
 fn is_refused(keys: &HotKeys, genesis: &Genesis) -> bool {
     let set = genesis.validator_set();
-    let seat = set.index_of(keys.consensus().public()).and_then(|index| set.get(index));
+    let validator = set.index_of(keys.consensus().public()).and_then(|index| set.get(index));
     let record = VoteJournal::was_taken_up(keys.files())
         .then(|| VoteJournal::of(keys.files(), genesis.chain_id(), false));
-    seat.zip(keys.network().ok()).is_some_and(|(seat, network)| seat.network != network.public())
+    validator
+        .zip(keys.network().ok())
+        .is_some_and(|(validator, network)| validator.network != network.public())
         || matches!(record, Some(Err(SignerError::VotedElsewhere { .. })))
 }
 
@@ -129,7 +135,8 @@ fn verify_journal(data: &Path, genesis: &GenesisState) -> Result<(), SupervisorE
 fn open(data: &Path, genesis: &GenesisState, clean: &Path) -> Result<(), SupervisorError> {
     let mut options = LedgerOptions { background: false, ..LedgerOptions::default() };
     // With another index level, opening the ledger would build or drop indexes.
-    options.index = SledStore::noted_in(&data.join("state")).map_or(options.index, |applied| applied.index);
+    options.index =
+        SledStore::read_checkpoint(&data.join("state")).map_or(options.index, |applied| applied.index);
     options.cache_bytes = ConfigFile::load(clean)?.ledger()?.cache_bytes;
     let opened = options.open(data, genesis)?;
     check_trust(Notice::read(clean)?.trust, &opened.reader)?;

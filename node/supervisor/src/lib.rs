@@ -30,7 +30,7 @@ mod supervisor;
 
 pub use clean_copies::{Changed, Directory};
 pub use error::SupervisorError;
-pub use identity_signing::{Identity, sign_renewal};
+pub use identity_signing::{Identity, sign_rotation};
 pub use launcher::COMMAND as LAUNCH_COMMAND;
 pub use maintenance::{COMMAND as MAINTENANCE_COMMAND, work as run_maintenance};
 pub use sandbox::{Sandbox, User, run_launcher};

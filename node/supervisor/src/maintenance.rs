@@ -5,8 +5,8 @@
 //! standard input and writes its result to standard output.
 
 use crate::error::SupervisorError;
-use crate::home_cleanup::tidy;
-use crate::ledger_repair::{Doubt, mend};
+use crate::home_cleanup::clean_home;
+use crate::ledger_repair::{SuspectedDamage, repair_ledger};
 use quorate_config::{ConfigFile, api_tokens, load_genesis, webhooks};
 use quorate_genesis::{HotKeys, member};
 use quorate_platform::files::replace;
@@ -20,7 +20,7 @@ use std::path::Path;
 pub const COMMAND: &str = "supervised-chore";
 
 #[derive(Debug, Serialize, Deserialize)]
-pub(crate) enum Chore {
+pub(crate) enum MaintenanceTask {
     /// Checks that a candidate executable can load the staged configuration, and returns `true`. It does not
     /// touch the node's directory.
     Trial,
@@ -29,7 +29,7 @@ pub(crate) enum Chore {
     Tidy,
     /// Repairs the ledger after the restart of a proactive recovery has failed, and returns a description of
     /// each problem that it found.
-    Mend(Doubt),
+    Mend(SuspectedDamage),
     /// Creates a new consensus key and network key, and returns their seeds.
     MakeKeys,
     /// Records that this validator descriptor is now in the validator set, and removes all other keys except
@@ -39,33 +39,33 @@ pub(crate) enum Chore {
 
 /// Runs the maintenance operation that standard input describes, and returns its result.
 pub fn work(home: &Path, clean: &Path) -> Result<Value, SupervisorError> {
-    let chore = serde_json::from_reader(std::io::stdin().lock());
+    let task = serde_json::from_reader(std::io::stdin().lock());
     Ok(
-        match chore.map_err(|error| {
+        match task.map_err(|error| {
             SupervisorError::Invalid(format!(
                 "this program does not support the supervisor's maintenance request: {error}"
             ))
         })? {
-            Chore::Trial => {
+            MaintenanceTask::Trial => {
                 ConfigFile::load(clean)?.validate()?;
                 api_tokens::load(clean)?;
                 webhooks::load(clean)?;
                 load_genesis(clean)?;
                 json!(true)
             }
-            Chore::Tidy => json!(tidy(home, clean)?),
-            Chore::Mend(doubt) => json!(mend(home, clean, doubt)?),
-            Chore::MakeKeys => {
+            MaintenanceTask::Tidy => json!(clean_home(home, clean)?),
+            MaintenanceTask::Mend(suspected) => json!(repair_ledger(home, clean, suspected)?),
+            MaintenanceTask::MakeKeys => {
                 let keys = HotKeys::make(home)?;
                 json!([*keys.consensus().secret().seed(), *keys.network()?.secret().seed()])
             }
-            Chore::Settle(card, before) => {
-                replace(&member::card_path(home), &member::card_json(&card)?)?;
+            MaintenanceTask::Settle(descriptor, before) => {
+                replace(&member::card_path(home), &member::card_json(&descriptor)?)?;
                 let is_other = |keys: &&HotKeys| {
-                    ![card.validator.consensus, before].contains(&keys.consensus().public())
+                    ![descriptor.validator.consensus, before].contains(&keys.consensus().public())
                 };
                 HotKeys::found(home)?.iter().filter(is_other).try_for_each(HotKeys::erase)?;
-                crate::home_cleanup::remove_lone_network_keys(home)?;
+                crate::home_cleanup::remove_orphaned_network_keys(home)?;
                 Value::Null
             }
         },

@@ -9,11 +9,11 @@ use std::process::{Child, Command, ExitStatus, Stdio};
 use std::time::{Duration, Instant};
 
 /// How long a node may take to stop by itself. Nothing is lost if it is killed; its next start takes longer.
-const STOP_PATIENCE: Duration = Duration::from_secs(10);
+const STOP_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long killed processes may take to disappear. A debugger outside the supervisor can hold one for ever.
-const KILL_PATIENCE: Duration = Duration::from_secs(10);
+const KILL_TIMEOUT: Duration = Duration::from_secs(10);
 /// The interval between two checks of whether a process has ended.
-const LOOK_EVERY: Duration = Duration::from_millis(5);
+const POLL_INTERVAL: Duration = Duration::from_millis(5);
 /// The maximum size of a helper process's output, which is the capacity of a pipe.
 const ANSWER_BYTES: u64 = 64 * 1024;
 
@@ -45,13 +45,13 @@ impl Process {
     }
 }
 
-/// Returns the descendants of `ancestor`, except for the `spared` processes and their own descendants.
-fn descendants(ancestor: Pid, spared: &[Pid]) -> Vec<Process> {
+/// Returns the descendants of `ancestor`, except for the `inherited` processes and their own descendants.
+fn descendants(ancestor: Pid, inherited: &[Pid]) -> Vec<Process> {
     let read =
         |entry: std::fs::DirEntry| Process::read(Pid::from_raw(entry.file_name().to_str()?.parse().ok()?)?);
     let mut children = BTreeMap::<_, Vec<Process>>::new();
     for process in std::fs::read_dir("/proc").into_iter().flatten().flatten().filter_map(read) {
-        if !spared.contains(&process.pid) {
+        if !inherited.contains(&process.pid) {
             children.entry(process.parent.map(Pid::as_raw_nonzero)).or_default().push(process);
         }
     }
@@ -96,7 +96,7 @@ pub(crate) struct Processes {
     node: Option<Child>,
     /// The children that the supervisor already had when it started, such as a shell's pipe to a logger. They
     /// are never killed.
-    spared: Vec<Pid>,
+    inherited: Vec<Pid>,
     /// Whether the node runs in a sandbox. All its descendants then end with the sandbox's first process.
     /// That process briefly outlives the sandbox and may be killed by a signal, whatever the node has done.
     is_sandboxed: bool,
@@ -107,8 +107,8 @@ impl Processes {
         adopt_orphans().map_err(SupervisorError::system(
             "cannot make the supervisor the subreaper of the node's child processes",
         ))?;
-        let spared = descendants(getpid(), &[]).iter().map(|process| process.pid).collect();
-        Ok(Self { node: None, spared, is_sandboxed })
+        let inherited = descendants(getpid(), &[]).iter().map(|process| process.pid).collect();
+        Ok(Self { node: None, inherited, is_sandboxed })
     }
 
     /// Starts the node. It stops when its standard input is closed, so it does not outlive the supervisor.
@@ -135,31 +135,31 @@ impl Processes {
         let mut found = Vec::new();
         if let Some(mut node) = self.node.take() {
             drop(node.stdin.take());
-            if !ends_within(&mut node, STOP_PATIENCE) {
+            if !ends_within(&mut node, STOP_TIMEOUT) {
                 found.push("the node did not stop within 10 seconds, and was killed".to_owned());
             }
         }
         let began = Instant::now();
         loop {
-            let left = descendants(getpid(), &self.spared);
+            let left = descendants(getpid(), &self.inherited);
             left.iter().copied().for_each(Process::kill);
             let has_children = loop {
                 match wait(WaitOptions::NOHANG) {
-                    Ok(Some((pid, _))) if self.spared.contains(&pid) => {
-                        self.spared.retain(|spared| *spared != pid)
+                    Ok(Some((pid, _))) if self.inherited.contains(&pid) => {
+                        self.inherited.retain(|inherited| *inherited != pid)
                     }
                     Ok(Some((_, status))) if status.signaled() && !self.is_sandboxed && found.is_empty() => {
                         found.push("the node left child processes running, which were killed".to_owned());
                     }
-                    Ok(Some(_)) if began.elapsed() < KILL_PATIENCE => {}
+                    Ok(Some(_)) if began.elapsed() < KILL_TIMEOUT => {}
                     done => break done.is_ok(),
                 }
             };
             // A process that forks and exits can slip through one reading of /proc, but it is still a child.
-            if left.is_empty() && !(has_children && self.spared.is_empty()) {
+            if left.is_empty() && !(has_children && self.inherited.is_empty()) {
                 return Ok(found);
             }
-            if began.elapsed() >= KILL_PATIENCE {
+            if began.elapsed() >= KILL_TIMEOUT {
                 if left.is_empty() {
                     return Err(SupervisorError::Invalid(
                         "the node left a process running that is hidden in /proc, so the supervisor cannot \
@@ -177,19 +177,19 @@ impl Processes {
                 found.push("processes of the node still existed after SIGKILL".to_owned());
                 return Ok(found);
             }
-            std::thread::sleep(LOOK_EVERY);
+            std::thread::sleep(POLL_INTERVAL);
         }
     }
 }
 
-/// Waits for the end of a child, but no longer than `patience`.
-fn ends_within(child: &mut Child, patience: Duration) -> bool {
+/// Waits for the end of a child, but no longer than `timeout`.
+fn ends_within(child: &mut Child, timeout: Duration) -> bool {
     let began = Instant::now();
     while matches!(child.try_wait(), Ok(None)) {
-        if began.elapsed() >= patience {
+        if began.elapsed() >= timeout {
             return false;
         }
-        std::thread::sleep(LOOK_EVERY);
+        std::thread::sleep(POLL_INTERVAL);
     }
     true
 }
@@ -203,9 +203,9 @@ impl Drop for Processes {
 }
 
 /// A short-lived helper process that handles one request. It is killed when this is dropped.
-pub(crate) struct Errand(Child);
+pub(crate) struct HelperProcess(Child);
 
-impl Errand {
+impl HelperProcess {
     pub(crate) fn start(mut command: Command, question: &[u8]) -> Result<Self, SupervisorError> {
         let mut child = spawn(command.stdout(Stdio::piped()))?;
         // A process that does not read its input fails and reports why by itself.
@@ -213,9 +213,9 @@ impl Errand {
         Ok(Self(child))
     }
 
-    /// Waits for [`Self::answer`], but no longer than `patience`.
-    pub(crate) fn answer_within(mut self, patience: Duration) -> Option<(ExitStatus, Vec<u8>)> {
-        ends_within(&mut self.0, patience);
+    /// Waits for [`Self::answer`], but no longer than `timeout`.
+    pub(crate) fn answer_within(mut self, timeout: Duration) -> Option<(ExitStatus, Vec<u8>)> {
+        ends_within(&mut self.0, timeout);
         self.answer()
     }
 
@@ -233,12 +233,12 @@ impl Errand {
     }
 }
 
-impl Drop for Errand {
+impl Drop for HelperProcess {
     fn drop(&mut self) {
         if matches!(self.0.try_wait(), Ok(None)) {
             descendants(Pid::from_child(&self.0), &[]).into_iter().for_each(Process::kill);
             let _ = self.0.kill();
-            ends_within(&mut self.0, KILL_PATIENCE);
+            ends_within(&mut self.0, KILL_TIMEOUT);
         }
     }
 }

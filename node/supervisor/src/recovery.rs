@@ -3,10 +3,10 @@
 //! The node votes with its old key from the restart on. If it was not compromised, this is an ordinary restart. If it was,
 //! the key already counts among the f faulty ones. The network therefore lacks this validator only during the restart.
 
-use crate::ledger_repair::Doubt;
-use crate::maintenance::Chore;
+use crate::ledger_repair::SuspectedDamage;
+use crate::maintenance::MaintenanceTask;
 use crate::schedule::has_failed_check;
-use crate::supervisor::{Awaited, Break, Supervisor};
+use crate::supervisor::{Awaited, Interruption, Supervisor};
 use quorate_platform::clock::now;
 use quorate_platform::output::table;
 use quorate_rpc_client::types::node::NetInfo;
@@ -20,41 +20,45 @@ use std::time::{Duration, Instant};
 const STARTS: usize = 4;
 /// How long the node may take to catch up before its key rotation is submitted through other members' nodes.
 /// An attacker with its old network key may be keeping it from connecting.
-const FETCH_PATIENCE: Duration = Duration::from_secs(5);
+const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(5);
 
 impl Supervisor {
-    pub(crate) fn recover(&mut self) -> Result<(), Break> {
+    pub(crate) fn recover(&mut self) -> Result<(), Interruption> {
         (self.stage, self.network) = (None, None);
         // Keep the findings of an interrupted attempt. Its duration is unknown.
         let mended = self.memory.unfinished.take().unwrap_or_default().mended;
         self.memory.unfinished = Some(Recovered { mended, ..Recovered::default() });
-        let views = self.orders.via.iter().filter_map(|node| node.ask(&RecoveryOf {}).ok());
+        let views = self.options.via.iter().filter_map(|node| node.ask(&RecoveryOf {}).ok());
         self.named = views.flat_map(|view| self.peers_in(&view)).collect();
         // The node's own report only triggers a check, and is not trusted beyond that.
-        let mut mend = self.view().is_ok_and(|view| has_failed_check(&view)).then_some(Doubt::Nothing);
-        let mut doubt = Doubt::Nothing;
+        let mut repair =
+            self.view().is_ok_and(|view| has_failed_check(&view)).then_some(SuspectedDamage::Nothing);
+        let mut suspected = SuspectedDamage::Nothing;
         let mut starts = 1;
         loop {
-            match self.stages(mend) {
+            match self.stages(repair) {
                 Ok(()) => return self.finish(),
-                Err(Break::Damaged) if starts < STARTS => {
-                    doubt = doubt.deeper();
-                    mend = Some(doubt);
+                Err(Interruption::Damaged) if starts < STARTS => {
+                    suspected = suspected.escalate();
+                    repair = Some(suspected);
                 }
-                Err(Break::Ended(_)) if starts < STARTS => mend = Some(Doubt::Nothing),
+                Err(Interruption::Ended(_)) if starts < STARTS => repair = Some(SuspectedDamage::Nothing),
                 failed => return failed,
             }
             starts += 1;
         }
     }
 
-    fn stages(&mut self, mend: Option<Doubt>) -> Result<(), Break> {
+    fn stages(&mut self, repair: Option<SuspectedDamage>) -> Result<(), Interruption> {
         self.timed("shut down", |times| &mut times.shut_down_ms, Self::shut_down)?;
-        if let Some(doubt) = mend {
+        if let Some(suspected) = repair {
             self.timed(
                 "check",
                 |times| &mut times.check_ms,
-                |this| this.chore(&Chore::Mend(doubt)).and_then(|found| this.found(found)),
+                |this| {
+                    this.run_maintenance(&MaintenanceTask::Mend(suspected))
+                        .and_then(|found| this.found(found))
+                },
             )?;
         }
         self.timed("restart", |times| &mut times.restart_ms, Self::restart)?;
@@ -67,8 +71,8 @@ impl Supervisor {
         &mut self,
         stage: &'static str,
         time: fn(&mut Recovered) -> &mut u64,
-        work: impl FnOnce(&mut Self) -> Result<(), Break>,
-    ) -> Result<(), Break> {
+        work: impl FnOnce(&mut Self) -> Result<(), Interruption>,
+    ) -> Result<(), Interruption> {
         let began = Instant::now();
         tracing::info!(stage, "proactive recovery entered a new stage");
         self.stage.get_or_insert((stage, began)).0 = stage;
@@ -78,28 +82,28 @@ impl Supervisor {
         done
     }
 
-    pub(crate) fn found(&mut self, found: Vec<String>) -> Result<(), Break> {
+    pub(crate) fn found(&mut self, found: Vec<String>) -> Result<(), Interruption> {
         for what in found {
-            let mended = &mut self.memory.unfinished.get_or_insert_default().mended;
-            if !mended.contains(&what) {
+            let repaired = &mut self.memory.unfinished.get_or_insert_default().mended;
+            if !repaired.contains(&what) {
                 tracing::warn!(what, "proactive recovery found a problem");
-                mended.push(what);
+                repaired.push(what);
                 self.keep()?;
             }
         }
         Ok(())
     }
 
-    fn shut_down(&mut self) -> Result<(), Break> {
+    fn shut_down(&mut self) -> Result<(), Interruption> {
         // A request that arrives from now on starts another recovery.
-        let _ = std::fs::remove_file(self.folder.request());
+        let _ = std::fs::remove_file(self.directory.request());
         // The digests first, while the node still votes: it cannot write the copies.
-        let found = [self.folder.check()?, self.processes.end()?].concat();
+        let found = [self.directory.check()?, self.processes.end()?].concat();
         self.found(found)
     }
 
-    fn restart(&mut self) -> Result<(), Break> {
-        let found = self.chore(&Chore::Tidy)?;
+    fn restart(&mut self) -> Result<(), Interruption> {
+        let found = self.run_maintenance(&MaintenanceTask::Tidy)?;
         self.found(found)?;
         let replaced = self.replace_ticket()?;
         self.start_node()?;
@@ -109,25 +113,25 @@ impl Supervisor {
                 "the node runs with its old ticket for the remote signer until the command works"
             );
             self.wait_for_signer_command()?;
-            return Err(Break::StartOver);
+            return Err(Interruption::StartOver);
         }
         self.wait(|this| this.view()).map(drop)
     }
 
-    fn check(&mut self) -> Result<(), Break> {
+    fn check(&mut self) -> Result<(), Interruption> {
         let check = self.wait(|this| match this.view()?.check.unwrap_or_default() {
             check if check.whole.is_some() => Ok(check),
             check => Err(format!("the ledger verification is {} % complete", check.percent)),
         })?;
         self.found(check.mended)?;
-        if check.whole == Some(true) { Ok(()) } else { Err(Break::Damaged) }
+        if check.whole == Some(true) { Ok(()) } else { Err(Interruption::Damaged) }
     }
 
-    fn fetch(&mut self) -> Result<(), Break> {
+    fn fetch(&mut self) -> Result<(), Interruption> {
         let began = Instant::now();
         self.wait(|this| {
-            if this.orders.via.is_empty() || began.elapsed() < FETCH_PATIENCE {
-                this.is_level()
+            if this.options.via.is_empty() || began.elapsed() < CATCH_UP_TIMEOUT {
+                this.has_caught_up()
             } else {
                 Ok(())
             }
@@ -135,17 +139,17 @@ impl Supervisor {
     }
 
     /// Checks whether the node has caught up with the other validators. The error says what is still missing.
-    pub(crate) fn is_level(&self) -> Awaited<()> {
+    pub(crate) fn has_caught_up(&self) -> Awaited<()> {
         let view = self.view()?;
-        let node = &self.orders.node;
-        let heard = view
+        let node = &self.options.node;
+        let reachable = view
             .seats
             .iter()
-            .filter(|seat| seat.present && seat.identity != self.memory.validator.identity)
+            .filter(|validator| validator.present && validator.identity != self.memory.validator.identity)
             .count();
-        if heard <= view.faulty as usize && view.seats.len() > 1 {
+        if reachable <= view.faulty as usize && view.seats.len() > 1 {
             return Err(format!(
-                "the node can reach only {heard} other validators. If they do not admit it, use --via to \
+                "the node can reach only {reachable} other validators. If they do not admit it, use --via to \
                  submit the key rotation through another member's node"
             ));
         }
@@ -163,9 +167,10 @@ impl Supervisor {
         }
     }
 
-    fn finish(&mut self) -> Result<(), Break> {
+    fn finish(&mut self) -> Result<(), Interruption> {
         self.memory.last = self.memory.unfinished.take().map(|done| Recovered { ended_ms: now(), ..done });
-        (self.stage, self.due) = (None, self.rota().due(self.memory.place, self.memory.since_ms));
+        (self.stage, self.due) =
+            (None, self.recovery_schedule().due(self.memory.place, self.memory.since_ms));
         if !self.is_identity_here() {
             self.memory.identity_was_here = false;
         } else if !self.memory.identity_was_here {
@@ -177,6 +182,6 @@ impl Supervisor {
         self.show()?;
         tracing::info!("proactive recovery is complete");
         let supervised = self.supervised();
-        Ok(self.orders.output.answer(&table(&supervised.rows(now())), &json!(supervised))?)
+        Ok(self.options.output.answer(&table(&supervised.rows(now())), &json!(supervised))?)
     }
 }

@@ -127,7 +127,7 @@ impl Sandbox {
     /// Returns whether a node with fewer privileges than the supervisor could change or replace a file.
     pub(crate) fn exposes(&self, path: &Path) -> bool {
         // The ancestors of a relative path would end at the working directory.
-        self.is_apart() && std::path::absolute(path).map_or(true, |path| self.can_write(&path))
+        self.has_fewer_privileges() && std::path::absolute(path).map_or(true, |path| self.can_write(&path))
     }
 
     /// Returns whether the owners and modes of an open file and its directories let the node read it.
@@ -159,14 +159,14 @@ impl Sandbox {
     }
 
     /// Checks whether the node runs with fewer privileges than the supervisor.
-    pub(crate) fn is_apart(&self) -> bool {
+    pub(crate) fn has_fewer_privileges(&self) -> bool {
         self.other_user().is_some()
     }
 
     /// Gives the node read access to the trusted copies of its program and configuration. If the node runs as
     /// another user, fails if that user could write them or the supervisor's program. A node with the
     /// supervisor's own privileges is not checked.
-    pub fn prepare(&self, folder: &Directory) -> Result<(), SupervisorError> {
+    pub fn prepare(&self, directory: &Directory) -> Result<(), SupervisorError> {
         let refuse = |why: String| Err(SupervisorError::Invalid(why));
         let owner =
             self.home.metadata().map_err(SupervisorError::file("read the metadata of", &self.home))?.uid();
@@ -194,11 +194,11 @@ impl Sandbox {
             }
             (None, _) => return Ok(()),
         };
-        self.share(folder.path(), 0o710)?;
-        self.share(&folder.clean(), 0o750)?;
+        self.share(directory.path(), 0o710)?;
+        self.share(&directory.clean(), 0o750)?;
         let own = std::env::current_exe()
             .map_err(SupervisorError::system("cannot find the path of the running program"))?;
-        match [folder.clean(), own].iter().find_map(|path| user.reaches(path)) {
+        match [directory.clean(), own].iter().find_map(|path| user.reaches(path)) {
             Some(part) => refuse(format!(
                 "the node's user can write {}, so a compromised node could replace the supervisor's program \
                  or its clean copies. Move both to directories that only root can write",
@@ -217,7 +217,7 @@ impl Sandbox {
     ) -> Result<Command, SupervisorError> {
         let (mut inner, [home, clean]) = match &self.root {
             Some(root) => (
-                self.in_fresh(root, copies).map_err(SupervisorError::file("list", root))?,
+                self.sandboxed_command(root, copies).map_err(SupervisorError::file("list", root))?,
                 INSIDE.map(PathBuf::from),
             ),
             None => (Command::new(copies.join(PROGRAM)), [self.home.clone(), copies.to_owned()]),
@@ -236,7 +236,7 @@ impl Sandbox {
 
     /// Returns a command that runs in a sandbox built from `root`. Only the node's home directory and a
     /// temporary `/tmp` are writable there.
-    fn in_fresh(&self, root: &Path, copies: &Path) -> std::io::Result<Command> {
+    fn sandboxed_command(&self, root: &Path, copies: &Path) -> std::io::Result<Command> {
         let mut command = Command::new(SANDBOX);
         command.args([
             "--unshare-pid",

@@ -6,7 +6,7 @@ use quorate_genesis::{Genesis, member};
 use quorate_platform::clock::now;
 use quorate_rpc_client::types::recovery::Recovered;
 use quorate_types::codec::Text;
-use quorate_types::proof::Pin;
+use quorate_types::proof::TrustedCheckpoint;
 use quorate_types::validator::{ADDRESS_BYTES_MAX, Validator};
 use quorate_types::{TimestampMs, ValidatorIndex};
 use serde::{Deserialize, Serialize};
@@ -18,14 +18,14 @@ const FILE: &str = "memory.json";
 /// node's reports can raise, it all comes from trusted sources: the first start, the local clock, or a node
 /// that has just restarted from trusted files and verified its ledger.
 #[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct Memory {
+pub(crate) struct SavedState {
     /// This validator's entry in the validator set, as it was last seen.
     pub(crate) validator: Validator,
     pub(crate) address: Text<ADDRESS_BYTES_MAX>,
     pub(crate) keys_made_ms: TimestampMs,
     pub(crate) place: ValidatorIndex,
     pub(crate) seats: usize,
-    pub(crate) trust: Option<Pin>,
+    pub(crate) trust: Option<TrustedCheckpoint>,
     /// The time at which the last recovery rotated the keys, or else at which supervision began.
     pub(crate) since_ms: TimestampMs,
     /// The other validators as the node last reported them, each as `KEY@HOST:PORT`.
@@ -37,14 +37,18 @@ pub(crate) struct Memory {
     pub(crate) last: Option<Recovered>,
 }
 
-impl Memory {
+impl SavedState {
     /// Loads the saved state. At the first start, it is created from the validator descriptor in the node's
     /// directory.
-    pub(crate) fn load(folder: &Directory, home: &Path, genesis: &Genesis) -> Result<Self, SupervisorError> {
-        if let Some(memory) = folder.read(FILE)? {
+    pub(crate) fn load(
+        directory: &Directory,
+        home: &Path,
+        genesis: &Genesis,
+    ) -> Result<Self, SupervisorError> {
+        if let Some(memory) = directory.read(FILE)? {
             return Ok(memory);
         }
-        let card = member::load_card(&member::card_path(home)).map_err(|error| {
+        let descriptor = member::load_card(&member::card_path(home)).map_err(|error| {
             SupervisorError::Invalid(format!(
                 "{error}. At its first start, the supervisor needs the validator descriptor (card.json) in \
                  the node's directory to identify the validator"
@@ -52,10 +56,13 @@ impl Memory {
         })?;
         let set = genesis.validator_set();
         let memory = Self {
-            place: set.seat_of(card.validator.identity).map(|(place, _)| place).unwrap_or_default(),
+            place: set
+                .find_by_identity(descriptor.validator.identity)
+                .map(|(place, _)| place)
+                .unwrap_or_default(),
             seats: set.quorum().n(),
-            validator: card.validator,
-            address: card.address,
+            validator: descriptor.validator,
+            address: descriptor.address,
             keys_made_ms: TimestampMs::ZERO,
             trust: None,
             since_ms: now(),
@@ -64,10 +71,10 @@ impl Memory {
             unfinished: None,
             last: None,
         };
-        memory.keep(folder).map(|()| memory)
+        memory.keep(directory).map(|()| memory)
     }
 
-    pub(crate) fn keep(&self, folder: &Directory) -> Result<(), SupervisorError> {
-        folder.write(FILE, self)
+    pub(crate) fn keep(&self, directory: &Directory) -> Result<(), SupervisorError> {
+        directory.write(FILE, self)
     }
 }

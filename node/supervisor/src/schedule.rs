@@ -2,8 +2,8 @@
 
 use crate::error::SupervisorError;
 use crate::identity_signing::Identity;
-use crate::supervisor::{Break, Supervisor, rejection};
-use quorate_consensus::rota::Rota;
+use crate::supervisor::{Interruption, Supervisor, rejection};
+use quorate_consensus::recovery_schedule::RecoverySchedule;
 use quorate_genesis::{KeyKind, StoredKey};
 use quorate_platform::clock::now;
 use quorate_rpc_client::types::recovery::{Recovered, RecoveryOf, RecoveryView, SeatRecovery};
@@ -11,7 +11,7 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 /// The interval at which the supervisor checks the node and the clock between recoveries.
-const LOOK_EVERY: Duration = Duration::from_millis(500);
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// A node that exits twice within this time gets a full proactive recovery instead of a plain restart. The
 /// supervisor also logs an unresponsive API only once it has watched the node for this long.
 const SETTLED_AFTER: Duration = Duration::from_secs(60);
@@ -20,18 +20,18 @@ const TAKEN_AWAY_MS: u64 = 600_000;
 
 impl Supervisor {
     /// Keeps the node running, and returns once a recovery must begin.
-    pub(crate) fn watch(&mut self) -> Result<(), Break> {
+    pub(crate) fn watch(&mut self) -> Result<(), Interruption> {
         let mut ended = None::<Instant>;
-        let mut told = String::new();
+        let mut reported = String::new();
         let began = Instant::now();
         let why = loop {
-            self.look_for_identity()?;
-            let response = self.orders.node.ask(&RecoveryOf {});
+            self.check_identity_file()?;
+            let response = self.options.node.ask(&RecoveryOf {});
             self.report_rejection(response.as_ref().err().and_then(rejection));
             let view = self.own_view(response);
-            let missing = view.as_ref().ok().and_then(|view| self.hear(view));
-            let begins = self.rota().begins(self.due, missing.is_some());
-            if self.folder.request().exists() {
+            let missing = view.as_ref().ok().and_then(|view| self.update_schedule(view));
+            let begins = self.recovery_schedule().begins(self.due, missing.is_some());
+            if self.directory.request().exists() {
                 break "the operator requested it";
             }
             if view.as_ref().is_ok_and(has_failed_check) {
@@ -53,17 +53,17 @@ impl Supervisor {
                 }
                 _ => format!("scheduled for {}", self.due.utc()),
             };
-            if doing != told {
+            if doing != reported {
                 tracing::info!(what = doing, "status of the next proactive recovery");
-                told = doing;
+                reported = doing;
             }
             if !self.processes.has_node() {
-                self.folder.check()?;
+                self.directory.check()?;
                 self.start_node()?;
             }
             self.show()?;
-            match self.pause(LOOK_EVERY) {
-                Err(Break::Ended(status)) => {
+            match self.pause(POLL_INTERVAL) {
+                Err(Interruption::Ended(status)) => {
                     tracing::error!(%status, "the node exited unexpectedly");
                     self.processes.end()?;
                     if ended.replace(Instant::now()).is_some_and(|before| before.elapsed() < SETTLED_AFTER) {
@@ -89,9 +89,10 @@ impl Supervisor {
 
     /// Updates this validator's next scheduled recovery time and its peers from the node's report. Returns
     /// another validator that is unreachable or is recovering, if there is one.
-    fn hear(&mut self, view: &RecoveryView) -> Option<String> {
-        let own = self.own_seat(view)?;
-        self.due = Rota { seats: view.seats.len(), ..self.rota() }.due(own.validator, self.memory.since_ms);
+    fn update_schedule(&mut self, view: &RecoveryView) -> Option<String> {
+        let own = self.own_validator(view)?;
+        self.due = RecoverySchedule { seats: view.seats.len(), ..self.recovery_schedule() }
+            .due(own.validator, self.memory.since_ms);
         // A larger number of validators only shortens the wait.
         self.memory.seats = self.memory.seats.max(view.seats.len());
         let peers = self.peers_in(view);
@@ -99,30 +100,31 @@ impl Supervisor {
             self.memory.peers = peers;
             let _ = self.keep();
         }
-        let is_missing = |seat: &&SeatRecovery| {
-            !seat.present || seat.supervised.as_ref().is_some_and(|said| said.stage.is_some())
+        let is_missing = |validator: &&SeatRecovery| {
+            !validator.present
+                || validator.supervised.as_ref().is_some_and(|reported| reported.stage.is_some())
         };
         view.seats
             .iter()
-            .filter(|seat| seat.identity != own.identity)
+            .filter(|validator| validator.identity != own.identity)
             .find(is_missing)
-            .map(|seat| seat.name.clone())
+            .map(|validator| validator.name.clone())
     }
 
     pub(crate) fn is_identity_here(&self) -> bool {
-        let cell = &self.orders.cell;
+        let cell = &self.options.cell;
         // A file that the node can replace is not opened, because it may be a named pipe.
         let is_reference = |path: &Path| {
             !cell.exposes(path)
                 && StoredKey::load(path, KeyKind::Identity).is_ok_and(|key| key.reference().is_some())
         };
         KeyKind::Identity.path(&cell.home).exists()
-            || matches!(&self.orders.identity, Identity::File(path) if path.exists() && !is_reference(path))
+            || matches!(&self.options.identity, Identity::File(path) if path.exists() && !is_reference(path))
     }
 
     /// Records if the identity key file is accessible outside a recovery. It may be present during a recovery
     /// and for a short time afterwards.
-    pub(crate) fn look_for_identity(&mut self) -> Result<(), SupervisorError> {
+    pub(crate) fn check_identity_file(&mut self) -> Result<(), SupervisorError> {
         let is_fresh =
             self.memory.last.as_ref().is_some_and(|last| now().0 < last.ended_ms.0 + TAKEN_AWAY_MS);
         if is_fresh

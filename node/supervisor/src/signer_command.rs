@@ -4,9 +4,9 @@
 //! `signer_maintenance.rs` is the other end.
 
 use crate::error::SupervisorError;
-use crate::processes::{Errand, shell};
+use crate::processes::{HelperProcess, shell};
 use crate::signer_maintenance::{Request, Task};
-use crate::supervisor::{Awaited, Break, Supervisor};
+use crate::supervisor::{Awaited, Interruption, Supervisor};
 use quorate_platform::ErrorContext;
 use quorate_platform::files::replace;
 use quorate_signer::NodeTicket;
@@ -15,20 +15,21 @@ use serde_json::json;
 use std::time::Duration;
 
 /// The timeout of the command. It is short, because the node is stopped while its ticket is replaced.
-const PATIENCE: Duration = Duration::from_secs(30);
+const COMMAND_TIMEOUT: Duration = Duration::from_secs(30);
 const NOT_ADMITTED: &str = "cannot replace the node's ticket for the remote signer";
 
 impl Supervisor {
     pub(crate) const fn has_signer(&self) -> bool {
-        self.orders.signer_command.is_some()
+        self.options.signer_command.is_some()
     }
 
     /// Runs one task in the signer's directory, and returns its result.
     pub(crate) fn ask_signer<T: DeserializeOwned>(&self, task: Task) -> Awaited<T> {
-        let line = self.orders.signer_command.as_deref().ok_or("there is no --signer-command")?;
+        let line = self.options.signer_command.as_deref().ok_or("there is no --signer-command")?;
         let request = json!(Request { identity: self.memory.validator.identity, task }).to_string();
-        let errand = Errand::start(shell(line), request.as_bytes()).map_err(|error| error.to_string())?;
-        match errand.answer_within(PATIENCE) {
+        let helper =
+            HelperProcess::start(shell(line), request.as_bytes()).map_err(|error| error.to_string())?;
+        match helper.answer_within(COMMAND_TIMEOUT) {
             Some((status, answer)) if status.success() => serde_json::from_slice(&answer).map_err(|_| {
                 "the --signer-command must print only the output of `quorate supervise --signer-home DIR`"
                     .to_owned()
@@ -36,14 +37,16 @@ impl Supervisor {
             Some((status, _)) => {
                 Err(format!("the --signer-command exited with {status}. The supervisor's log has its error"))
             }
-            None => Err(format!("the --signer-command did not finish within {} s", PATIENCE.as_secs())),
+            None => {
+                Err(format!("the --signer-command did not finish within {} s", COMMAND_TIMEOUT.as_secs()))
+            }
         }
     }
 
     /// Makes sure that the clean copies include a ticket if, and only if, the node has a remote signer. The first ticket also
     /// tests the command.
     pub(crate) fn prepare_ticket(&self) -> Result<(), SupervisorError> {
-        let path = self.folder.clean().join(NodeTicket::FILE);
+        let path = self.directory.clean().join(NodeTicket::FILE);
         match (self.has_signer(), path.exists()) {
             (true, false) => self
                 .replace_ticket()?
@@ -60,19 +63,19 @@ impl Supervisor {
             return Ok(Ok(()));
         }
         let ticket = NodeTicket::generate();
-        let path = self.folder.clean().join(NodeTicket::FILE);
+        let path = self.directory.clean().join(NodeTicket::FILE);
         let admitted = self.ask_signer::<()>(Task::Admit(ticket.fingerprint()));
         if admitted.is_ok() {
             replace(&path, ticket.as_bytes())?;
-            self.orders.cell.share(&path, 0o440)?;
+            self.options.cell.share(&path, 0o440)?;
         }
         Ok(admitted)
     }
 
     /// Waits until the command works again after [`Self::replace_ticket`] has failed. It renews the old ticket, with which the
     /// node votes meanwhile, because the signer may have replaced it before the failure.
-    pub(crate) fn wait_for_signer_command(&mut self) -> Result<(), Break> {
-        let Some(old) = NodeTicket::read(&self.folder.clean())? else { return Ok(self.prepare_ticket()?) };
+    pub(crate) fn wait_for_signer_command(&mut self) -> Result<(), Interruption> {
+        let Some(old) = NodeTicket::read(&self.directory.clean())? else { return Ok(self.prepare_ticket()?) };
         self.retry(NOT_ADMITTED, |this| Ok(this.ask_signer(Task::Admit(old.fingerprint()))))
     }
 }

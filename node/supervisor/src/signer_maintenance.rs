@@ -4,7 +4,7 @@
 //! new consensus key signs only its own descriptor and its own key rotation, so a caller gets no vote.
 
 use crate::error::SupervisorError;
-use crate::home_cleanup::remove_lone_network_keys;
+use crate::home_cleanup::remove_orphaned_network_keys;
 use quorate_config::load_genesis;
 use quorate_genesis::{HotKeyFiles, member};
 use quorate_platform::ErrorContext;
@@ -14,7 +14,7 @@ use quorate_signer::{
 };
 use quorate_types::codec::Text;
 use quorate_types::crypto::Domain;
-use quorate_types::validator::{ADDRESS_BYTES_MAX, Card, Presence, SeatChange, Validator};
+use quorate_types::validator::{ADDRESS_BYTES_MAX, Card, Presence, Validator, ValidatorSetChange};
 use quorate_types::{ChainId, PublicKey, Signature, TimestampMs};
 use rustix::process::geteuid;
 use serde::{Deserialize, Serialize};
@@ -68,7 +68,7 @@ pub fn run_signer_maintenance(home: &Path, input: impl Read) -> Result<Value, Su
     let described = match &request.task {
         Task::Admit(_) => own,
         Task::MakeKeys(validator, _) => validator.identity,
-        Task::Attend(card, _) | Task::Settle(card) => card.validator.identity,
+        Task::Attend(descriptor, _) | Task::Settle(descriptor) => descriptor.validator.identity,
     };
     if let Some(other) = [request.identity, described].into_iter().find(|identity| *identity != own) {
         return Err(SupervisorError::Invalid(format!(
@@ -80,8 +80,8 @@ pub fn run_signer_maintenance(home: &Path, input: impl Read) -> Result<Value, Su
     Ok(match request.task {
         Task::Admit(fingerprint) => NodeTicket::require(home, fingerprint).map(|()| Value::Null)?,
         Task::MakeKeys(validator, address) => json!(make_keys(home, *validator, address)?),
-        Task::Attend(card, time) => json!(attend(home, &card, time)?),
-        Task::Settle(card) => settle(home, &card).map(|()| Value::Null)?,
+        Task::Attend(descriptor, time) => json!(attend(home, &descriptor, time)?),
+        Task::Settle(descriptor) => settle(home, &descriptor).map(|()| Value::Null)?,
     })
 }
 
@@ -106,18 +106,20 @@ fn make_keys(
 ) -> Result<NewKeys, SupervisorError> {
     let (files, consensus) = make_hot_keys(home, &next_key_place(home)?, &SecretSource::Unattended)?;
     let network = MemberKey::from(files.network()?);
-    let said = (Validator { consensus: consensus.public(), network: network.public(), ..old }, address);
+    let fields = (Validator { consensus: consensus.public(), network: network.public(), ..old }, address);
     let prove = |key: &MemberKey| {
-        key.sign(Domain::CardPossession, ChainId::default(), &said).map(|signature| (key.public(), signature))
+        key.sign(Domain::CardPossession, ChainId::default(), &fields)
+            .map(|signature| (key.public(), signature))
     };
     Ok(NewKeys { consensus: prove(&consensus)?, network: prove(&network)? })
 }
 
 /// Returns the files of the keys in a descriptor, after verifying that the identity key has signed it.
-fn keys_of(home: &Path, card: &Card) -> Result<HotKeyFiles, SupervisorError> {
-    card.verify()
+fn keys_of(home: &Path, descriptor: &Card) -> Result<HotKeyFiles, SupervisorError> {
+    descriptor
+        .verify()
         .map_err(|error| SupervisorError::Invalid(format!("the validator descriptor is invalid: {error}")))?;
-    let key = card.validator.consensus;
+    let key = descriptor.validator.consensus;
     HotKeyFiles::found(home)?.into_iter().find(|keys| keys.consensus().public() == key).ok_or_else(|| {
         SupervisorError::Invalid(format!(
             "the consensus key {key} is not in {}. Restart the supervisor, so that it creates new keys",
@@ -126,16 +128,16 @@ fn keys_of(home: &Path, card: &Card) -> Result<HotKeyFiles, SupervisorError> {
     })
 }
 
-fn attend(home: &Path, card: &Card, time: TimestampMs) -> Result<Presence, SupervisorError> {
-    let key = MemberKey::open(keys_of(home, card)?.consensus(), &SecretSource::Unattended)?;
-    let change = SeatChange { leaves: Some(card.validator.identity), card: Some(card) };
+fn attend(home: &Path, descriptor: &Card, time: TimestampMs) -> Result<Presence, SupervisorError> {
+    let key = MemberKey::open(keys_of(home, descriptor)?.consensus(), &SecretSource::Unattended)?;
+    let change = ValidatorSetChange { leaves: Some(descriptor.validator.identity), card: Some(descriptor) };
     Ok(key.attend(&change, load_genesis(home)?.0.chain_id(), time)?)
 }
 
-fn settle(home: &Path, card: &Card) -> Result<(), SupervisorError> {
-    let kept = keys_of(home, card)?.consensus().public();
+fn settle(home: &Path, descriptor: &Card) -> Result<(), SupervisorError> {
+    let kept = keys_of(home, descriptor)?.consensus().public();
     let pin = SecretSource::Unattended;
-    replace(&member::card_path(home), &member::card_json(card)?)?;
+    replace(&member::card_path(home), &member::card_json(descriptor)?)?;
     for keys in HotKeyFiles::found(home)?.iter().filter(|keys| keys.consensus().public() != kept) {
         erase_hot_keys(keys, &pin)?;
         if !MemberKey::can_destroy(keys.consensus()) {
@@ -145,7 +147,7 @@ fn settle(home: &Path, card: &Card) -> Result<(), SupervisorError> {
         }
     }
     finish_erasing(home, &pin)?;
-    remove_lone_network_keys(home)
+    remove_orphaned_network_keys(home)
 }
 
 #[cfg(test)]
@@ -156,8 +158,8 @@ mod tests {
 
     fn signer() -> (tempfile::TempDir, Card) {
         let home = tempfile::tempdir().unwrap();
-        let card = member::create(home.path(), "bank", "bank.example:26601", None).unwrap();
-        (home, card)
+        let descriptor = member::create(home.path(), "bank", "bank.example:26601", None).unwrap();
+        (home, descriptor)
     }
 
     fn ask(home: &Path, identity: PublicKey, task: Task) -> Result<Value, String> {
@@ -174,14 +176,14 @@ mod tests {
         let task = Task::MakeKeys(Box::new(old.validator.clone()), old.address.clone());
         let keys: NewKeys = serde_json::from_value(ask(home, old.validator.identity, task).unwrap()).unwrap();
         let new = Validator { consensus: keys.consensus.0, network: keys.network.0, ..old.validator.clone() };
-        let said = (new, old.address.clone());
+        let fields = (new, old.address.clone());
         let identity = KeyFile::load(&KeyKind::Identity.path(home), KeyKind::Identity).unwrap();
         Card {
-            identity_signature: identity.secret().sign(Domain::Card, ChainId::default(), &said),
+            identity_signature: identity.secret().sign(Domain::Card, ChainId::default(), &fields),
             consensus_signature: keys.consensus.1,
             network_signature: keys.network.1,
-            validator: said.0,
-            address: said.1,
+            validator: fields.0,
+            address: fields.1,
         }
     }
 
@@ -190,7 +192,8 @@ mod tests {
         let (directory, old) = signer();
         let home = directory.path();
         let [abandoned, new] = [(); 2].map(|()| next_card(home, &old));
-        let settle = |card: &Card| ask(home, old.validator.identity, Task::Settle(Box::new(card.clone())));
+        let settle =
+            |descriptor: &Card| ask(home, old.validator.identity, Task::Settle(Box::new(descriptor.clone())));
         let unsigned = Card { identity_signature: old.identity_signature, ..new.clone() };
         assert!(settle(&unsigned).unwrap_err().contains("descriptor is invalid"));
         assert_eq!(held(home).len(), 3);
@@ -207,9 +210,9 @@ mod tests {
 
     #[test]
     fn requests_for_another_validator_and_invalid_input_change_nothing() {
-        let (directory, card) = signer();
+        let (directory, descriptor) = signer();
         let home = directory.path();
-        let own = card.validator.identity;
+        let own = descriptor.validator.identity;
         let other = fixture::card(1, 9);
         let refused = [
             (other.validator.identity, Task::Admit(own)),
@@ -222,13 +225,16 @@ mod tests {
         }
         let endless = run_signer_maintenance(home, std::io::repeat(b' ')).unwrap_err();
         assert!(endless.to_string().contains("not a request"), "{endless}");
-        assert_eq!((held(home), NodeTicket::is_required(home)), (vec![card.validator.consensus], false));
+        assert_eq!(
+            (held(home), NodeTicket::is_required(home)),
+            (vec![descriptor.validator.consensus], false)
+        );
     }
 
     #[test]
     fn the_form_of_a_request_is_stable() {
-        let (directory, card) = signer();
-        let own = card.validator.identity;
+        let (directory, descriptor) = signer();
+        let own = descriptor.validator.identity;
         let request = format!(r#"{{"identity":"{own}","task":{{"admit":"{own}"}}}}"#);
         assert_eq!(run_signer_maintenance(directory.path(), request.as_bytes()).unwrap(), Value::Null);
         assert!(NodeTicket::is_required(directory.path()));

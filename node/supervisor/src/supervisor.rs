@@ -4,12 +4,12 @@
 use crate::clean_copies::Directory;
 use crate::error::SupervisorError;
 use crate::identity_signing::Identity;
-use crate::maintenance::{COMMAND, Chore};
-use crate::processes::{Errand, Processes};
+use crate::maintenance::{COMMAND, MaintenanceTask};
+use crate::processes::{HelperProcess, Processes};
 use crate::sandbox::Sandbox;
-use crate::saved_state::Memory;
+use crate::saved_state::SavedState;
 use quorate_config::{Notice, load_genesis};
-use quorate_consensus::rota::Rota;
+use quorate_consensus::recovery_schedule::RecoverySchedule;
 use quorate_genesis::KeyFile;
 use quorate_platform::clock::now;
 use quorate_platform::interruption::stop_flag;
@@ -31,9 +31,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 /// The initial interval at which the supervisor checks a condition that it is waiting for.
-pub(crate) const LOOK_EVERY: Duration = Duration::from_millis(25);
+pub(crate) const POLL_INTERVAL: Duration = Duration::from_millis(25);
 /// The interval between two log messages about what the supervisor is waiting for.
-const TELL_EVERY: Duration = Duration::from_secs(5);
+const LOG_INTERVAL: Duration = Duration::from_secs(5);
 /// The maximum pause between two attempts at a costly operation, such as a signature or a transaction.
 pub(crate) const LONGEST_PAUSE: Duration = Duration::from_secs(600);
 
@@ -61,7 +61,7 @@ pub struct Options {
 }
 
 /// The reason why a wait or a recovery was cut short.
-pub(crate) enum Break {
+pub(crate) enum Interruption {
     /// The supervisor is to stop.
     Stop,
     /// The proactive recovery must start over, because the node may have been compromised again. The recovery has lasted as long
@@ -74,7 +74,7 @@ pub(crate) enum Break {
     Failed(SupervisorError),
 }
 
-impl<E: Into<SupervisorError>> From<E> for Break {
+impl<E: Into<SupervisorError>> From<E> for Interruption {
     fn from(error: E) -> Self {
         Self::Failed(error.into())
     }
@@ -85,9 +85,9 @@ pub(crate) type Awaited<T> = Result<T, String>;
 
 /// The process that runs a node and recovers it on a schedule.
 pub struct Supervisor {
-    pub(crate) orders: Options,
-    pub(crate) folder: Directory,
-    pub(crate) memory: Memory,
+    pub(crate) options: Options,
+    pub(crate) directory: Directory,
+    pub(crate) memory: SavedState,
     pub(crate) processes: Processes,
     pub(crate) chain: ChainId,
     genesis_ms: TimestampMs,
@@ -109,13 +109,13 @@ pub struct Supervisor {
 
 impl Supervisor {
     /// Runs and recovers the node until a shutdown signal arrives or a failure needs the operator.
-    pub fn run(orders: Options, folder: Directory) -> Result<(), SupervisorError> {
-        let genesis = load_genesis(&folder.clean())?.0;
+    pub fn run(options: Options, directory: Directory) -> Result<(), SupervisorError> {
+        let genesis = load_genesis(&directory.clean())?.0;
         ignore_hangup_without_terminal();
         let stop = stop_flag()?;
         let mut this = Self {
-            memory: Memory::load(&folder, &orders.cell.home, &genesis)?,
-            processes: Processes::new(orders.cell.root.is_some())?,
+            memory: SavedState::load(&directory, &options.cell.home, &genesis)?,
+            processes: Processes::new(options.cell.root.is_some())?,
             chain: genesis.chain_id(),
             genesis_ms: genesis.timestamp_ms(),
             due: now(),
@@ -124,31 +124,33 @@ impl Supervisor {
             waits: None,
             network: None,
             shown: None,
-            orders,
-            folder,
+            options,
+            directory,
             stop,
         };
         // A clock that was far ahead must not put the next turn off.
         this.memory.since_ms = this.memory.since_ms.min(now());
-        this.due = this.rota().due(this.memory.place, this.memory.since_ms);
-        this.look_for_identity()?;
+        this.due = this.recovery_schedule().due(this.memory.place, this.memory.since_ms);
+        this.check_identity_file()?;
         this.prepare_ticket()?;
         this.show()?;
         let _ = sd_notify::notify(&[NotifyState::Ready]);
         loop {
             let why = match if this.memory.unfinished.is_some() { this.recover() } else { this.watch() } {
-                Ok(()) | Err(Break::StartOver) => continue,
-                Err(Break::Stop) => return Ok(()),
-                Err(Break::Failed(error)) => return Err(error),
-                Err(Break::Ended(status)) => {
+                Ok(()) | Err(Interruption::StartOver) => continue,
+                Err(Interruption::Stop) => return Ok(()),
+                Err(Interruption::Failed(error)) => return Err(error),
+                Err(Interruption::Ended(status)) => {
                     format!(
                         "it keeps exiting ({status}), even after a restart from the clean copies. See the \
                          node's log above for the cause"
                     )
                 }
-                Err(Break::Damaged) => "its ledger keeps failing verification, even after repairs. Check \
+                Err(Interruption::Damaged) => {
+                    "its ledger keeps failing verification, even after repairs. Check \
                      this host's disk and memory"
-                    .to_owned(),
+                        .to_owned()
+                }
             };
             return Err(SupervisorError::Stopped(why));
         }
@@ -156,31 +158,31 @@ impl Supervisor {
 
     /// Returns the recovery schedule, based on the number of validators that the node reported after it had
     /// restarted from trusted files, or on a higher number that it has reported since.
-    pub(crate) fn rota(&self) -> Rota {
-        let every_ms = u64::try_from(self.orders.every.as_millis()).unwrap_or(u64::MAX);
-        Rota { began: self.genesis_ms, every_ms, seats: self.memory.seats }
+    pub(crate) fn recovery_schedule(&self) -> RecoverySchedule {
+        let every_ms = u64::try_from(self.options.every.as_millis()).unwrap_or(u64::MAX);
+        RecoverySchedule { began: self.genesis_ms, every_ms, seats: self.memory.seats }
     }
 
     pub(crate) fn keep(&self) -> Result<(), SupervisorError> {
-        self.memory.keep(&self.folder)
+        self.memory.keep(&self.directory)
     }
 
-    pub(crate) fn pause(&mut self, time: Duration) -> Result<(), Break> {
+    pub(crate) fn pause(&mut self, time: Duration) -> Result<(), Interruption> {
         let began = Instant::now();
         loop {
-            std::thread::sleep(time.saturating_sub(began.elapsed()).min(4 * LOOK_EVERY));
+            std::thread::sleep(time.saturating_sub(began.elapsed()).min(4 * POLL_INTERVAL));
             if self.stop.load(Ordering::Relaxed) {
-                return Err(Break::Stop);
+                return Err(Interruption::Stop);
             }
             if let Some(status) = self.processes.ended() {
-                return Err(Break::Ended(status));
+                return Err(Interruption::Ended(status));
             }
-            if self.stage.is_some_and(|(_, began)| began.elapsed() > self.orders.every) {
+            if self.stage.is_some_and(|(_, began)| began.elapsed() > self.options.every) {
                 tracing::warn!(
                     "the proactive recovery did not finish within one recovery period (--every), so it \
                      starts over"
                 );
-                return Err(Break::StartOver);
+                return Err(Interruption::StartOver);
             }
             if began.elapsed() >= time {
                 return Ok(());
@@ -188,24 +190,27 @@ impl Supervisor {
         }
     }
 
-    /// Polls `look` at growing intervals until it succeeds, and periodically logs what is still missing.
-    pub(crate) fn wait<T>(&mut self, mut look: impl FnMut(&mut Self) -> Awaited<T>) -> Result<T, Break> {
-        let mut told = Instant::now();
+    /// Polls `check` at growing intervals until it succeeds, and periodically logs what is still missing.
+    pub(crate) fn wait<T>(
+        &mut self,
+        mut check: impl FnMut(&mut Self) -> Awaited<T>,
+    ) -> Result<T, Interruption> {
+        let mut logged_at = Instant::now();
         let began = Instant::now();
         loop {
-            match look(self) {
+            match check(self) {
                 Ok(found) => {
                     self.waits = None;
                     return Ok(found);
                 }
-                Err(what) if self.waits.as_ref() != Some(&what) && told.elapsed() >= TELL_EVERY => {
+                Err(what) if self.waits.as_ref() != Some(&what) && logged_at.elapsed() >= LOG_INTERVAL => {
                     tracing::info!(what, "proactive recovery is waiting");
-                    (self.waits, told) = (Some(what), Instant::now());
+                    (self.waits, logged_at) = (Some(what), Instant::now());
                 }
                 Err(_) => {}
             }
             self.show()?;
-            self.pause((began.elapsed() / 50).clamp(LOOK_EVERY, Duration::from_secs(1)))?;
+            self.pause((began.elapsed() / 50).clamp(POLL_INTERVAL, Duration::from_secs(1)))?;
         }
     }
 
@@ -213,8 +218,8 @@ impl Supervisor {
     pub(crate) fn retry<T>(
         &mut self,
         failure: &str,
-        mut attempt: impl FnMut(&mut Self) -> Result<Awaited<T>, Break>,
-    ) -> Result<T, Break> {
+        mut attempt: impl FnMut(&mut Self) -> Result<Awaited<T>, Interruption>,
+    ) -> Result<T, Interruption> {
         let mut pause = Duration::from_secs(1);
         loop {
             let why = match attempt(self)? {
@@ -234,14 +239,17 @@ impl Supervisor {
 
     pub(crate) fn start_node(&mut self) -> Result<(), SupervisorError> {
         self.show()?;
-        self.processes.start(self.orders.cell.command(&self.folder.clean(), &self.orders.arguments)?)
+        self.processes.start(self.options.cell.command(&self.directory.clean(), &self.options.arguments)?)
     }
 
-    pub(crate) fn chore<T: DeserializeOwned>(&mut self, chore: &Chore) -> Result<T, Break> {
-        let command = self.orders.cell.command(&self.folder.clean(), &[COMMAND])?;
-        let mut errand = Errand::start(command, json!(chore).to_string().as_bytes())?;
+    pub(crate) fn run_maintenance<T: DeserializeOwned>(
+        &mut self,
+        task: &MaintenanceTask,
+    ) -> Result<T, Interruption> {
+        let command = self.options.cell.command(&self.directory.clean(), &[COMMAND])?;
+        let mut helper = HelperProcess::start(command, json!(task).to_string().as_bytes())?;
         let (status, answer) = self.wait(|_| {
-            errand
+            helper
                 .answer()
                 .ok_or_else(|| "a maintenance step is still running in the node's directory".to_owned())
         })?;
@@ -252,14 +260,14 @@ impl Supervisor {
             Some(0..=2) => {
                 Ok(serde_json::from_slice(&answer).map_err(|_| SupervisorError::Invalid(why.to_owned()))?)
             }
-            _ if matches!(chore, Chore::Mend(_)) && is_crash(status) => Err(Break::Damaged),
+            _ if matches!(task, MaintenanceTask::Mend(_)) && is_crash(status) => Err(Interruption::Damaged),
             _ => Err(SupervisorError::Invalid(format!("a maintenance step ended with {status}")).into()),
         }
     }
 
     /// Requests the recovery status from the supervised node.
     pub(crate) fn view(&self) -> Awaited<RecoveryView> {
-        self.own_view(self.orders.node.ask(&RecoveryOf {}))
+        self.own_view(self.options.node.ask(&RecoveryOf {}))
     }
 
     /// Checks that a response with the recovery status comes from the supervised node.
@@ -273,8 +281,8 @@ impl Supervisor {
         }
     }
 
-    pub(crate) fn own_seat<'a>(&self, view: &'a RecoveryView) -> Option<&'a SeatRecovery> {
-        view.seats.iter().find(|seat| seat.identity == self.memory.validator.identity)
+    pub(crate) fn own_validator<'a>(&self, view: &'a RecoveryView) -> Option<&'a SeatRecovery> {
+        view.seats.iter().find(|validator| validator.identity == self.memory.validator.identity)
     }
 
     /// Returns the other validators for which the node reports an address, each as `KEY@HOST:PORT`.
@@ -283,18 +291,25 @@ impl Supervisor {
             .seats
             .iter()
             .take(VALIDATORS_MAX)
-            .filter(|seat| seat.identity != self.memory.validator.identity);
-        others.filter_map(|seat| Some(format!("{}@{:.256}", seat.network, seat.address.as_ref()?))).collect()
+            .filter(|validator| validator.identity != self.memory.validator.identity);
+        others
+            .filter_map(|validator| {
+                Some(format!("{}@{:.256}", validator.network, validator.address.as_ref()?))
+            })
+            .collect()
     }
 
     pub(crate) fn supervised(&self) -> Supervised {
         let flaws = [
             (self.memory.identity_was_here, "the identity key is on the node's host"),
-            (!self.orders.cell.is_apart(), "the node runs with the supervisor's privileges (no --user)"),
+            (
+                !self.options.cell.has_fewer_privileges(),
+                "the node runs with the supervisor's privileges (no --user)",
+            ),
         ];
         let flaws: Vec<_> = flaws.into_iter().filter_map(|(is_so, what)| is_so.then_some(what)).collect();
         Supervised {
-            every_ms: self.rota().every_ms,
+            every_ms: self.recovery_schedule().every_ms,
             due_ms: self.due,
             stage: self.stage.map(|(name, _)| name.to_owned()),
             unprotected: (!flaws.is_empty()).then(|| flaws.join(", and ")),
@@ -305,7 +320,8 @@ impl Supervisor {
     /// Writes the current recovery status to the notice file, from which the node passes it on to its peers
     /// and clients.
     pub(crate) fn show(&mut self) -> Result<(), SupervisorError> {
-        let bound_ms = self.rota().window_ms(self.memory.last.as_ref().map_or(0, Recovered::total_ms));
+        let bound_ms =
+            self.recovery_schedule().window_ms(self.memory.last.as_ref().map_or(0, Recovered::total_ms));
         let mut notice = Notice::new(self.memory.validator.identity, self.supervised(), bound_ms);
         notice.waits.clone_from(&self.waits);
         notice.trust = self.memory.trust;
@@ -328,7 +344,7 @@ impl Supervisor {
         let _ = sd_notify::notify(&[NotifyState::Status(
             &[doing].into_iter().chain(warning).collect::<Vec<_>>().join("; "),
         )]);
-        Ok(self.shown.insert(notice).write(&self.folder.clean())?)
+        Ok(self.shown.insert(notice).write(&self.directory.clean())?)
     }
 }
 

@@ -7,7 +7,7 @@ use quorate_types::{CollectionId, Commitment, Digest, OrganisationId};
 use zeroize::Zeroizing;
 
 /// A record's encoded contents, with the commitment that was computed from them.
-pub(crate) struct Checked {
+pub(crate) struct CheckedContents {
     collection: CollectionId,
     writer: OrganisationId,
     digest: Digest,
@@ -15,7 +15,7 @@ pub(crate) struct Checked {
     encoded: Zeroizing<Vec<u8>>,
 }
 
-impl Checked {
+impl CheckedContents {
     pub(crate) fn new(collection: CollectionId, writer: OrganisationId, contents: &Contents) -> Self {
         let digest = contents.digest();
         Self {

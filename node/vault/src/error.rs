@@ -42,7 +42,7 @@ pub enum VaultError {
     #[error("this vault's organisation is frozen or closed, so it cannot write records")]
     Frozen,
     /// The record is in a state that does not allow the request.
-    #[error("the record {commitment} {}", in_words(*.state))]
+    #[error("the record {commitment} {}", describe_state(*.state))]
     Record {
         /// The record's commitment.
         commitment: Commitment,
@@ -90,7 +90,7 @@ pub enum VaultError {
 
 pub(crate) type Result<T, E = VaultError> = std::result::Result<T, E>;
 
-const fn in_words(state: RecordState) -> &'static str {
+const fn describe_state(state: RecordState) -> &'static str {
     match state {
         RecordState::Pending => "is not committed yet",
         RecordState::NotFetched => "has not been fetched by this vault yet. Try again shortly",

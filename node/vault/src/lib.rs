@@ -7,13 +7,13 @@
 //!
 //! ```text
 //!  clients ──► Vault ──┐                       ┌──► Host: the node's state and blocks
-//!                      ├── jobs ──► keeper ────┤
+//!                      ├── jobs ──► worker ────┤
 //!  members ──► answer ─┘   (bounded)  thread   └──► store: SQLite and a file of record keys
 //!     ▲
 //!     └── Transport ◄── writes, erasures, repair and status polls
 //! ```
 //!
-//! One thread, the *keeper*, owns the store and makes every access decision. It applies new blocks before
+//! One thread, the *worker*, owns the store and makes every access decision. It applies new blocks before
 //! each batch of jobs, and replies only after the batch is committed, so concurrent writes share one sync.
 //! Everything that waits for another vault runs in asynchronous tasks.
 //!
@@ -22,15 +22,14 @@
 
 // Protocol rules P15 to P25.
 
-mod answer;
 mod checked;
 mod directory;
 mod error;
-mod figures;
 mod host;
-mod keeper;
 mod ledger_host;
+mod metrics;
 mod network;
+mod peer_requests;
 pub mod protocol;
 mod relay;
 mod repair;
@@ -41,12 +40,13 @@ mod status;
 mod store;
 mod transport;
 mod vault;
+mod worker;
 mod write;
 
 pub use error::VaultError;
-pub use figures::Figures;
 pub use host::{Change, CollectionScan, Host, Position, Transfer};
 pub use ledger_host::LedgerHost;
+pub use metrics::VaultMetrics;
 pub use relay::VaultRelay;
 pub use running::RunningVault;
 pub use settings::Settings;

@@ -11,7 +11,7 @@ use std::time::Duration;
 use tokio::sync::mpsc;
 
 /// The interval at which the organisations' vault descriptors are read again.
-const LOOK_EVERY: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// A listener through which vaults reach each other. Dropping it closes its port and its connections.
 #[derive(Debug)]
@@ -32,11 +32,11 @@ impl VaultRelay {
 
     /// Admits the vaults that these organisations have published in `state`, and relays between them until the future is dropped.
     pub async fn serve(mut self, state: &(impl StateReader + Sync), organisations: &[OrganisationId]) {
-        let mut look = tokio::time::interval(LOOK_EVERY);
-        look.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+        let mut interval = tokio::time::interval(POLL_INTERVAL);
+        interval.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         loop {
             tokio::select! {
-                _ = look.tick() => match published(state, organisations) {
+                _ = interval.tick() => match published(state, organisations) {
                     Ok(vaults) if vaults == self.network.admitted() => {}
                     Ok(vaults) => self.network.set_peers(vaults),
                     Err(error) => tracing::debug!(%error, "cannot read the vault descriptors, so the same vaults remain admitted"),

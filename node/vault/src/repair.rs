@@ -3,13 +3,13 @@
 //! No member can hold this up for long. Collections alternate page by page, each peer vault has a time limit
 //! for a page, and the quickest peer is asked first.
 
-use crate::checked::Checked;
+use crate::checked::CheckedContents;
 use crate::error::Result;
-use crate::keeper::{Keeper, Source, Wanted};
 use crate::protocol::{Fetched, Request, Response, View};
 use crate::shared::{PeerError, RESPONSE_TIMEOUT, Shared};
 use crate::store::Record;
 use crate::transport::Unreachable;
+use crate::worker::{MissingRecords, Source, Worker};
 use futures::FutureExt;
 use quorate_rpc_types::private::ImportOutcome;
 use quorate_types::codec::List;
@@ -36,7 +36,7 @@ const NO_SPACE_PAUSE: Duration = Duration::from_secs(60);
 
 /// A peer vault's recent performance as a source of missing records.
 #[derive(Clone, Copy, Default)]
-struct Standing {
+struct PeerScore {
     /// The time that the peer vault's last response took per record that was stored from it.
     cost: Duration,
     suspended_until: Option<Instant>,
@@ -55,12 +55,12 @@ struct Delivery {
     view: View,
     /// The number of the last record that was answered.
     reached: u64,
-    records: Vec<(Checked, Option<TimestampMs>)>,
+    records: Vec<(CheckedContents, Option<TimestampMs>)>,
 }
 
 struct Repair<'a> {
     shared: &'a Shared,
-    sources: BTreeMap<PublicKey, Standing>,
+    sources: BTreeMap<PublicKey, PeerScore>,
     /// The writing organisations whose records exceeded a storage limit, each with the time until which its
     /// records are not fetched.
     full: BTreeMap<OrganisationId, Instant>,
@@ -87,14 +87,14 @@ impl Repair<'_> {
     async fn pass(&mut self) -> Result<bool> {
         // For each collection under way, the next page has the records with lower numbers.
         let mut cursors = BTreeMap::new();
-        let mut has_news = true;
+        let mut has_changed = true;
         let mut is_complete = true;
-        while has_news || !cursors.is_empty() {
+        while has_changed || !cursors.is_empty() {
             self.sources
                 .retain(|key, _| self.shared.signals.peers.borrow().iter().any(|peer| peer.key == *key));
             self.full.retain(|_, until| *until > Instant::now());
-            let incomplete = if has_news {
-                self.shared.read(|keeper| keeper.incomplete_collections()).await?
+            let incomplete = if has_changed {
+                self.shared.read(|worker| worker.incomplete_collections()).await?
             } else {
                 Vec::new()
             };
@@ -109,7 +109,8 @@ impl Repair<'_> {
             for (id, before) in std::mem::take(&mut cursors) {
                 cursors.extend(self.page(id, before).await.map(|next| (id, next)));
             }
-            has_news = !cursors.is_empty() && self.shared.signals.wanted.notified().now_or_never().is_some();
+            has_changed =
+                !cursors.is_empty() && self.shared.signals.wanted.notified().now_or_never().is_some();
         }
         Ok(is_complete)
     }
@@ -117,7 +118,7 @@ impl Repair<'_> {
     /// Tries to fetch the missing records with numbers below `before`. Returns the start of the next page, or
     /// `None` if continuing is pointless.
     async fn page(&mut self, id: CollectionId, before: u64) -> Option<u64> {
-        let mut wanted = self.shared.read(move |keeper| keeper.wanted(id, before)).await.ok()?;
+        let mut wanted = self.shared.read(move |worker| worker.wanted(id, before)).await.ok()?;
         let oldest = wanted.records.last()?.number;
         wanted.records.retain(|record| !self.full.contains_key(&record.writer));
         if wanted.records.is_empty() || self.ask_sources(id, wanted).await { oldest } else { None }
@@ -125,7 +126,11 @@ impl Repair<'_> {
 
     /// Asks one peer vault after another for a page of missing records. Returns whether any of them
     /// responded.
-    async fn ask_sources(&mut self, id: CollectionId, Wanted { mut records, sources }: Wanted) -> bool {
+    async fn ask_sources(
+        &mut self,
+        id: CollectionId,
+        MissingRecords { mut records, sources }: MissingRecords,
+    ) -> bool {
         let start = Progress { before: u64::MAX, spent: Duration::ZERO };
         let mut open: BTreeMap<_, _> = sources.into_iter().map(|key| (key, start)).collect();
         let mut has_responded = false;
@@ -167,7 +172,7 @@ impl Repair<'_> {
                 if is_useless { SUSPENSION * 100 } else { elapsed * 100 / (100 * settled.len() as u32 + 1) };
             self.sources.insert(
                 key,
-                Standing { cost, suspended_until: is_useless.then(|| Instant::now() + SUSPENSION) },
+                PeerScore { cost, suspended_until: is_useless.then(|| Instant::now() + SUSPENSION) },
             );
         }
     }
@@ -188,7 +193,7 @@ impl Repair<'_> {
         let mut delivery = Delivery { view, reached: 0, records: Vec::new() };
         for (record, answer) in asked.iter().zip(answers.iter()) {
             let verify = |encoded: &[u8]| {
-                Checked::verify(id, record.writer, record.commitment, encoded)
+                CheckedContents::verify(id, record.writer, record.commitment, encoded)
                     .ok_or_else(|| self.shared.invalid())
             };
             delivery.reached = record.number.unwrap_or(0);
@@ -210,12 +215,12 @@ impl Repair<'_> {
         if records.is_empty() {
             return Vec::new();
         }
-        let restore = move |keeper: &mut Keeper| -> Result<Vec<_>> {
-            let one = |(contents, time_ms): &(Checked, _)| {
+        let restore = move |worker: &mut Worker| -> Result<Vec<_>> {
+            let one = |(contents, time_ms): &(CheckedContents, _)| {
                 Ok((
                     contents.commitment(),
                     contents.writer(),
-                    keeper.restore(contents, Source::Vault(&view), *time_ms)?,
+                    worker.restore(contents, Source::Vault(&view), *time_ms)?,
                 ))
             };
             records.iter().map(one).collect()

@@ -2,12 +2,12 @@
 
 use crate::error::{Result, VaultError};
 use crate::host::Host;
-use crate::keeper::{Keeper, Message, Signals, TICKS_PER_SECOND};
 use crate::network::Connections;
 use crate::settings::Settings;
 use crate::shared::Shared;
 use crate::transport::Transport;
 use crate::vault::Vault;
+use crate::worker::{Message, Signals, TICKS_PER_SECOND, Worker};
 use crate::{repair, status};
 use quorate_types::{ChainId, OrganisationId, PublicKey};
 use std::net::SocketAddr;
@@ -17,7 +17,7 @@ use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
-/// The number of jobs that can wait for the vault's database thread (the keeper). The limits on calls and
+/// The number of jobs that can wait for the vault's database thread (the worker). The limits on calls and
 /// requests bound the senders that wait for room.
 const QUEUE_JOBS: usize = 1_024;
 
@@ -28,12 +28,12 @@ pub struct RunningVault {
     connections: Option<Arc<Connections>>,
     /// A channel that closes once the vault's database thread has released the database and the node's
     /// ledger. Dropping it ends that thread after its current round.
-    keeper_ended: Option<oneshot::Receiver<()>>,
+    worker_ended: Option<oneshot::Receiver<()>>,
 }
 
 /// A vault whose files are open, but which has no transport yet.
 struct Opened {
-    keeper: Keeper,
+    worker: Worker,
     chain: ChainId,
     organisation: OrganisationId,
     key: PublicKey,
@@ -46,8 +46,8 @@ impl Opened {
         let organisation = settings.organisation;
         let key = settings.key.public();
         let signals = Signals::default();
-        let keeper = Keeper::open(settings, host, signals.clone())?;
-        Ok(Self { keeper, chain, organisation, key, signals })
+        let worker = Worker::open(settings, host, signals.clone())?;
+        Ok(Self { worker, chain, organisation, key, signals })
     }
 }
 
@@ -66,9 +66,9 @@ impl RunningVault {
         let opened = opening.await.map_err(|error| failed(&error))??;
         let (connections, events) = Connections::listen(&key, chain, listen, relays).await?;
         let connections = Arc::new(connections);
-        let (mut running, keeper) = Self::assemble(opened, connections.clone());
+        let (mut running, worker) = Self::assemble(opened, connections.clone());
         let thread = std::thread::Builder::new().name("vault".into());
-        if let Err(error) = thread.spawn(|| futures::executor::block_on(keeper)) {
+        if let Err(error) = thread.spawn(|| futures::executor::block_on(worker)) {
             connections.network.shutdown().await;
             return Err(failed(&error));
         }
@@ -84,32 +84,32 @@ impl RunningVault {
         Ok(running)
     }
 
-    /// Starts a vault on another transport, with its database loop (the keeper) as a task of the current
+    /// Starts a vault on another transport, with its database loop (the worker) as a task of the current
     /// tokio runtime. That task blocks on the disk, so this suits simulations with a paused clock.
     ///
     /// # Errors
     /// Returns [`VaultError::Start`] if the files cannot be opened.
     pub fn start_on(settings: Settings, host: Arc<dyn Host>, transport: Arc<dyn Transport>) -> Result<Self> {
-        let (mut running, keeper) = Self::assemble(Opened::new(settings, host)?, transport);
-        running.tasks.spawn(keeper);
+        let (mut running, worker) = Self::assemble(Opened::new(settings, host)?, transport);
+        running.tasks.spawn(worker);
         running.spawn_tasks();
         Ok(running)
     }
 
-    /// Returns the vault's owner, and the keeper's main loop, which the caller must run.
+    /// Returns the vault's owner, and the worker's main loop, which the caller must run.
     fn assemble(
         opened: Opened,
         transport: Arc<dyn Transport>,
     ) -> (Self, impl Future<Output = ()> + Send + 'static) {
-        let Opened { keeper, chain, organisation, key, signals } = opened;
+        let Opened { worker, chain, organisation, key, signals } = opened;
         let (messages, received) = mpsc::channel(QUEUE_JOBS);
-        let (ended, keeper_ended) = oneshot::channel::<()>();
+        let (ended, worker_ended) = oneshot::channel::<()>();
         let run = async move {
-            keeper.run(received, &ended).await;
+            worker.run(received, &ended).await;
             drop(ended);
         };
         let vault = Vault::new(Shared { chain, organisation, key, messages, signals, transport });
-        (Self { vault, tasks: JoinSet::new(), connections: None, keeper_ended: Some(keeper_ended) }, run)
+        (Self { vault, tasks: JoinSet::new(), connections: None, worker_ended: Some(worker_ended) }, run)
     }
 
     fn spawn_tasks(&mut self) {
@@ -139,9 +139,9 @@ impl RunningVault {
 
     /// Stops the vault. It returns when the port, the files and the host are released.
     pub async fn stop(mut self) {
-        // A keeper that is ending closes its queue before its files, so wait for it in either case.
+        // A worker that is ending closes its queue before its files, so wait for it in either case.
         let _ = self.vault.0.shared.messages.send(Message::Stop).await;
-        if let Some(ended) = self.keeper_ended.take() {
+        if let Some(ended) = self.worker_ended.take() {
             let _ = ended.await;
         }
         self.tasks.shutdown().await;
@@ -153,8 +153,8 @@ impl RunningVault {
 
 impl Drop for RunningVault {
     fn drop(&mut self) {
-        // The message only wakes the keeper, which is not needed if the queue is full.
-        self.keeper_ended = None;
+        // The message only wakes the worker, which is not needed if the queue is full.
+        self.worker_ended = None;
         let _ = self.vault.0.shared.messages.try_send(Message::Stop);
     }
 }

@@ -2,9 +2,9 @@
 //! vaults.
 
 use crate::error::{Result, VaultError};
-use crate::keeper::{Job, Keeper, Message, Signals};
 use crate::protocol::{PART_BYTES_MAX, Refusal, Request, Response};
 use crate::transport::{Transport, Unreachable};
+use crate::worker::{Job, Message, Signals, Worker};
 use quorate_types::private::CONTENTS_BYTES_MAX;
 use quorate_types::{ChainId, CollectionId, Commitment, OrganisationId, PublicKey};
 use std::sync::Arc;
@@ -17,7 +17,7 @@ use zeroize::Zeroizing;
 pub(crate) const RESPONSE_TIMEOUT: Duration = Duration::from_secs(8);
 /// The time for which an offer of a record, a consent to an erasure or a download of a record's part is
 /// retried while the other vault is unreachable, busy or behind. It covers a new connection.
-const PATIENCE: Duration = Duration::from_secs(4);
+const RETRY_PERIOD: Duration = Duration::from_secs(4);
 
 /// The reason why a request to another vault failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -43,7 +43,7 @@ impl Shared {
     pub(crate) async fn queue<T: Send + 'static>(
         &self,
         durable: bool,
-        work: impl FnOnce(&mut Keeper) -> Result<T> + Send + 'static,
+        work: impl FnOnce(&mut Worker) -> Result<T> + Send + 'static,
     ) -> Result<oneshot::Receiver<Result<T>>> {
         let (job, result) = Job::new(durable, work);
         self.messages.send(Message::Job(job)).await.map_err(|_| VaultError::Stopped)?;
@@ -53,7 +53,7 @@ impl Shared {
     /// Runs a job on the vault's database thread. Its changes, if any, may be lost in a power loss.
     pub(crate) async fn read<T: Send + 'static>(
         &self,
-        work: impl FnOnce(&mut Keeper) -> Result<T> + Send + 'static,
+        work: impl FnOnce(&mut Worker) -> Result<T> + Send + 'static,
     ) -> Result<T> {
         self.queue(false, work).await?.await.map_err(|_| VaultError::Stopped)?
     }
@@ -61,7 +61,7 @@ impl Shared {
     /// Runs a job on the vault's database thread, and returns once its changes are on disk.
     pub(crate) async fn write<T: Send + 'static>(
         &self,
-        work: impl FnOnce(&mut Keeper) -> Result<T> + Send + 'static,
+        work: impl FnOnce(&mut Worker) -> Result<T> + Send + 'static,
     ) -> Result<T> {
         self.queue(true, work).await?.await.map_err(|_| VaultError::Stopped)?
     }
@@ -80,7 +80,7 @@ impl Shared {
     }
 
     /// Sends a request like [`Self::ask`], and repeats it for a few seconds while the failure may pass.
-    pub(crate) async fn insist(
+    pub(crate) async fn ask_with_retries(
         &self,
         to: PublicKey,
         request: &Request,
@@ -95,7 +95,7 @@ impl Shared {
                 Err(PeerError::Unreachable(why)) => why == Unreachable::NotConnected,
                 Ok(_) => false,
             };
-            if !may_pass || start.elapsed() >= PATIENCE {
+            if !may_pass || start.elapsed() >= RETRY_PERIOD {
                 return response;
             }
             sleep(pause).await;
@@ -119,7 +119,7 @@ impl Shared {
         for offset in (0..bytes).step_by(PART_BYTES_MAX) {
             let expected = (total - encoded.len()).min(PART_BYTES_MAX);
             match self
-                .insist(from, &Request::FetchPart(collection, commitment, offset), RESPONSE_TIMEOUT)
+                .ask_with_retries(from, &Request::FetchPart(collection, commitment, offset), RESPONSE_TIMEOUT)
                 .await?
             {
                 Response::Part(part) if part.0.len() == expected => encoded.extend_from_slice(&part.0),

@@ -2,9 +2,9 @@
 
 use crate::directory::{Contact, NO_VAULT};
 use crate::error::Result;
-use crate::keeper::LocalStatus;
 use crate::protocol::{Report, Request, Response};
 use crate::shared::Shared;
+use crate::worker::LocalStatus;
 use futures::future::join_all;
 use quorate_rpc_types::private::{
     CollectionStatus, MemberVault, PrivateStatus, PrivateStatusView, VaultReport,
@@ -20,7 +20,7 @@ const REPORT_TIMEOUT: Duration = Duration::from_secs(3);
 const POLL_PAUSE: Duration = Duration::from_secs(5);
 
 /// The status of each private data collection, as of the last poll of its members' vaults.
-pub(crate) type Polled = watch::Sender<BTreeMap<CollectionId, CollectionStatus>>;
+pub(crate) type PolledStatus = watch::Sender<BTreeMap<CollectionId, CollectionStatus>>;
 
 /// Returns a page of the collections that are `visible`, each with a fresh report of every member's vault unless the
 /// call asks only for the local state.
@@ -30,7 +30,7 @@ pub(crate) async fn status(
     visible: impl Fn(CollectionId) -> bool + Send + 'static,
 ) -> Result<PrivateStatusView> {
     let is_local = call.local;
-    let (mut view, collections) = shared.read(move |keeper| keeper.status(&call, visible)).await?;
+    let (mut view, collections) = shared.read(move |worker| worker.status(&call, visible)).await?;
     view.collections = if is_local {
         collections.into_iter().map(|local| local.status).collect()
     } else {
@@ -92,7 +92,7 @@ fn view_of(report: Report) -> VaultReport {
 
 /// Polls the members' vaults for the status of all collections for as long as the vault runs, so that a page
 /// of the web explorer causes no request.
-pub(crate) async fn poll(shared: &Shared, polled: &Polled) {
+pub(crate) async fn poll(shared: &Shared, polled: &PolledStatus) {
     loop {
         let mut all = BTreeMap::new();
         let mut call = PrivateStatus::default();

@@ -1,13 +1,13 @@
 //! The handle through which clients and other vaults use a vault.
 
-use crate::answer::{Allowances, answer};
-use crate::checked::Checked;
+use crate::checked::CheckedContents;
 use crate::error::{Result, VaultError};
-use crate::figures::Figures;
-use crate::keeper::{Keeper, Source};
+use crate::metrics::VaultMetrics;
+use crate::peer_requests::{Allowances, answer};
 use crate::protocol::{Request, Response, View};
 use crate::shared::Shared;
-use crate::status::{self, Polled};
+use crate::status::{self, PolledStatus};
+use crate::worker::{Source, Worker};
 use crate::write;
 use quorate_rpc_types::private::{
     CollectionStatus, ExportedRecord, Fields, ImportOutcome, PrivateErase, PrivateEraseView, PrivateExport,
@@ -30,7 +30,7 @@ const WRITING_BYTES_MAX: usize = 4 * CONTENTS_BYTES_MAX;
 
 pub(crate) struct Inner {
     pub(crate) shared: Shared,
-    pub(crate) polled: Polled,
+    pub(crate) polled: PolledStatus,
     allowances: Allowances,
     calls: Semaphore,
     reads: Semaphore,
@@ -55,7 +55,7 @@ impl Vault {
     pub(crate) fn new(shared: Shared) -> Self {
         Self(Arc::new(Inner {
             shared,
-            polled: Polled::default(),
+            polled: PolledStatus::default(),
             allowances: Allowances::default(),
             calls: Semaphore::new(CALLS_MAX),
             reads: Semaphore::new(READS_MAX),
@@ -113,7 +113,7 @@ impl Vault {
     /// Fails if the collection does not exist.
     pub async fn get_contents(&self, call: PrivateGet) -> Result<(PrivateRecord, Option<Contents>)> {
         let _call = self.admit_read().await?;
-        self.0.shared.read(move |keeper| keeper.get(&call)).await
+        self.0.shared.read(move |worker| worker.get(&call)).await
     }
 
     /// Returns a page of a collection's records, or of those that match a search.
@@ -122,7 +122,7 @@ impl Vault {
     /// Fails if the organisation has never been a member of the collection.
     pub async fn list(&self, call: PrivateList) -> Result<PrivateListView> {
         let _call = self.admit_read().await?;
-        self.0.shared.read(move |keeper| keeper.list(&call)).await
+        self.0.shared.read(move |worker| worker.list(&call)).await
     }
 
     /// Gives the organisation's consent to erasing a private record, and returns the transaction step
@@ -142,7 +142,7 @@ impl Vault {
     /// Fails if the organisation has never been a member of the collection.
     pub async fn export(&self, call: PrivateExport) -> Result<PrivateExportView> {
         let _call = self.admit_read().await?;
-        self.0.shared.read(move |keeper| keeper.export(call.collection, call.after)).await
+        self.0.shared.read(move |worker| worker.export(call.collection, call.after)).await
     }
 
     /// Restores exported records that the chain lists, and that are neither erased nor expired.
@@ -153,16 +153,19 @@ impl Vault {
         let _call = self.admit_read().await?;
         let collection = call.collection;
         let check = |record: ExportedRecord| {
-            let checked =
-                Checked::new(collection, record.writer, &record.fields.into_contents(record.seed.0).ok()?);
+            let checked = CheckedContents::new(
+                collection,
+                record.writer,
+                &record.fields.into_contents(record.seed.0).ok()?,
+            );
             let (view, time_ms): (View, _) = decode(&record.origin).ok()?;
             (checked.commitment() == record.commitment).then_some((checked, view, time_ms))
         };
         let records: Vec<_> = call.records.into_inner().into_iter().map(check).collect();
-        let restore = move |keeper: &mut Keeper| {
-            keeper.prepare_import(collection, records.iter().flatten().map(|(_, view, _)| view))?;
+        let restore = move |worker: &mut Worker| {
+            worker.prepare_import(collection, records.iter().flatten().map(|(_, view, _)| view))?;
             let restore = |record: &Option<_>| match record {
-                Some((contents, view, time_ms)) => keeper.restore(contents, Source::Export(view), *time_ms),
+                Some((contents, view, time_ms)) => worker.restore(contents, Source::Export(view), *time_ms),
                 None => Ok(ImportOutcome::Invalid),
             };
             records.iter().map(restore).collect()
@@ -195,7 +198,7 @@ impl Vault {
 
     /// Returns the numbers for metrics. This call does not wait.
     #[must_use]
-    pub fn figures(&self) -> Figures {
+    pub fn figures(&self) -> VaultMetrics {
         let shared = &self.0.shared;
         let mut figures = shared.signals.figures.borrow().clone();
         figures.peers = shared.signals.peers.borrow().chunk_by(|a, b| a.key == b.key).count() as u64;

@@ -1,12 +1,12 @@
 //! Collects the signatures of a collection's members that are needed to commit a new private record or to
 //! erase one (P17, P23).
 
-use crate::checked::Checked;
+use crate::checked::CheckedContents;
 use crate::directory::{Contact, NO_VAULT};
 use crate::error::{Result, VaultError};
-use crate::keeper::{Consent, ErasurePlan, Keeper, WritePlan};
 use crate::protocol::{INLINE_BYTES_MAX, Offer, PART_BYTES_MAX, Payload, Refusal, Request, Response};
 use crate::shared::{PeerError, RESPONSE_TIMEOUT, Shared};
+use crate::worker::{Consent, ErasurePlan, Worker, WritePlan};
 use futures::future::join_all;
 use futures::stream::{FuturesUnordered, StreamExt};
 use quorate_rpc_types::private::{PrivateErase, PrivateEraseView, PrivatePut, PrivatePutView, SilentMember};
@@ -31,19 +31,19 @@ pub(crate) async fn put(shared: &Shared, call: PrivatePut) -> Result<PrivatePutV
     let PrivatePut { collection, fields, actor, replaces, until_ms, .. } = call;
     let mut seed = [0; 32];
     getrandom::fill(&mut seed)?;
-    let record = Checked::new(collection, shared.organisation, &fields.into_contents(seed)?);
+    let record = CheckedContents::new(collection, shared.organisation, &fields.into_contents(seed)?);
     let writer = record.writer();
     let digest = record.digest();
     let bytes = u32::try_from(record.encoded().len()).unwrap_or(u32::MAX);
     let contents = Payload::of(record.encoded());
 
-    // The plan leaves the keeper before the sync, so that all vaults sync at the same time.
+    // The plan leaves the worker before the sync, so that all vaults sync at the same time.
     let (planned, plan) = oneshot::channel();
-    let store = move |keeper: &mut Keeper| {
-        let plan = keeper.plan_write(&record, actor, replaces, until_ms)?;
+    let store = move |worker: &mut Worker| {
+        let plan = worker.plan_write(&record, actor, replaces, until_ms)?;
         let claim = plan.claim;
         drop(planned.send(plan));
-        keeper.hold(&claim, &record)
+        worker.hold(&claim, &record)
     };
     let own_receipt = shared.queue(true, store).await?;
     let own_receipt = async { own_receipt.await.map_err(|_| VaultError::Stopped)? };
@@ -57,7 +57,7 @@ pub(crate) async fn put(shared: &Shared, call: PrivatePut) -> Result<PrivatePutV
         (Err(error), _) => {
             shared.signals.count(|figures| figures.failed_writes_total += 1);
             // If this fails, the record is deleted at its deadline.
-            let _ = shared.read(move |keeper| keeper.abandon(&claim)).await;
+            let _ = shared.read(move |worker| worker.abandon(&claim)).await;
             return Err(error);
         }
     };
@@ -92,7 +92,10 @@ async fn collect_receipts(shared: &Shared, plan: &WritePlan, offer: Offer) -> Re
         for key in member.keys().filter(|key| member.known.is_active && *key != shared.key) {
             let request = &request;
             offers.push(async move {
-                (member, receipt(shared, member, &plan.claim, shared.insist(key, request, wait).await))
+                (
+                    member,
+                    receipt(shared, member, &plan.claim, shared.ask_with_retries(key, request, wait).await),
+                )
             });
         }
     }
@@ -144,38 +147,45 @@ fn receipt(
 pub(crate) async fn erase(shared: &Shared, call: PrivateErase) -> Result<PrivateEraseView> {
     let PrivateErase { collection, commitment, own_copy, .. } = call;
     let (silent, deleted) =
-        match shared.write(move |keeper| keeper.consent(collection, commitment, own_copy)).await? {
+        match shared.write(move |worker| worker.consent(collection, commitment, own_copy)).await? {
             Consent::Given(plan) => {
-                let told =
-                    join_all(plan.members.iter().map(|member| tell_member(shared, &plan, member))).await;
-                (told.into_iter().filter_map(Result::err).collect(), false)
+                let outcome =
+                    join_all(plan.members.iter().map(|member| send_consent_to_member(shared, &plan, member)))
+                        .await;
+                (outcome.into_iter().filter_map(Result::err).collect(), false)
             }
             Consent::NotNeeded { deleted } => (Vec::new(), deleted),
         };
-    let mut view = shared.read(move |keeper| keeper.erasure(collection, commitment)).await?;
+    let mut view = shared.read(move |worker| worker.erasure(collection, commitment)).await?;
     (view.silent, view.deleted) = (silent, deleted);
     Ok(view)
 }
 
 /// Sends this vault's consent to an erasure to all vaults of a member. It is enough if one of them responds.
-async fn tell_member(shared: &Shared, plan: &ErasurePlan, member: &Contact) -> Result<(), SilentMember> {
+async fn send_consent_to_member(
+    shared: &Shared,
+    plan: &ErasurePlan,
+    member: &Contact,
+) -> Result<(), SilentMember> {
     let keys = member.keys().filter(|key| *key != shared.key);
-    let told = join_all(keys.map(|key| tell_vault(shared, plan, key))).await;
-    match told.first() {
-        _ if member.id == shared.organisation || told.iter().any(Result::is_ok) => Ok(()),
+    let outcome = join_all(keys.map(|key| send_consent_to_vault(shared, plan, key))).await;
+    match outcome.first() {
+        _ if member.id == shared.organisation || outcome.iter().any(Result::is_ok) => Ok(()),
         Some(Err(error)) => Err(member.silent(error)),
         _ => Err(member.silent(NO_VAULT)),
     }
 }
 
-async fn tell_vault(shared: &Shared, plan: &ErasurePlan, key: PublicKey) -> Result<(), PeerError> {
+async fn send_consent_to_vault(shared: &Shared, plan: &ErasurePlan, key: PublicKey) -> Result<(), PeerError> {
     let consent = plan.consent;
-    let signed = match shared.insist(key, &Request::Erase(consent, plan.signature), RESPONSE_TIMEOUT).await? {
-        Response::Consent(None) => return Ok(()),
-        Response::Consent(Some(signed)) => signed,
-        _ => return Err(shared.invalid()),
-    };
-    match shared.write(move |keeper| keeper.receive_consent(key, &consent, &signed)).await {
+    let signed =
+        match shared.ask_with_retries(key, &Request::Erase(consent, plan.signature), RESPONSE_TIMEOUT).await?
+        {
+            Response::Consent(None) => return Ok(()),
+            Response::Consent(Some(signed)) => signed,
+            _ => return Err(shared.invalid()),
+        };
+    match shared.write(move |worker| worker.receive_consent(key, &consent, &signed)).await {
         Ok(Response::Refused(Refusal::Invalid)) => Err(shared.invalid()),
         // The vault's own failures show in the result that is read next.
         _ => Ok(()),

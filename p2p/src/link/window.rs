@@ -154,7 +154,7 @@ impl Window {
             one_way_us: i128::from(ack.arrived_us) - (sent - self.began).as_micros() as i128,
             round_trip: (now - sent).saturating_sub(Duration::from_micros(ack.held_us)),
         };
-        let base = self.renew_base(sample, sent, now);
+        let base = self.update_base_delays(sample, sent, now);
         let queued =
             Duration::from_micros(u64::try_from(sample.one_way_us - base.one_way_us).unwrap_or(u64::MAX));
         let queued = queued.min(sample.round_trip);
@@ -174,7 +174,7 @@ impl Window {
     }
 
     /// Adds a sample to the minimum delays, and returns them.
-    fn renew_base(&mut self, sample: Minimum, sent: Instant, now: Instant) -> Minimum {
+    fn update_base_delays(&mut self, sample: Minimum, sent: Instant, now: Instant) -> Minimum {
         let recent = sample.and(self.period.1);
         let mut base = sample.and(self.base);
         self.period.1 = Some(recent);

@@ -23,10 +23,10 @@ const SLOW_ROUND_TRIP: Duration = Duration::from_secs(1);
 /// The throughput below which a saturated circuit is slow, in bytes per second.
 const SLOW_BYTES_PER_SECOND: u64 = 1_000_000;
 /// The time for which a circuit may be slow before it is left.
-const FIRST_PATIENCE: Duration = Duration::from_secs(4);
+const SLOW_TIMEOUT_MIN: Duration = Duration::from_secs(4);
 /// Maximum time for which a circuit may be slow. That time doubles with each circuit that is left, because all relays may be
 /// slow, and a change loses the frames that are under way.
-const PATIENCE_MAX: Duration = Duration::from_secs(64);
+const SLOW_TIMEOUT_MAX: Duration = Duration::from_secs(64);
 
 #[derive(Debug)]
 struct Route {
@@ -41,7 +41,7 @@ struct Route {
     /// The relay of the current or last connection, unless it is direct.
     connected_through: Option<NetworkKey>,
     slow_since: Option<Instant>,
-    patience: Duration,
+    slow_timeout: Duration,
 }
 
 impl Route {
@@ -85,7 +85,7 @@ impl Routes {
                 connected_at: now,
                 connected_through: None,
                 slow_since: None,
-                patience: FIRST_PATIENCE,
+                slow_timeout: SLOW_TIMEOUT_MIN,
             });
             route.is_dialled = peer.address.is_some();
             self.by_peer.insert(peer.key, route);
@@ -160,12 +160,12 @@ impl Routes {
             route.end_turn();
         }
         route.slow_since = is_slow.then(|| route.slow_since.unwrap_or(now));
-        if route.slow_since.is_some_and(|since| now >= since + route.patience) {
-            route.patience = (2 * route.patience).min(PATIENCE_MAX);
+        if route.slow_since.is_some_and(|since| now >= since + route.slow_timeout) {
+            route.slow_timeout = (2 * route.slow_timeout).min(SLOW_TIMEOUT_MAX);
             return true;
         }
-        if !is_slow && age >= PATIENCE_MAX {
-            route.patience = FIRST_PATIENCE;
+        if !is_slow && age >= SLOW_TIMEOUT_MAX {
+            route.slow_timeout = SLOW_TIMEOUT_MIN;
         }
         link.silent_for >= SILENT_AFTER
     }
@@ -254,7 +254,7 @@ mod tests {
         let throttled = Link { is_saturated: true, sent_per_second: 50_000, ..Link::default() };
         let delayed = Link { round_trip: 2 * SLOW_ROUND_TRIP, ..Link::default() };
         let slow = [throttled, delayed].repeat(3).into_iter().map(|link| seconds_kept(Some(link)).unwrap());
-        assert_eq!(slow.collect::<Vec<_>>(), [4, 8, 16, 32, 64, PATIENCE_MAX.as_secs()]);
+        assert_eq!(slow.collect::<Vec<_>>(), [4, 8, 16, 32, 64, SLOW_TIMEOUT_MAX.as_secs()]);
         assert_eq!(seconds_kept(None), Some(4));
         assert_eq!(seconds_kept(Some(Link { silent_for: SILENT_AFTER, ..Link::default() })), Some(0));
         assert_eq!(seconds_kept(Some(Link { sent_per_second: SLOW_BYTES_PER_SECOND, ..throttled })), None);

@@ -3,7 +3,7 @@
 use super::forwarding::Circuits;
 use super::handshake::{Request, requests};
 use super::routes::Routes;
-use super::transport::Inlet;
+use super::transport::CircuitSender;
 use crate::behaviour::Names;
 use crate::error::Error;
 use crate::key::NetworkKey;
@@ -14,15 +14,15 @@ use libp2p_stream::Control;
 use std::time::Instant;
 
 /// The part that this node is asked to take in a circuit.
-pub(crate) enum Part {
+pub(crate) enum CircuitRole {
     Relay,
     Target,
 }
 
 /// The state of all circuits of one swarm.
 pub(crate) struct Relaying {
-    pub(crate) requests: BoxStream<'static, (Part, Request)>,
-    pub(crate) inlet: Inlet,
+    pub(crate) requests: BoxStream<'static, (CircuitRole, Request)>,
+    pub(crate) inlet: CircuitSender,
     pub(crate) routes: Routes,
     pub(crate) forwarded: Circuits,
     pub(crate) started: Instant,
@@ -33,13 +33,13 @@ impl Relaying {
         local: NetworkKey,
         mut control: Control,
         names: &Names,
-        inlet: Inlet,
+        inlet: CircuitSender,
     ) -> Result<Self, Error> {
         let mut accept = |protocol: &StreamProtocol| {
             control.accept(protocol.clone()).map(requests).map_err(|error| Error::Setup(error.to_string()))
         };
-        let as_relay = accept(&names.relay)?.map(|request| (Part::Relay, request));
-        let as_target = accept(&names.circuit)?.map(|request| (Part::Target, request));
+        let as_relay = accept(&names.relay)?.map(|request| (CircuitRole::Relay, request));
+        let as_target = accept(&names.circuit)?.map(|request| (CircuitRole::Target, request));
         Ok(Self {
             requests: futures::stream::select(as_relay, as_target).boxed(),
             inlet,

@@ -31,13 +31,13 @@ pub(crate) fn relay_of(address: &Multiaddr) -> Option<PeerId> {
 }
 
 /// The handle that passes incoming circuits to a [`CircuitTransport`].
-pub(crate) struct Inlet {
+pub(crate) struct CircuitSender {
     circuits: mpsc::UnboundedSender<(PeerId, Stream)>,
     /// The number of unfinished handshakes of each relay that has any. This also bounds the channel.
     handshakes: HashMap<PeerId, usize>,
 }
 
-impl Inlet {
+impl CircuitSender {
     /// Starts the handshake of an incoming circuit, unless its relay has too many.
     pub(crate) fn admit(&mut self, relay: PeerId, stream: Stream) {
         let handshakes = self.handshakes.entry(relay).or_default();
@@ -64,10 +64,10 @@ pub(crate) struct CircuitTransport {
 }
 
 impl CircuitTransport {
-    pub(crate) fn new(control: Control, protocol: StreamProtocol) -> (Self, Inlet) {
+    pub(crate) fn new(control: Control, protocol: StreamProtocol) -> (Self, CircuitSender) {
         let (circuits, incoming) = mpsc::unbounded_channel();
         let transport = Self { control, protocol, listener_id: ListenerId::next(), incoming };
-        (transport, Inlet { circuits, handshakes: HashMap::new() })
+        (transport, CircuitSender { circuits, handshakes: HashMap::new() })
     }
 }
 

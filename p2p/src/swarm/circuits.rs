@@ -5,7 +5,7 @@ use crate::key::NetworkKey;
 use crate::relay::forwarding::forward;
 use crate::relay::handshake::Request;
 use crate::relay::routes::DIRECT_FIRST;
-use crate::relay::state::Part;
+use crate::relay::state::CircuitRole;
 use crate::relay::transport::through;
 use libp2p::PeerId;
 use std::sync::Arc;
@@ -14,7 +14,7 @@ use std::time::Instant;
 
 impl Task {
     /// Grants a request for a circuit, or drops it. Both ends must be admitted, and a circuit never runs inside another.
-    pub(super) fn on_circuit(&mut self, part: Part, request: Request) {
+    pub(super) fn on_circuit(&mut self, part: CircuitRole, request: Request) {
         let (Some(from), Some(far_end)) = (self.peers.key(&request.from), self.peers.key(&request.far_end))
         else {
             return;
@@ -24,24 +24,24 @@ impl Task {
         }
         let now = Instant::now();
         match part {
-            Part::Relay if self.peers.is_direct(far_end) => {
+            CircuitRole::Relay if self.peers.is_direct(far_end) => {
                 let ends = [request.from, request.far_end];
                 let protocol = self.names.circuit.clone();
                 let forwarding = forward(request, self.control.clone(), protocol, Arc::clone(&self.counters));
                 self.relaying.forwarded.start(now, ends, forwarding);
             }
             // A node that has just started is about to make its direct connections.
-            Part::Target
+            CircuitRole::Target
                 if !self.sessions.is_direct(far_end) && now >= self.relaying.started + DIRECT_FIRST =>
             {
                 self.relaying.inlet.admit(request.from, request.stream);
             }
-            Part::Relay | Part::Target => {}
+            CircuitRole::Relay | CircuitRole::Target => {}
         }
     }
 
     /// Leaves the circuits that fail, and tries a relay for one unconnected peer.
-    pub(super) fn tend_circuits(&mut self) {
+    pub(super) fn maintain_circuits(&mut self) {
         let now = Instant::now();
         self.counters.circuits.store(self.relaying.forwarded.sweep(now) as u64, Ordering::Relaxed);
         for (key, connection, relay) in self.sessions.relayed() {

@@ -1,6 +1,6 @@
 //! Turns connections into sessions (periods of being connected to a peer), and ends those sessions.
 
-use super::{ELSEWHERE_FOR, Task};
+use super::{OTHER_CHAIN_PERIOD, Task};
 use crate::behaviour::Names;
 use crate::direct_messages::Sender;
 use crate::event::Event;
@@ -84,10 +84,10 @@ impl Task {
             self.swarm.close_connection(connection);
         }
         let Some(key) = self.peers.key(&peer) else { return };
-        self.elsewhere.send_modify(|elsewhere| {
-            elsewhere.retain(|other, (_, at)| *other != key && at.elapsed() < ELSEWHERE_FOR);
+        self.on_other_chains.send_modify(|on_other_chains| {
+            on_other_chains.retain(|other, (_, at)| *other != key && at.elapsed() < OTHER_CHAIN_PERIOD);
             if let Some(chain) = other {
-                elsewhere.insert(key, (chain, Instant::now()));
+                on_other_chains.insert(key, (chain, Instant::now()));
             }
         });
     }
@@ -112,7 +112,7 @@ impl Task {
     /// Ends a peer's session (its period of being connected), and drops the frames that are queued for it.
     pub(crate) fn end_session(&mut self, key: NetworkKey) {
         if let Ok(peer) = key.peer_id()
-            && self.standing.disconnected(peer) | self.full.remove(&peer)
+            && self.penalties.disconnected(peer) | self.full.remove(&peer)
         {
             self.swarm.behaviour_mut().gossip.remove_blacklisted_peer(&peer);
         }

@@ -14,7 +14,7 @@ use std::time::Instant;
 /// The size of a peer's unprocessed messages, in bytes, at which it is put on gossipsub's block
 /// list. Its batches then do not count as seen, so an honest peer's copy still arrives. The margin
 /// below the gossip limit fits one more gossipsub message full of empty batches.
-const HEARD_BYTES_MAX: usize = WITH_GOSSIP_BYTES_MAX - 1_400 * (KEPT_OVERHEAD_BYTES + 100);
+const UNPROCESSED_BYTES_MAX: usize = WITH_GOSSIP_BYTES_MAX - 1_400 * (KEPT_OVERHEAD_BYTES + 100);
 
 impl Task {
     pub(super) fn on_gossip(&mut self, source: PeerId, message: MessageId, batch: Vec<u8>) {
@@ -26,7 +26,7 @@ impl Task {
         let from = self.peers.member(&source);
         let kept = from.and_then(|Member { key, budget, .. }| {
             let share = budget.take(batch.len(), WITH_GOSSIP_BYTES_MAX)?;
-            if budget.waiting() >= HEARD_BYTES_MAX && self.full.insert(source) {
+            if budget.waiting() >= UNPROCESSED_BYTES_MAX && self.full.insert(source) {
                 self.swarm.behaviour_mut().gossip.blacklist_peer(&source);
             }
             Some((key, share.keep(batch)))
@@ -45,7 +45,7 @@ impl Task {
             count(&self.counters.gossip_rejected);
             // Only admitted peers are tracked, which bounds the number of records.
             if let Some(key) = self.peers.key(&source)
-                && self.standing.reject(Instant::now(), source)
+                && self.penalties.reject(Instant::now(), source)
             {
                 tracing::warn!(
                     peer = %key,
@@ -92,15 +92,15 @@ impl Task {
 
     /// Accepts gossip again from the peers whose penalty for invalid batches has expired, or whose memory
     /// budget has room again.
-    pub(super) fn hear_again(&mut self) {
-        let mut heard = self.standing.expire(Instant::now());
+    pub(super) fn lift_penalties(&mut self) {
+        let mut released = self.penalties.expire(Instant::now());
         let has_room = |peer: &PeerId| {
             let member = self.peers.member(peer);
-            member.is_none_or(|member| member.budget.waiting() < HEARD_BYTES_MAX / 2)
+            member.is_none_or(|member| member.budget.waiting() < UNPROCESSED_BYTES_MAX / 2)
         };
-        heard.extend(self.full.extract_if(has_room));
-        for peer in heard {
-            if !self.full.contains(&peer) && !self.standing.is_silenced(&peer) {
+        released.extend(self.full.extract_if(has_room));
+        for peer in released {
+            if !self.full.contains(&peer) && !self.penalties.is_silenced(&peer) {
                 self.swarm.behaviour_mut().gossip.remove_blacklisted_peer(&peer);
             }
         }

@@ -8,14 +8,14 @@ mod gossip;
 pub(crate) mod requests;
 
 use crate::backlog::Backlog;
-use crate::bans::Refusals;
+use crate::bans::Bans;
 use crate::behaviour::{Behaviour, BehaviourEvent, Names};
 use crate::command::Command;
-use crate::dial::{Dialer, LOOK_EVERY, reason};
+use crate::dial::{Dialer, POLL_INTERVAL, reason};
 use crate::direct_messages::Acceptor;
 use crate::error::Error;
 use crate::event::Event;
-use crate::gossip_scoring::Standing;
+use crate::gossip_scoring::GossipPenalties;
 use crate::key::{NetworkKey, PeerAddress};
 use crate::link::acknowledgements;
 use crate::peers::Peers;
@@ -41,10 +41,10 @@ pub(crate) const COMMANDS_WAITING_MAX: usize = 512;
 
 /// The time for which a peer is reported as being on another chain. Such a peer is dialled again
 /// every few seconds, which renews the report.
-pub(crate) const ELSEWHERE_FOR: Duration = Duration::from_secs(10);
+pub(crate) const OTHER_CHAIN_PERIOD: Duration = Duration::from_secs(10);
 
 /// The peers that are on another chain, each with that chain's name and the time of its last report.
-pub(crate) type Elsewhere = BTreeMap<NetworkKey, (String, Instant)>;
+pub(crate) type PeersOnOtherChains = BTreeMap<NetworkKey, (String, Instant)>;
 
 pub(crate) struct Task {
     pub(crate) swarm: Swarm<Behaviour>,
@@ -61,15 +61,15 @@ pub(crate) struct Task {
     pub(crate) wanted: watch::Receiver<Vec<PeerAddress>>,
     pub(crate) events: mpsc::Sender<Event>,
     pub(crate) connected: watch::Sender<Vec<NetworkKey>>,
-    pub(crate) elsewhere: watch::Sender<Elsewhere>,
+    pub(crate) on_other_chains: watch::Sender<PeersOnOtherChains>,
     /// The peers whose last dial failed, each with the address and the reason.
     pub(crate) unreached: watch::Sender<BTreeMap<NetworkKey, String>>,
     pub(crate) dialer: Dialer,
     /// The dials in progress, each with its peer and whether it goes through a relay.
     pub(crate) dials: HashMap<ConnectionId, (NetworkKey, bool)>,
     pub(crate) relaying: Relaying,
-    pub(crate) standing: Standing,
-    pub(crate) refusals: Refusals,
+    pub(crate) penalties: GossipPenalties,
+    pub(crate) bans: Bans,
     /// The peers whose gossip is ignored because their unprocessed messages take too much memory.
     pub(crate) full: HashSet<PeerId>,
     /// The events that wait for room in the event channel.
@@ -90,8 +90,8 @@ impl Task {
 
     /// Runs the swarm until it is shut down, all handles are dropped, or the event receiver is dropped.
     async fn serve(&mut self, commands: &mut mpsc::Receiver<Command>) {
-        let mut look = tokio::time::interval(LOOK_EVERY);
-        look.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+        let mut interval = tokio::time::interval(POLL_INTERVAL);
+        interval.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         let events = self.events.clone();
         loop {
             tokio::select! {
@@ -113,10 +113,10 @@ impl Task {
                     Err(_) => return,
                 },
                 () = events.closed() => return,
-                _ = look.tick() => {
+                _ = interval.tick() => {
                     self.dial();
-                    self.tend_circuits();
-                    self.hear_again();
+                    self.maintain_circuits();
+                    self.lift_penalties();
                     self.readmit();
                     self.suspend_lazy_gossip();
                 }

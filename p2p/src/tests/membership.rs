@@ -28,8 +28,10 @@ async fn nodes_of_different_chains_never_talk() {
     let mut second = node(config(second, "02", vec![at(first, None)])).await;
     let mut first = node(config(first, "01", vec![second.address()])).await;
     until("they were parted twice", || first.network.stats().connections >= 2).await;
-    until("the first knows why", || first.network.elsewhere() == [(second.key(), "02".to_owned())].into())
-        .await;
+    until("the first knows why", || {
+        first.network.on_other_chains() == [(second.key(), "02".to_owned())].into()
+    })
+    .await;
     for node in [&mut first, &mut second] {
         assert!(node.network.connected().is_empty());
         assert!(node.drain().is_empty());
@@ -164,9 +166,9 @@ async fn a_network_that_cannot_start_says_why() {
     assert!(
         matches!(start(taken).await, Err(Error::Listen { address, .. }) if address == first.network.local_address())
     );
-    let mut elsewhere = config(2, CHAIN, Vec::new());
-    elsewhere.listen = SocketAddr::from(([192, 0, 2, 1], 0));
-    assert!(matches!(start(elsewhere).await, Err(Error::Listen { .. })));
+    let mut on_other_chains = config(2, CHAIN, Vec::new());
+    on_other_chains.listen = SocketAddr::from(([192, 0, 2, 1], 0));
+    assert!(matches!(start(on_other_chains).await, Err(Error::Listen { .. })));
     // No point of the curve has this encoding.
     let mut unsound = at(2, None);
     unsound.key.0 = [2; 32];

@@ -2,7 +2,7 @@
 
 use super::{Attack, Means};
 use crate::cluster::settings::MUCH;
-use crate::network::wire_format::{BATCH_BYTES_MAX, Batch, Frame, Places, Request};
+use crate::network::wire_format::{BATCH_BYTES_MAX, Batch, Frame, Positions, Request};
 use bytes::Bytes;
 use quorate_consensus::message::{Ask, AskCounter, Recall, Status, Suspect};
 use quorate_consensus::{Message, SealedBlock, Unsigned};
@@ -159,8 +159,8 @@ impl Means {
             let prepare = Unsigned::Prepare(PrepareVote { epoch, view, height, block });
             let commit = Unsigned::Commit(CommitVote { epoch, view, height, block, result });
             for vote in [prepare, commit] {
-                for seat in self.set.indices() {
-                    let forged = vote.clone().sign(self.chain, seat, &self.key);
+                for validator in self.set.indices() {
+                    let forged = vote.clone().sign(self.chain, validator, &self.key);
                     self.send_all(&encode(&Frame::Consensus(forged)).into());
                 }
             }
@@ -249,7 +249,7 @@ impl Means {
                     4 => Request::Range { from: Height(1), to: Height(u64::MAX), bytes: u32::MAX },
                     1 => Request::Blocks(Height(1)),
                     2 => Request::Body(hash),
-                    _ => Request::Transactions(hash, Places::new((0..10_000).collect()).unwrap()),
+                    _ => Request::Transactions(hash, Positions::new((0..10_000).collect()).unwrap()),
                 };
                 let network = self.network.clone();
                 tokio::spawn(async move { network.request(peer, encode(&asked).into()).await.map(drop) });

@@ -3,7 +3,7 @@
 mod attacks;
 mod responses;
 
-use super::endpoints::Doors;
+use super::endpoints::Endpoints;
 use super::links::Wires;
 use super::links::others;
 use crate::network::wire_format::{Frame, Request};
@@ -121,7 +121,7 @@ struct Means {
     /// The other validators.
     others: Vec<NetworkKey>,
     /// The client endpoints of the honest nodes, from which the attacker reads the chain as any client can.
-    doors: Doors,
+    doors: Endpoints,
     heard: Arc<Mutex<VecDeque<Bytes>>>,
     seed: u64,
 }
@@ -129,8 +129,8 @@ struct Means {
 impl ByzantineValidator {
     /// Starts a Byzantine validator in place of the node that owns the given home directory.
     pub(super) async fn start(
-        (seat, home): (usize, &Path),
-        (wires, doors): (&Wires, &Doors),
+        (validator, home): (usize, &Path),
+        (wires, doors): (&Wires, &Endpoints),
         (manner, misdeeds, seed): (ResponseMode, &[Attack], u64),
     ) -> Self {
         let threads =
@@ -145,11 +145,11 @@ impl ByzantineValidator {
             let current = doors.furthest().map(|view| (*view.reader.tip().validators).clone());
             let set = current.unwrap_or_else(|| config.genesis.validator_set().clone());
             let keys = quorate_genesis::OwnKeys::load(&config.home).unwrap();
-            let own = keys.network().iter().find(|key| key.public() == set.validators()[seat].network);
+            let own = keys.network().iter().find(|key| key.public() == set.validators()[validator].network);
             let own = own.unwrap().secret();
             let peers = others(&set, own);
             let others = peers.iter().map(|peer| peer.key).collect();
-            let (network, events) = wires.plug_in(seat, own, chain, peers).await;
+            let (network, events) = wires.plug_in(validator, own, chain, peers).await;
             let (index, keys) = keys.seated(&set).unwrap();
             let key = keys.consensus().secret().clone();
             let means =

@@ -2,7 +2,7 @@
 
 use super::{Means, ResponseMode};
 use crate::network::wire_format::{
-    ANSWER_BLOCKS_MAX, ANSWER_BYTES_MAX, Blocks, Body, CertifiedBlock, Found, Request,
+    ANSWER_BLOCKS_MAX, ANSWER_BYTES_MAX, Blocks, Body, CertifiedBlock, Request, TransactionsResponse,
 };
 use bytes::Bytes;
 use quorate_ledger::Reader;
@@ -45,8 +45,10 @@ impl Means {
                 let found = reader.block_by_hash(hash).ok().flatten();
                 encode::<Body>(&found.map(|found| found.block.clone())).into()
             }
-            (_, Request::Transactions(..) | Request::Pending(_)) => encode::<Found>(&None).into(),
-            (_, Request::Base(ask)) => reader.answer(ask).into(),
+            (_, Request::Transactions(..) | Request::Pending(_)) => {
+                encode::<TransactionsResponse>(&None).into()
+            }
+            (_, Request::Snapshot(ask)) => reader.answer(ask).into(),
             (ResponseMode::Boast, Request::Hello) => hello(Height(u64::MAX)),
             (_, Request::Hello) => hello(reader.tip().height),
         });
@@ -73,10 +75,10 @@ fn nonsense(reader: &Reader, asked: &Request) -> Bytes {
         Request::Body(_) => encode::<Body>(&tip()).into(),
         Request::Transactions(..) | Request::Pending(_) => {
             let all = tip().map(|block| block.transactions.into_inner()).unwrap_or_default();
-            encode::<Found>(&List::new(all).ok()).into()
+            encode::<TransactionsResponse>(&List::new(all).ok()).into()
         }
         Request::Hello
-        | Request::Base(_)
+        | Request::Snapshot(_)
         | Request::Recovery
         | Request::Report
         | Request::Routes

@@ -1,6 +1,6 @@
 //! The machines of a scripted test, and the means to start them, wait for them and submit transactions to them.
 
-use crate::cluster::endpoints::Doors;
+use crate::cluster::endpoints::Endpoints;
 use crate::cluster::honest_client::submit;
 use crate::cluster::links::Wires;
 use crate::cluster::machine::Machine;
@@ -32,7 +32,7 @@ const VERDICT_PATIENCE: Duration = Duration::from_secs(2);
 pub(super) struct Consortium {
     chain: ChainId,
     pub(super) machines: Vec<Machine>,
-    pub(super) doors: Doors,
+    pub(super) doors: Endpoints,
     /// The number of transactions submitted so far, which selects the validator that gets the next one.
     submissions: usize,
 }
@@ -59,7 +59,7 @@ impl Consortium {
             machine.settings.base_distance_bytes = Some(12 * 1024);
             machine.settings.journal_segment_bytes = Some(256 * 1024);
         }
-        let mut consortium = Self { chain, doors: Doors::new(machines.len()), machines, submissions: 0 };
+        let mut consortium = Self { chain, doors: Endpoints::new(machines.len()), machines, submissions: 0 };
         for node in 0..consortium.machines.len() {
             consortium.start(node).await;
         }

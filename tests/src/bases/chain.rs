@@ -9,7 +9,7 @@ use quorate_types::codec::Bytes;
 use quorate_types::crypto::SecretKey;
 use quorate_types::instruction::fixture::change_seat;
 use quorate_types::parameters::Parameters;
-use quorate_types::proof::Pin;
+use quorate_types::proof::TrustedCheckpoint;
 use quorate_types::state::{Account, Holding, StateKey, StateValue};
 use quorate_types::validator::fixture::validator_set;
 use quorate_types::{AccountId, Amount, AssetId, ChainId, Height, Instruction, TimestampMs};
@@ -100,8 +100,8 @@ impl Chain {
     /// Returns the trusted checkpoint (epoch and validator set hash) that a validator's operator would
     /// publish for the epoch of the block at `height`.
     #[must_use]
-    pub fn pin(&self, height: u64) -> Pin {
+    pub fn pin(&self, height: u64) -> TrustedCheckpoint {
         let (epoch, set) = self.reader.validators_at(Height(height)).unwrap().unwrap();
-        Pin { epoch, set: set.hash() }
+        TrustedCheckpoint { epoch, set: set.hash() }
     }
 }

@@ -1,11 +1,11 @@
 //! Byzantine peers that serve false state snapshots.
 
-use quorate_ledger::state_sync::{Ask, Offer};
+use quorate_ledger::state_sync::{Offer, SnapshotRequest};
 use quorate_types::codec::{List, decode, encode};
 
 /// A peer that serves state snapshots, modelled as a function from a request to the encoded response, or to
 /// `None` for no response.
-pub type Source<'a> = Box<dyn FnMut(Ask) -> Option<Vec<u8>> + 'a>;
+pub type Source<'a> = Box<dyn FnMut(SnapshotRequest) -> Option<Vec<u8>> + 'a>;
 
 /// A way in which a Byzantine peer that serves state snapshots falsifies its responses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -33,23 +33,25 @@ impl Lie {
     pub fn told_by(self, mut honest: Source<'_>) -> Source<'_> {
         Box::new(move |ask| {
             let mut answer = honest(ask)?;
-            let offer = decode::<Offer>(&honest(Ask::Offer)?).ok()?;
+            let offer = decode::<Offer>(&honest(SnapshotRequest::Offer)?).ok()?;
             let length = answer.len();
             match (self, ask) {
-                (Self::Offer, Ask::Offer) => {
+                (Self::Offer, SnapshotRequest::Offer) => {
                     let mut bases = offer.bases.into_inner();
                     bases.iter_mut().for_each(|id| id.bytes -= 1);
                     answer = encode(&Offer { bases: List::new(bases).ok()?, first: offer.first });
                 }
-                (_, Ask::Offer) => {}
+                (_, SnapshotRequest::Offer) => {}
                 (Self::Silence, _) => return None,
                 // Within the first entry's value, or the first row's digest.
-                (Self::Entry, Ask::Range(..)) | (Self::Table, Ask::Table(..)) if length > 50 => {
+                (Self::Entry, SnapshotRequest::Range(..)) | (Self::Table, SnapshotRequest::Table(..))
+                    if length > 50 =>
+                {
                     answer[50] ^= 1
                 }
-                (Self::Size, Ask::Range(..)) => drop(answer.pop()),
-                (Self::OtherBase, Ask::Range(height, row)) => {
-                    return honest(Ask::Range(
+                (Self::Size, SnapshotRequest::Range(..)) => drop(answer.pop()),
+                (Self::OtherBase, SnapshotRequest::Range(height, row)) => {
+                    return honest(SnapshotRequest::Range(
                         offer.bases.iter().find(|id| id.height != height)?.height,
                         row,
                     ));

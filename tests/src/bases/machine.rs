@@ -8,8 +8,8 @@ use crate::damage::FragileStore;
 use quorate_journal::{Disk, MemDisk, Options, PowerLoss};
 use quorate_ledger::tools::VerifyOptions;
 use quorate_ledger::{
-    IndexLevel, Lack, LedgerError, LedgerOptions, NativeExecutor, Opened, Pace, Reader, Shelf, Store, Table,
-    Upkeep, UpkeepOptions,
+    IndexLevel, LedgerError, LedgerOptions, Maintenance, MaintenanceOptions, NativeExecutor, Opened, Reader,
+    ResourceShortage, SnapshotCatalog, Store, Table, Throttle,
 };
 use quorate_types::state::StateKey;
 use quorate_types::{AccountId, Epoch, Height};
@@ -28,9 +28,9 @@ pub struct Machine<'a> {
     pub disk: MemDisk,
     store: FragileStore,
     /// Snapshot and pruning options that take effect at the next start.
-    pub upkeep: UpkeepOptions,
+    pub upkeep: MaintenanceOptions,
     ledger: LedgerOptions,
-    running: Option<(Opened, Upkeep)>,
+    running: Option<(Opened, Maintenance)>,
     /// Height of the highest block that is durable.
     acknowledged: u64,
     /// Heights of the blocks whose bodies were made durable, as a validator does before it votes (R43).
@@ -42,7 +42,7 @@ impl<'a> Machine<'a> {
     #[must_use]
     pub fn new(chain: &'a Chain, retain_blocks: Option<u64>) -> Self {
         let disk = MemDisk::new(1);
-        let mut upkeep = UpkeepOptions::default();
+        let mut upkeep = MaintenanceOptions::default();
         (upkeep.retain_blocks, upkeep.reserve_bytes) = (retain_blocks, 8 * 1024);
         (upkeep.distance_bytes, upkeep.range_bytes, upkeep.sort_bytes) = (12 * 1024, 1024, 1024);
         let segments = Options { segment_bytes: 8 * 1024, record_bytes_max: 7 * 1024 };
@@ -80,7 +80,7 @@ impl<'a> Machine<'a> {
         for height in self.prepared.range(tip.0 + 1..) {
             assert!(opened.uncommitted.contains(&self.chain.block(*height).block), "a prepared body is lost");
         }
-        let upkeep = Upkeep::new(&opened.ledger, Arc::clone(&self.chain.genesis), self.upkeep);
+        let upkeep = Maintenance::new(&opened.ledger, Arc::clone(&self.chain.genesis), self.upkeep);
         self.running = Some((opened, upkeep));
         self.check();
         Ok(())
@@ -117,11 +117,12 @@ impl<'a> Machine<'a> {
 
     /// Opens the state snapshots on the disk and checks their whole contents.
     #[must_use]
-    pub fn shelf(&self) -> Shelf {
-        let shelf =
-            Shelf::open_with(Arc::new(self.disk.clone()), Path::new(JOURNAL), &self.chain.genesis).unwrap();
-        shelf.check(&mut go_on).unwrap();
-        shelf
+    pub fn snapshot_catalog(&self) -> SnapshotCatalog {
+        let catalog =
+            SnapshotCatalog::open_with(Arc::new(self.disk.clone()), Path::new(JOURNAL), &self.chain.genesis)
+                .unwrap();
+        catalog.check(&mut go_on).unwrap();
+        catalog
     }
 
     /// Returns a function that honestly serves this machine's state snapshots to a peer. It works even if the
@@ -130,8 +131,8 @@ impl<'a> Machine<'a> {
         match self.reader() {
             Some(reader) => Box::new(move |ask| Some(reader.answer(ask))),
             None => {
-                let shelf = self.shelf();
-                Box::new(move |ask| Some(shelf.answer(ask)))
+                let catalog = self.snapshot_catalog();
+                Box::new(move |ask| Some(catalog.answer(ask)))
             }
         }
     }
@@ -166,15 +167,15 @@ impl<'a> Machine<'a> {
     ///
     /// # Errors
     /// Fails if compressing, making a snapshot or pruning fails.
-    pub fn keep_up(&mut self, pace: Pace<'_>) -> Result<(), LedgerError> {
+    pub fn keep_up(&mut self, pace: Throttle<'_>) -> Result<(), LedgerError> {
         let (Opened { ledger, reader, .. }, upkeep) = self.running.as_mut().unwrap();
         match ledger.compress_journal(&mut go_on) {
-            Err(error) if error.lack() != Some(Lack::Space) => return Err(error),
+            Err(error) if error.resource_shortage() != Some(ResourceShortage::Space) => return Err(error),
             _ => {}
         }
         loop {
             let before = reader.first_block();
-            let bases = reader.shelf().status().bases;
+            let bases = reader.snapshot_catalog().status().bases;
             let stepped = upkeep.step(pace);
             let first = reader.first_block();
             let tip = reader.tip().height;
@@ -209,7 +210,7 @@ impl<'a> Machine<'a> {
         let (opened, upkeep) = self.running.as_mut().unwrap();
         while opened.ledger.scrub().unwrap() {}
         while upkeep.scrub().unwrap() {}
-        opened.reader.shelf().status().bases.iter().all(|(_, damage)| damage.is_none())
+        opened.reader.snapshot_catalog().status().bases.iter().all(|(_, damage)| damage.is_none())
     }
 
     /// Asserts that all retained data matches the reference chain, and that reading pruned data causes no
@@ -234,7 +235,7 @@ impl<'a> Machine<'a> {
         assert_eq!(reader.certified(tip.height).unwrap(), truth.certified(tip.height).unwrap());
         let oldest = Height(tip.height.0.saturating_sub(63));
         assert!(
-            reader.shelf().status().bases.is_empty()
+            reader.snapshot_catalog().status().bases.is_empty()
                 || reader.header(oldest).unwrap() == truth.header(oldest).unwrap(),
             "R17"
         );
@@ -243,7 +244,7 @@ impl<'a> Machine<'a> {
             assert!(
                 reader
                     .end_of(epoch)
-                    .map_or(reader.shelf().is_bare(), |end| end == truth.end_of(epoch).unwrap())
+                    .map_or(reader.snapshot_catalog().is_bare(), |end| end == truth.end_of(epoch).unwrap())
             );
         }
         for key in (0..120).step_by(11).map(|id| StateKey::Account(AccountId([id; 32]))) {

@@ -2,10 +2,10 @@
 //! a time.
 
 use super::lies::Source;
-use quorate_ledger::state_sync::{Ask, Need, Transfer, choose};
-use quorate_ledger::{LedgerError, Shelf};
+use quorate_ledger::state_sync::{SnapshotRequest, SyncReason, Transfer, choose};
+use quorate_ledger::{LedgerError, SnapshotCatalog};
 use quorate_types::codec::decode;
-use quorate_types::proof::Pin;
+use quorate_types::proof::TrustedCheckpoint;
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 use std::time::{Duration, Instant};
@@ -25,22 +25,22 @@ pub const fn go_on() -> ControlFlow<()> {
 /// # Errors
 /// Fails if the receiving machine's disk fails.
 pub fn transfer(
-    shelf: &Shelf,
-    need: Need,
-    trust: Option<Pin>,
+    catalog: &SnapshotCatalog,
+    need: SyncReason,
+    trust: Option<TrustedCheckpoint>,
     sources: &mut [Source<'_>],
 ) -> Result<Option<(bool, u64)>, LedgerError> {
     let offers = sources
         .iter_mut()
         .enumerate()
-        .filter_map(|(peer, source)| Some((peer, decode(&source(Ask::Offer)?).ok()?)));
+        .filter_map(|(peer, source)| Some((peer, decode(&source(SnapshotRequest::Offer)?).ok()?)));
     let offers = offers.collect();
     let began = Instant::now();
     let mut ms = 0;
     let at = |ms| began + Duration::from_millis(ms);
-    for choice in choose(shelf, need, &offers, 2, |_| true) {
+    for choice in choose(catalog, need, &offers, 2, |_| true) {
         let leaps = choice.leaps;
-        let mut transfer = Transfer::new(shelf, choice, trust, 0);
+        let mut transfer = Transfer::new(catalog, choice, trust, 0);
         let mut under_way = BTreeMap::new();
         let mut free = vec![0; sources.len()];
         loop {

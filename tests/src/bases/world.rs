@@ -7,8 +7,8 @@ use super::machine::{BASES, Machine, rot};
 use super::sources::{go_on, transfer};
 use crate::sim::Random;
 use quorate_journal::{Disk, PowerLoss};
-use quorate_ledger::state_sync::{Ask, Need};
-use quorate_ledger::{BaseId, Lack, LedgerError, Reader, Shelf};
+use quorate_ledger::state_sync::{SnapshotRequest, SyncReason};
+use quorate_ledger::{LedgerError, Reader, ResourceShortage, SnapshotCatalog, SnapshotId};
 use quorate_types::{Epoch, Height};
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -24,7 +24,7 @@ struct World<'a> {
     /// The machines. A machine is removed from this list while a fault is injected into it.
     machines: Vec<Machine<'a>>,
     height: u64,
-    bases: BTreeMap<Height, BaseId>,
+    bases: BTreeMap<Height, SnapshotId>,
     tally: &'a mut Tally,
 }
 
@@ -90,9 +90,13 @@ impl<'a> World<'a> {
             5 => {
                 one.commit_up_to(self.height).unwrap();
                 one.fill_disk(self.random.below(50_000));
-                assert!(one.keep_up(&mut go_on).err().is_none_or(|error| error.lack() == Some(Lack::Space)));
+                assert!(
+                    one.keep_up(&mut go_on)
+                        .err()
+                        .is_none_or(|error| error.resource_shortage() == Some(ResourceShortage::Space))
+                );
                 one.fill_disk(u64::MAX);
-                assert!(!one.shelf().is_bare(), "the last base went for space");
+                assert!(!one.snapshot_catalog().is_bare(), "the last base went for space");
                 self.count("disks nearly full");
             }
             _ => {}
@@ -117,7 +121,8 @@ impl<'a> World<'a> {
             }
             go_on()
         });
-        let new = one.shelf().status().bases.into_iter().rfind(|(id, _)| id.height.0 <= self.height);
+        let new =
+            one.snapshot_catalog().status().bases.into_iter().rfind(|(id, _)| id.height.0 <= self.height);
         assert!(new.is_none_or(|(_, damage)| damage.is_none()), "a base counts that was never whole");
         self.count(if has_lied { "lying disks" } else { "quiet turns" });
     }
@@ -139,7 +144,11 @@ impl<'a> World<'a> {
             if one.start().is_err() {
                 assert!(with_bases, "its own base is enough");
                 let mut sources: Vec<_> = self.machines.iter().map(Machine::source).collect();
-                assert!(transfer(&one.shelf(), Need::Mend(None), None, &mut sources).unwrap().is_some());
+                assert!(
+                    transfer(&one.snapshot_catalog(), SyncReason::Mend(None), None, &mut sources)
+                        .unwrap()
+                        .is_some()
+                );
                 one.start().unwrap();
             }
             self.machines.insert(place, one);
@@ -159,7 +168,7 @@ impl<'a> World<'a> {
             assert!(
                 attempt < 12,
                 "it does not come back: {:?}",
-                one.reader().map(|reader| reader.shelf().status())
+                one.reader().map(|reader| reader.snapshot_catalog().status())
             );
             let is_cut = attempt < 4 && self.random.chance(50);
             one.disk.cut_power_after(is_cut.then(|| self.random.below(250)));
@@ -173,7 +182,7 @@ impl<'a> World<'a> {
         }
         one.disk.cut_power_after(None);
         one.check();
-        for (id, _) in one.reader().unwrap().shelf().status().bases {
+        for (id, _) in one.reader().unwrap().snapshot_catalog().status().bases {
             assert_eq!(*self.bases.entry(id.height).or_insert(id), id, "nodes have different bases");
             let near = self.bases.range(Height(id.height.0.saturating_sub(2))..=Height(id.height.0 + 2));
             assert_eq!(near.count(), 1, "nodes have bases at different heights");
@@ -184,10 +193,10 @@ impl<'a> World<'a> {
     /// Returns whether the machine is then at the tip and undamaged.
     fn recover(&mut self, one: &mut Machine<'a>, is_hard: bool) -> Result<bool, LedgerError> {
         if let Err(error) = one.start() {
-            let shelf = one.shelf();
+            let catalog = one.snapshot_catalog();
             self.count("ledgers that did not open");
-            return if shelf.is_bare() {
-                self.take(&shelf, Need::Mend(None), is_hard).map(|_| false)
+            return if catalog.is_bare() {
+                self.take(&catalog, SyncReason::Mend(None), is_hard).map(|_| false)
             } else {
                 Err(error)
             };
@@ -195,20 +204,26 @@ impl<'a> World<'a> {
         let reader = one.reader().unwrap();
         let tip = reader.tip().height;
         if self.machines.iter().all(|other| other.reader().unwrap().first_block() > tip.next()) {
-            let need = if self.random.chance(50) && is_hard { Need::Behind(tip) } else { Need::Stuck(tip) };
-            if self.take(reader.shelf(), need, is_hard)? {
+            let need = if self.random.chance(50) && is_hard {
+                SyncReason::Behind(tip)
+            } else {
+                SyncReason::Stuck(tip)
+            };
+            if self.take(reader.snapshot_catalog(), need, is_hard)? {
                 one.stop(self.loss());
                 self.count("state transfers");
             }
             return Ok(false);
         }
         one.commit_up_to(self.height)?;
-        let need = Need::Mend(Some(reader.tip().height));
-        while (!one.scrub() || reader.shelf().is_bare()) && self.take(reader.shelf(), need, is_hard)? {
+        let need = SyncReason::Mend(Some(reader.tip().height));
+        while (!one.scrub() || reader.snapshot_catalog().is_bare())
+            && self.take(reader.snapshot_catalog(), need, is_hard)?
+        {
             self.count("bases mended");
         }
         one.advance(self.height)?;
-        let is_whole = one.scrub() && !reader.shelf().is_bare();
+        let is_whole = one.scrub() && !reader.snapshot_catalog().is_bare();
         if !is_whole && !is_hard {
             self.drop_unmendable(one);
         }
@@ -218,10 +233,16 @@ impl<'a> World<'a> {
     /// Deletes damaged snapshots that no other machine has. A node would delete them after making two newer
     /// ones, but the simulation does not wait for that.
     fn drop_unmendable(&self, one: &mut Machine<'a>) {
-        for (id, _) in
-            one.reader().unwrap().shelf().status().bases.into_iter().filter(|(_, damage)| damage.is_some())
+        for (id, _) in one
+            .reader()
+            .unwrap()
+            .snapshot_catalog()
+            .status()
+            .bases
+            .into_iter()
+            .filter(|(_, damage)| damage.is_some())
         {
-            let has_it = |other: &Machine<'_>| other.shelf().status().bases.contains(&(id, None));
+            let has_it = |other: &Machine<'_>| other.snapshot_catalog().status().bases.contains(&(id, None));
             assert!(!self.machines.iter().any(has_it), "a base is not mended");
             one.stop(PowerLoss::Keep);
             one.disk.remove(&Path::new(BASES).join(format!("{:012}.note", id.height.0))).unwrap();
@@ -230,7 +251,12 @@ impl<'a> World<'a> {
 
     /// Downloads a state snapshot while the chain grows. The sources are the three other machines, of which
     /// one may be Byzantine and one may crash, and attackers with stolen keys.
-    fn take(&mut self, shelf: &Shelf, need: Need, is_hard: bool) -> Result<bool, LedgerError> {
+    fn take(
+        &mut self,
+        catalog: &SnapshotCatalog,
+        need: SyncReason,
+        is_hard: bool,
+    ) -> Result<bool, LedgerError> {
         let trust = self.chain.pin(self.height);
         let thief = self.thief;
         let mut sources: Vec<Source<'_>> = self.machines.iter().map(Machine::source).collect();
@@ -242,7 +268,7 @@ impl<'a> World<'a> {
         let crashes = is_hard && self.random.chance(30);
         let mut left = self.random.below(12);
         let mut honest = sources.remove(2);
-        let later = if is_hard && matches!(need, Need::Behind(_) | Need::Stuck(_)) {
+        let later = if is_hard && matches!(need, SyncReason::Behind(_) | SyncReason::Stuck(_)) {
             self.random.below(10)
         } else {
             0
@@ -259,14 +285,21 @@ impl<'a> World<'a> {
         // The attackers serve the reference chain wherever their fork has no data.
         let truth = &self.chain.reader;
         let stolen = move |ask| {
-            Some(if matches!(ask, Ask::Opening(_) | Ask::Headers(_)) { truth } else { thief }.answer(ask))
+            Some(
+                if matches!(ask, SnapshotRequest::Opening(_) | SnapshotRequest::Headers(_)) {
+                    truth
+                } else {
+                    thief
+                }
+                .answer(ask),
+            )
         };
         if trust.epoch > Epoch::ZERO {
             sources.extend([Box::new(stolen) as Source<'_>, Box::new(stolen)]);
         }
-        let taken = transfer(shelf, need, Some(trust), &mut sources);
+        let taken = transfer(catalog, need, Some(trust), &mut sources);
         drop(sources);
-        for (peer, why) in shelf.status().blamed.iter().filter(|_| matches!(taken, Ok(Some(_)))) {
+        for (peer, why) in catalog.status().blamed.iter().filter(|_| matches!(taken, Ok(Some(_)))) {
             let peer: usize = peer.parse().unwrap();
             assert!(
                 peer > 2 || peer == liar && is_hard || peer == 2 && crashes,

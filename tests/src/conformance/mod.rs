@@ -169,8 +169,8 @@ impl Monitor {
             check_next_epoch(before.clone(), &self.translation.network, &empty)?;
         }
         let Some(process) = self.processes.get_mut(&node) else { return Ok(()) };
-        process.epoch = real.seat().and(Some(epoch));
-        let Some(seat) = real.seat() else { return Ok(()) };
+        process.epoch = real.own_index().and(Some(epoch));
+        let Some(seat) = real.own_index() else { return Ok(()) };
         let logs = [Some(&process.read), process.read.previous.as_deref()];
         let read = logs.into_iter().flatten().find(|log| log.epoch == epoch);
         let read = read.map_or_else(|| empty.clone(), |log| self.translation.vote_log(log, start));
@@ -184,7 +184,7 @@ impl Monitor {
 
     fn follow(&mut self, node: usize, real: &Replica, effects: &[Effect]) -> Result<(), String> {
         let Some(Some(shadow)) =
-            self.shadows.get_mut(&(node, real.epoch())).filter(|_| real.seat().is_some())
+            self.shadows.get_mut(&(node, real.epoch())).filter(|_| real.own_index().is_some())
         else {
             return Ok(());
         };

@@ -4,7 +4,7 @@
 use super::note::Note;
 use crate::sim::Random;
 use quorate_journal::{MemDisk, PowerLoss};
-use quorate_ledger::{Applied, Manifest, Store, StoreError, Table, TreeFile};
+use quorate_ledger::{Manifest, Store, StoreCheckpoint, StoreError, Table, TreeFile};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
@@ -18,7 +18,7 @@ struct State {
     durable: Entries,
     /// All writes since the store's last checkpoint (durable point), in order.
     unsynced: Vec<(Key, Option<Vec<u8>>)>,
-    applied: Note<(Applied, Manifest)>,
+    applied: Note<(StoreCheckpoint, Manifest)>,
     /// The bytes of the file in which the store saves the state's Merkle tree ([`TreeFile`]).
     tree: Note<Vec<u8>>,
     damaged: Note<String>,
@@ -123,7 +123,7 @@ impl Store for FragileStore {
         Ok(range.take(max).map(|((_, key), value)| (key.clone(), value.clone())).collect())
     }
 
-    fn checkpoint(&self, applied: Applied, manifest: &Manifest) -> Result<(), StoreError> {
+    fn checkpoint(&self, applied: StoreCheckpoint, manifest: &Manifest) -> Result<(), StoreError> {
         // The power may fail before the data is durable, and again before the checkpoint is recorded.
         self.operate()?;
         let mut state = self.state();
@@ -135,7 +135,7 @@ impl Store for FragileStore {
         self.note(|state| &mut state.applied, Some((applied, manifest.clone())))
     }
 
-    fn applied(&self) -> Option<Applied> {
+    fn applied(&self) -> Option<StoreCheckpoint> {
         self.state().applied.read().map(|(applied, _)| applied)
     }
 

@@ -4,7 +4,7 @@
 use crate::bases::{Chain, Machine, Source, transfer};
 use quorate_journal::PowerLoss;
 use quorate_ledger::Reader;
-use quorate_ledger::state_sync::{Ask, Need};
+use quorate_ledger::state_sync::{SnapshotRequest, SyncReason};
 use quorate_types::Height;
 use quorate_types::codec::{decode, encode};
 use std::collections::BTreeMap;
@@ -33,7 +33,9 @@ static SOURCE: LazyLock<Reader> = LazyLock::new(|| {
 fn take(source: Source<'_>) -> Option<Machine<'static>> {
     let machine = Machine::new(&CHAIN, None);
     let trust = Some(CHAIN.pin(TRUSTED));
-    transfer(&machine.shelf(), Need::Stuck(Height::ZERO), trust, &mut [source]).unwrap().map(|_| machine)
+    transfer(&machine.snapshot_catalog(), SyncReason::Stuck(Height::ZERO), trust, &mut [source])
+        .unwrap()
+        .map(|_| machine)
 }
 
 pub(super) fn seeds() -> Vec<Vec<u8>> {
@@ -52,11 +54,11 @@ pub(super) fn seeds() -> Vec<Vec<u8>> {
 /// response to it. Any snapshot that is accepted must be genuine. The input is also sent as a request, which
 /// must not harm the source.
 pub fn base(data: &[u8]) {
-    if let Ok(ask) = decode::<Ask>(data) {
+    if let Ok(ask) = decode::<SnapshotRequest>(data) {
         drop(SOURCE.answer(ask));
         assert!(
             SOURCE.failure().is_none()
-                && SOURCE.shelf().status().bases.iter().all(|(_, damage)| damage.is_none())
+                && SOURCE.snapshot_catalog().status().bases.iter().all(|(_, damage)| damage.is_none())
         );
     }
     let mut forged = data.split_first();

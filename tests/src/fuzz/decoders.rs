@@ -8,7 +8,7 @@ use quorate_consensus::message::verify;
 use quorate_consensus::{
     CommittedTip, Config, DurableState, Evidence, Input, Message, Now, Record, Replica, Time,
 };
-use quorate_ledger::{Applied, journal::Position};
+use quorate_ledger::{StoreCheckpoint, journal::Position};
 use quorate_types::block::BlockResult;
 use quorate_types::certificate::CertifiedHeader;
 use quorate_types::codec::{decode, encode};
@@ -203,7 +203,7 @@ pub fn chain_value(data: &[u8]) {
         18 => drop(canonical::<Instruction>(data)),
         19 => drop(canonical::<TransactionBody>(data)),
         20 => drop(canonical::<Position>(data)),
-        21 => drop(canonical::<Applied>(data)),
+        21 => drop(canonical::<StoreCheckpoint>(data)),
         _ => drop(canonical::<(StateKey, StateValue)>(data)),
     }
 }

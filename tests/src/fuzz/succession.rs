@@ -2,7 +2,7 @@
 //! recovery): each surviving validator's signed statement of its last block, and the old chain's last state
 //! and history.
 
-use quorate_consensus::seal::{LastWord, Seal, Survivors};
+use quorate_consensus::disaster_recovery::{FinalMessage, FinalStatement, Survivors};
 use quorate_consensus::{CommittedTip, DurableState, EpochContext, SealedBlock};
 use quorate_genesis::{Genesis, GenesisAccount, Inheritance, Predecessor};
 use quorate_journal::MemDisk;
@@ -79,8 +79,8 @@ static GENUINE: LazyLock<Genuine> = LazyLock::new(|| {
     let key = consensus_key(0);
     let record = DurableState::default();
     let sign = |claims: &_| key.sign(Domain::ViewChange, chain, claims);
-    let word = LastWord::sign(&context, Some(&committed.certificate), &record, key.public(), sign);
-    let seal = Seal {
+    let word = FinalMessage::sign(&context, Some(&committed.certificate), &record, key.public(), sign);
+    let seal = FinalStatement {
         chain,
         words: List::new(vec![word.unwrap()]).unwrap(),
         blocks: List::new(vec![SealedBlock::new(block).unwrap()]).unwrap(),
@@ -111,7 +111,7 @@ pub fn succession(data: &[u8]) {
     match kind % 4 {
         0 => {
             let mut survivors = at_genesis.clone();
-            let seal = Seal::from_bytes(bytes).inspect(|seal| assert_eq!(seal.to_bytes(), bytes));
+            let seal = FinalStatement::from_bytes(bytes).inspect(|seal| assert_eq!(seal.to_bytes(), bytes));
             match seal.and_then(|seal| survivors.add(&seal, strict)).and_then(|()| survivors.ending()) {
                 Ok(ending) => {
                     assert_eq!(ending.blocks.last().map(SealedBlock::hash), Some(predecessor.block))

@@ -136,7 +136,7 @@ impl Actor {
         let (mut replica, effects) =
             Replica::start_by(RULES_LATEST, self.now(), config, durable, tip, ancestors, bodies);
         for mistake in &setup.mistakes {
-            replica.make(*mistake);
+            replica.inject(*mistake);
         }
         self.replica = Some(replica);
         self.inputs.push_back(Input::Pending(self.pending()));

@@ -1,7 +1,7 @@
 //! The configuration of a scripted schedule (a consensus test with a fixed order of events), including its
 //! injected bugs.
 
-use quorate_consensus::{Config, EpochContext, Mistake};
+use quorate_consensus::{Config, EpochContext, InjectedBug};
 use quorate_types::validator::fixture::validator_set;
 use quorate_types::{ChainId, Epoch, Height, ResultHash, ValidatorSet};
 use std::sync::Arc;
@@ -52,7 +52,7 @@ pub struct EpochEnd {
 pub struct Setup {
     pub(super) context: EpochContext,
     pub(super) byzantine: Vec<usize>,
-    pub(super) mistakes: Vec<Mistake>,
+    pub(super) mistakes: Vec<InjectedBug>,
     pub(super) slips: Vec<Slip>,
     pub(super) epoch_end: Option<EpochEnd>,
     pub(super) window: u64,
@@ -101,7 +101,7 @@ impl Setup {
 
     /// Injects these bugs into the consensus core of every honest validator.
     #[must_use]
-    pub fn mistakes(mut self, mistakes: &[Mistake]) -> Self {
+    pub fn mistakes(mut self, mistakes: &[InjectedBug]) -> Self {
         self.mistakes = mistakes.to_vec();
         self
     }

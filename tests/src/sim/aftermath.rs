@@ -70,7 +70,7 @@ impl World {
         let stays = |node: &&SimNode| !leaving.contains(&node.index) && self.liar != Some(node.index);
         let votes = |node: &&SimNode| {
             let replica = node.replica().filter(|replica| replica.epoch() == self.roster.last());
-            node.standing == Standing::Honest && replica.is_some_and(|replica| replica.seat().is_some())
+            node.standing == Standing::Honest && replica.is_some_and(|replica| replica.own_index().is_some())
         };
         self.nodes.iter().filter(stays).filter(votes)
     }
@@ -95,7 +95,7 @@ impl World {
             let committed = replica.tip().certificate.as_ref().is_some_and(|c| c.view == view);
             replica.view() == view && committed && !silenced
         });
-        let led = voters.iter().any(|replica| replica.seat() == Some(first.primary()));
+        let led = voters.iter().any(|replica| replica.own_index() == Some(first.primary()));
         let suspected = complaints.suspects_of((first.epoch(), view)) + quorum.f() >= quorum.q();
         let enough = voters.len() + quorum.f() >= quorum.n();
         (healthy && led && enough && !suspected).then_some(view)

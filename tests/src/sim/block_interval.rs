@@ -80,7 +80,7 @@ impl World {
             return pending;
         };
         let replica = &process.replica;
-        let is_waiting = replica.seat() == Some(replica.primary()) && replica.in_flight().is_empty();
+        let is_waiting = replica.own_index() == Some(replica.primary()) && replica.in_flight().is_empty();
         let delayed = self.now_ms.checked_sub(interval_ms).and_then(|since| process.executor.overdue(since));
         Pending::Some { oldest, full: is_waiting && delayed.is_some() }
     }

@@ -8,8 +8,8 @@ use super::scenario::Scenario;
 use super::settings::Settings;
 use super::slip::Slip;
 use super::waiting_times::FAULTY_PRIMARIES;
-use quorate_consensus::Mistake;
-use quorate_types::mistakes::Mistake as ChainMistake;
+use quorate_consensus::InjectedBug;
+use quorate_types::injected_bugs::InjectedBug as ChainMistake;
 
 /// A named bug that can be injected into a simulation run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -17,7 +17,7 @@ pub struct Mutation {
     name: &'static str,
     rule: &'static str,
     /// The bugs that are injected into every consensus core.
-    mistakes: &'static [Mistake],
+    mistakes: &'static [InjectedBug],
     /// The bug that is injected into every node's driver (the I/O code around the consensus core) or ledger.
     slip: Option<Slip>,
     /// The bug that is injected into execution, the ledger or disaster recovery.
@@ -45,7 +45,7 @@ enum Hunt {
 }
 
 /// Defines a bug in the consensus core that a run with four replicas detects.
-const fn core(name: &'static str, rule: &'static str, mistakes: &'static [Mistake]) -> Mutation {
+const fn core(name: &'static str, rule: &'static str, mistakes: &'static [InjectedBug]) -> Mutation {
     Mutation {
         name,
         rule,
@@ -73,7 +73,7 @@ impl Mutation {
     /// the other safeguards, then validator set changes. The length is part of the API, so later ones are
     /// only in [`Self::all`].
     pub const ALL: [Self; 66] = {
-        use {ChainMistake as C, Mistake as M, Story::Years};
+        use {ChainMistake as C, InjectedBug as M, Story::Years};
         [
             core("votes-after-view-change", "R13", &[M::VotesAfterViewChange]),
             core("quorum-2f", "R2", &[M::QuorumOf2f]),
@@ -156,13 +156,13 @@ impl Mutation {
         Self::ALL.into_iter().chain([
             Self { hunt: Hunt::Primary(true), ..core("turnaround-unnoticed", "R60", &[]) },
             Self { hunt: Hunt::Primary(false), ..core("suspects-after-one-probe", "R60", &[]) },
-            Self { hunt: Hunt::Stallers, ..core("term-unlimited", "R41", &[Mistake::SlownessUnnoticed]) }
+            Self { hunt: Hunt::Stallers, ..core("term-unlimited", "R41", &[InjectedBug::SlownessUnnoticed]) }
                 .scripted(15),
         ])
     }
 
     /// Also injects these bugs into the consensus cores.
-    const fn and(self, mistakes: &'static [Mistake]) -> Self {
+    const fn and(self, mistakes: &'static [InjectedBug]) -> Self {
         Self { mistakes, ..self }
     }
 
@@ -283,7 +283,7 @@ impl Settings {
     }
 
     /// Returns the bugs that are injected into the consensus cores.
-    pub(super) fn mistakes(&self) -> impl Iterator<Item = Mistake> {
+    pub(super) fn mistakes(&self) -> impl Iterator<Item = InjectedBug> {
         self.mutation.map_or(&[][..], |mutation| mutation.mistakes).iter().copied()
     }
 }

@@ -235,9 +235,9 @@ impl SimNode {
         let (mut replica, effects) =
             Replica::start_by(RULES_LATEST, now, config, durable, start_tip, ancestors, bodies.clone());
         if settings.slip().is_some_and(Slip::votes_unasked) {
-            replica.make(quorate_consensus::Mistake::VotesUnasked);
+            replica.inject(quorate_consensus::InjectedBug::VotesUnasked);
         }
-        settings.mistakes().for_each(|mistake| replica.make(mistake));
+        settings.mistakes().for_each(|mistake| replica.inject(mistake));
         settings.slow_probes_needed().into_iter().for_each(|count| replica.suspect_after_slow_probes(count));
         let votes = VoteWriter { journal, waiting: Vec::new(), syncing: None };
         let mut executor = Executor::new(opened, bodies, changes);
@@ -275,7 +275,7 @@ impl SimNode {
             "{index}: {standing:?} epoch {} seat {:?} tip {} view {} {:?} time-out {} ms, {} transactions \
              committed, {} in the pool, told {:?}",
             replica.epoch(),
-            replica.seat(),
+            replica.own_index(),
             replica.tip().height,
             replica.view(),
             replica.phase(),

@@ -1,7 +1,7 @@
 //! Tracks which nodes are validators in each epoch, and with which keys.
 
 use quorate_types::validator::fixture::{card, consensus_key, identity_key, validator_set};
-use quorate_types::validator::{SeatChange, VALIDATORS_MAX, Validator, ValidatorSet};
+use quorate_types::validator::{VALIDATORS_MAX, Validator, ValidatorSet, ValidatorSetChange};
 use quorate_types::{Epoch, PublicKey, ValidatorIndex};
 use serde::{Deserialize, Serialize};
 use std::sync::{Arc, OnceLock};
@@ -38,11 +38,11 @@ impl Change {
         self.leaves.filter(|node| self.joins.is_some_and(|(other, _)| other == *node))
     }
 
-    /// Calls `function` with this validator set change as the `SeatChange` that the chain's code uses.
-    pub(super) fn with<T>(self, function: impl FnOnce(SeatChange<'_>) -> T) -> T {
+    /// Calls `function` with this validator set change as the `ValidatorSetChange` that the chain's code uses.
+    pub(super) fn with<T>(self, function: impl FnOnce(ValidatorSetChange<'_>) -> T) -> T {
         let card = self.joins.map(|(node, key)| card(node as u16, key));
         let leaves = self.leaves.map(|node| identity_key(node as u16).public());
-        function(SeatChange { leaves, card: card.as_ref() })
+        function(ValidatorSetChange { leaves, card: card.as_ref() })
     }
 }
 

@@ -237,7 +237,7 @@ impl World {
             }
             self.step(to, Input::Certified { block, certificate })?;
         }
-        let follows = self.nodes[to].replica().is_some_and(|replica| replica.seat().is_none());
+        let follows = self.nodes[to].replica().is_some_and(|replica| replica.own_index().is_none());
         if let Some(last) = found.last().filter(|_| follows && found.len() == SYNC_BLOCKS_MAX) {
             self.send(to, from, Wire::WantBlocks(last.block.header.height));
         }
@@ -267,7 +267,7 @@ impl World {
             return;
         }
         self.after(FOLLOW_MS, Event::Follow { node, start });
-        if self.nodes[node].replica().is_some_and(|replica| replica.seat().is_none()) {
+        if self.nodes[node].replica().is_some_and(|replica| replica.own_index().is_none()) {
             self.ask_for_blocks(node);
         }
     }

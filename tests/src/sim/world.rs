@@ -25,7 +25,7 @@ use crate::conformance::Monitor;
 use quorate_consensus::message::EpochContext;
 use quorate_consensus::{Hint, Input, OVERDUE_TIMEOUTS, Phase};
 use quorate_types::quorum::Quorum;
-use quorate_types::{Height, mistakes};
+use quorate_types::{Height, injected_bugs};
 use std::collections::BTreeMap;
 
 /// Number of events per pair of nodes after which a run is assumed to loop forever.
@@ -208,10 +208,10 @@ impl World {
             self.outcome.trace = self.chart.header();
         }
         self.schedule(plan);
-        mistakes::make(self.settings.chain_mistake());
+        injected_bugs::inject(self.settings.chain_mistake());
         let told = plan.story.map_or(Ok(()), |story| self.tell(story));
         let ended = told.and_then(|()| self.until_all_is_committed()).and_then(|()| self.aftermath());
-        mistakes::make(None);
+        injected_bugs::inject(None);
         // With an injected bug, the outcome shows what the checker detects by itself.
         let deviation = self.monitor.deviation().filter(|_| self.settings.mutation.is_none());
         if let Some(violation) = deviation.map(|text| Violation(text.to_owned())).or(ended.err()) {

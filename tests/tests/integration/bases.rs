@@ -2,11 +2,11 @@
 //! the number of seeds for a longer campaign, and `QUORATE_BASE_FROM` skips its first seeds.
 
 use quorate_journal::PowerLoss;
-use quorate_ledger::state_sync::{Ask, Need, Transfer, choose};
-use quorate_ledger::{IndexLevel, Lack, LedgerError, Table};
+use quorate_ledger::state_sync::{SnapshotRequest, SyncReason, Transfer, choose};
+use quorate_ledger::{IndexLevel, LedgerError, ResourceShortage, Table};
 use quorate_tests::bases::{Chain, Lie, Machine, Source, Tally, go_on, run, transfer};
 use quorate_types::codec::decode;
-use quorate_types::mistakes::{Mistake, make};
+use quorate_types::injected_bugs::{InjectedBug, make};
 use quorate_types::{Epoch, Height};
 use std::cell::Cell;
 use std::collections::BTreeMap;
@@ -27,12 +27,12 @@ fn at(height: u64, retain_blocks: Option<u64>) -> Machine<'static> {
 }
 
 fn heights(machine: &Machine<'_>) -> Vec<u64> {
-    machine.shelf().status().bases.iter().map(|(id, _)| id.height.0).collect()
+    machine.snapshot_catalog().status().bases.iter().map(|(id, _)| id.height.0).collect()
 }
 
 fn leap(machine: &Machine<'_>, sources: &mut [Source<'_>]) -> Result<Option<(bool, u64)>, LedgerError> {
     let reader = machine.reader().unwrap();
-    transfer(reader.shelf(), Need::Stuck(reader.tip().height), None, sources)
+    transfer(reader.snapshot_catalog(), SyncReason::Stuck(reader.tip().height), None, sources)
 }
 
 /// Runs a range of seeds, and returns the first that fails with its failure message.
@@ -65,11 +65,11 @@ fn r56_r57_machines_come_back_from_whatever_a_seed_does() {
 #[test]
 fn planted_mistakes_are_found() {
     for (mistake, shows) in [
-        (Mistake::PruneBeforeReadBack, "a base counts that was never whole"),
-        (Mistake::PruneKeptBodies, "Pruned"),
-        (Mistake::RangeWithoutProof, "does not match the certified state root"),
-        (Mistake::VoteBeforeRootFits, "it would vote on another state"),
-        (Mistake::RootBeforeSet, "the tip is of another chain"),
+        (InjectedBug::PruneBeforeReadBack, "a base counts that was never whole"),
+        (InjectedBug::PruneKeptBodies, "Pruned"),
+        (InjectedBug::RangeWithoutProof, "does not match the certified state root"),
+        (InjectedBug::VoteBeforeRootFits, "it would vote on another state"),
+        (InjectedBug::RootBeforeSet, "the tip is of another chain"),
     ] {
         make(Some(mistake));
         let (seed, said) =
@@ -93,7 +93,7 @@ fn at_each_write(
                 return assert!(write > 20);
             }
             machine.stop(loss);
-            assert!(!machine.shelf().is_bare());
+            assert!(!machine.snapshot_catalog().is_bare());
             work(&mut machine).unwrap();
             machine.stop(PowerLoss::Drop);
             machine.start().unwrap();
@@ -126,7 +126,7 @@ fn power_is_lost_at_each_write_of_transfer_and_rebuild() {
         |machine| {
             machine.start()?;
             leap(machine, &mut [source.source()])?;
-            assert_eq!(machine.shelf().first().0, base + 1);
+            assert_eq!(machine.snapshot_catalog().first().0, base + 1);
             Ok(())
         },
     );
@@ -146,8 +146,13 @@ fn a_ledger_with_nothing_else_goes_on_from_a_base_above_its_journal() {
     let mut machine = at(40, Some(1));
     machine.damage_store(false);
     machine.files(".base").iter().for_each(|base| machine.rot(base, 100));
-    let taken =
-        transfer(&machine.shelf(), Need::Mend(Some(Height(100))), None, &mut [source.source()]).unwrap();
+    let taken = transfer(
+        &machine.snapshot_catalog(),
+        SyncReason::Mend(Some(Height(100))),
+        None,
+        &mut [source.source()],
+    )
+    .unwrap();
     assert!(taken.is_some_and(|(leaps, _)| !leaps));
     machine.start().unwrap();
     assert_eq!(machine.height(), heights(&source)[1]);
@@ -185,7 +190,7 @@ fn r56_blocks_and_what_leads_to_them_go_as_far_as_the_operator_says() {
         (1..=120).for_each(|height| machine.advance(height).unwrap());
         machine.check();
         machine.reader().unwrap().audit(&mut |_| go_on()).unwrap();
-        (121 - machine.shelf().first().0, machine)
+        (121 - machine.snapshot_catalog().first().0, machine)
     };
     let (all, archive) = kept(None, None);
     let (fewest, pruned) = kept(Some(1), None);
@@ -219,13 +224,16 @@ fn short_of_space_the_older_base_goes_first_and_never_the_last() {
         machine.fill_disk(free);
         let reader = machine.reader().unwrap();
         let kept = machine.keep_up(&mut || {
-            fewest = reader.shelf().status().bases.len().min(fewest);
+            fewest = reader.snapshot_catalog().status().bases.len().min(fewest);
             go_on()
         });
-        outcomes.push((kept.err().and_then(|error| error.lack()), fewest, heights(&machine)));
+        outcomes.push((kept.err().and_then(|error| error.resource_shortage()), fewest, heights(&machine)));
     }
     outcomes.dedup();
-    assert_eq!(outcomes, [(Some(Lack::Space), 2, before), (None, 1, after.clone()), (None, 2, after)]);
+    assert_eq!(
+        outcomes,
+        [(Some(ResourceShortage::Space), 2, before), (None, 1, after.clone()), (None, 2, after)]
+    );
 }
 
 #[test]
@@ -237,7 +245,11 @@ fn r57_a_liar_among_three_is_named_and_nobody_waits_for_it() {
         let (_, ms) = leap(&new, &mut [lie.told_by(source.source()), source.source(), source.source()])
             .unwrap()
             .unwrap();
-        assert_eq!(Vec::from_iter(new.reader().unwrap().shelf().status().blamed.keys()), ["0"], "{lie:?}");
+        assert_eq!(
+            Vec::from_iter(new.reader().unwrap().snapshot_catalog().status().blamed.keys()),
+            ["0"],
+            "{lie:?}"
+        );
         assert!(ms <= without + 500, "{lie:?}: {ms} simulated ms, {without} without it");
         new.stop(PowerLoss::Drop);
         new.advance(110).unwrap();
@@ -252,7 +264,7 @@ fn only_what_is_missing_or_damaged_comes_from_peers() {
         let mut honest = source.source();
         ranges.set(0);
         [Box::new(move |ask| {
-            ranges.set(ranges.get() + u32::from(matches!(ask, Ask::Range(..))));
+            ranges.set(ranges.get() + u32::from(matches!(ask, SnapshotRequest::Range(..))));
             honest(ask).filter(|_| ranges.get() <= most)
         })]
     };
@@ -261,14 +273,15 @@ fn only_what_is_missing_or_damaged_comes_from_peers() {
     new.stop(PowerLoss::Keep);
     new.start().unwrap();
     leap(&new, &mut sending(99)).unwrap().unwrap();
-    assert_eq!(ranges.get(), new.shelf().status().bases[0].0.ranges - 5);
+    assert_eq!(ranges.get(), new.snapshot_catalog().status().bases[0].0.ranges - 5);
     new.stop(PowerLoss::Drop);
     new.rot(&new.files(".base")[0], 2_000);
     assert!(new.start().unwrap_err().to_string().contains("no state snapshot is intact"));
-    let served =
-        (0..16).filter(|row| !new.source()(Ask::Range(Height(heights(&new)[0]), *row)).unwrap().is_empty());
+    let served = (0..16).filter(|row| {
+        !new.source()(SnapshotRequest::Range(Height(heights(&new)[0]), *row)).unwrap().is_empty()
+    });
     assert_eq!(served.count(), 15, "all but the damaged one");
-    transfer(&new.shelf(), Need::Mend(None), None, &mut sending(99)).unwrap().unwrap();
+    transfer(&new.snapshot_catalog(), SyncReason::Mend(None), None, &mut sending(99)).unwrap().unwrap();
     assert_eq!(ranges.get(), 1);
     new.advance(110).unwrap();
 }
@@ -293,17 +306,18 @@ fn r57_stolen_keys_of_an_old_epoch_invent_no_state() {
         let mut old = Machine::new(chain, None);
         old.advance(15).unwrap();
         let mut own = old.source();
-        let shelf = at(0, None).shelf();
+        let catalog = at(0, None).snapshot_catalog();
         let source = |ask| {
-            if matches!(ask, Ask::Opening(_) | Ask::Headers(_)) {
+            if matches!(ask, SnapshotRequest::Opening(_) | SnapshotRequest::Headers(_)) {
                 Some(CHAIN.reader.answer(ask))
             } else {
                 own(ask)
             }
         };
-        let taken = transfer(&shelf, Need::Stuck(Height(0)), Some(pin), &mut [Box::new(source)]).unwrap();
+        let taken =
+            transfer(&catalog, SyncReason::Stuck(Height(0)), Some(pin), &mut [Box::new(source)]).unwrap();
         assert_eq!(taken.is_some(), is_taken);
-        assert!(is_taken || shelf.status().blamed["0"].contains("not an ancestor"));
+        assert!(is_taken || catalog.status().blamed["0"].contains("not an ancestor"));
     }
 }
 
@@ -311,7 +325,9 @@ fn r57_stolen_keys_of_an_old_epoch_invent_no_state() {
 fn neither_one_peer_nor_a_short_way_makes_a_node_give_up_its_blocks() {
     let source = at(110, None);
     let leaps = |height, sources: &mut [Source<'_>]| {
-        transfer(&at(height, None).shelf(), Need::Behind(Height(height)), None, sources).unwrap().is_some()
+        transfer(&at(height, None).snapshot_catalog(), SyncReason::Behind(Height(height)), None, sources)
+            .unwrap()
+            .is_some()
     };
     assert!(leaps(20, &mut [source.source(), source.source()]));
     assert!(!leaps(20, &mut [source.source()]) && !leaps(80, &mut [source.source(), source.source()]));
@@ -319,12 +335,12 @@ fn neither_one_peer_nor_a_short_way_makes_a_node_give_up_its_blocks() {
 
 #[test]
 fn so_many_asks_are_under_way_however_many_offer() {
-    let shelf = at(0, None).shelf();
-    let offer = at(20, None).source()(Ask::Offer).unwrap();
+    let catalog = at(0, None).snapshot_catalog();
+    let offer = at(20, None).source()(SnapshotRequest::Offer).unwrap();
     let offers = (0..40).map(|peer| (peer, decode(&offer).unwrap())).collect();
     let mut transfer = Transfer::new(
-        &shelf,
-        choose(&shelf, Need::Stuck(Height(0)), &offers, 2, |_| true).remove(0),
+        &catalog,
+        choose(&catalog, SyncReason::Stuck(Height(0)), &offers, 2, |_| true).remove(0),
         None,
         0,
     );
@@ -338,14 +354,21 @@ fn so_many_asks_are_under_way_however_many_offer() {
 fn the_parts_of_a_proof_are_requested_together_and_verified_in_order() {
     let machine = at(110, Some(1));
     for (mut source, is_honest) in [(machine.source(), true), (Lie::Table.told_by(machine.source()), false)] {
-        let shelf = at(0, None).shelf();
+        let catalog = at(0, None).snapshot_catalog();
         let now = Instant::now();
-        let offers = BTreeMap::from([(0_usize, decode(&source(Ask::Offer).unwrap()).unwrap())]);
-        let choice = choose(&shelf, Need::Stuck(Height(0)), &offers, 2, |_| true).remove(0);
+        let offers = BTreeMap::from([(0_usize, decode(&source(SnapshotRequest::Offer).unwrap()).unwrap())]);
+        let choice = choose(&catalog, SyncReason::Stuck(Height(0)), &offers, 2, |_| true).remove(0);
         let height = choice.id.height;
-        let mut transfer = Transfer::new(&shelf, choice, None, 0);
+        let mut transfer = Transfer::new(&catalog, choice, None, 0);
         let asks: Vec<_> = std::iter::from_fn(|| transfer.next(now)).map(|(_, ask)| ask).collect();
-        assert_eq!(asks, [Ask::Ends(Epoch::ZERO), Ask::Note(height), Ask::Table(height, 0)]);
+        assert_eq!(
+            asks,
+            [
+                SnapshotRequest::Ends(Epoch::ZERO),
+                SnapshotRequest::Note(height),
+                SnapshotRequest::Table(height, 0)
+            ]
+        );
         for ask in &asks {
             transfer.answered((0, *ask), None, now, &mut go_on).unwrap();
         }
@@ -355,7 +378,7 @@ fn the_parts_of_a_proof_are_requested_together_and_verified_in_order() {
             assert_eq!(transfer.received_bytes(), 0, "an unverified part is no progress");
             transfer.answered((0, ask), source(ask).as_deref(), now, &mut go_on).unwrap();
         }
-        assert_eq!(transfer.next(now), is_honest.then_some((0, Ask::Range(height, 0))));
-        assert_eq!(shelf.status().blamed.is_empty(), is_honest);
+        assert_eq!(transfer.next(now), is_honest.then_some((0, SnapshotRequest::Range(height, 0))));
+        assert_eq!(catalog.status().blamed.is_empty(), is_honest);
     }
 }

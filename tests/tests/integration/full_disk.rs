@@ -1,6 +1,6 @@
 //! A ledger on a real disk that is full, and has space again.
 
-use quorate_ledger::{Lack, LedgerError, LedgerOptions, Opened};
+use quorate_ledger::{LedgerError, LedgerOptions, Opened, ResourceShortage};
 use quorate_tests::damage::{Plan, SmallDisk, Story};
 use std::path::Path;
 
@@ -45,7 +45,7 @@ fn a_store_on_a_full_disk_is_as_good_as_before() {
     disk.fill().unwrap();
     for _ in 0..2 {
         let error = open(&disk, &story).unwrap_err();
-        assert_eq!(error.lack(), Some(Lack::Space), "{error}");
+        assert_eq!(error.resource_shortage(), Some(ResourceShortage::Space), "{error}");
         assert!(error.to_string().contains("make space"), "{error}");
     }
     assert!(!moved_aside(&disk.path().join("data")));
@@ -64,7 +64,7 @@ fn a_ledger_whose_disk_fills_up_says_so_and_comes_to_its_end() {
         assert_eq!(opened.report.rebuilt, None, "round {round}");
         disk.fill().unwrap();
         let error = tell(&mut opened, &story, 300 * round / ROUNDS).unwrap_err();
-        assert_eq!(error.lack(), Some(Lack::Space), "{error}");
+        assert_eq!(error.resource_shortage(), Some(ResourceShortage::Space), "{error}");
         // Closing must not wait for data that cannot be written.
         drop(opened);
         disk.make_space().unwrap();

@@ -3,7 +3,7 @@
 //! The other direction needs no test of its own, because every run of the simulator checks its replicas against the
 //! model. `mutations.rs` shows that this check detects the injected bugs.
 
-use quorate_consensus::Mistake;
+use quorate_consensus::InjectedBug;
 use quorate_model::search::{BYZANTINE, Bounds, Property, search};
 use quorate_model::{Action, Block, Bug};
 use quorate_tests::schedule::{EpochEnd, Replay, Setup};
@@ -19,7 +19,7 @@ const STEPS: usize = 150;
 /// another one has ruled out, so without this limit it could pass while replaying almost nothing.
 const ACTIONS_MIN: u64 = 50;
 
-fn walk(seed: u64, mistakes: &[Mistake]) -> Result<Vec<Action>, String> {
+fn walk(seed: u64, mistakes: &[InjectedBug]) -> Result<Vec<Action>, String> {
     let end = EpochEnd { height: Height(4), next: validator_set(4) };
     let mut replay = Replay::new(Setup::of(4).epoch_ends(end).mistakes(mistakes), 2, seed as usize % 4);
     let taken = replay.walk(seed, STEPS);
@@ -64,7 +64,7 @@ fn real_replicas_follow_random_walks_of_the_model() {
 
 #[test]
 fn the_walks_detect_injected_bugs() {
-    use Mistake::{ChildOfLastBlock, LosesPrepared, NoWindowBound, PrepareBelowAnchor, QuorumOf2f};
+    use InjectedBug::{ChildOfLastBlock, LosesPrepared, NoWindowBound, PrepareBelowAnchor, QuorumOf2f};
     for mistake in [QuorumOf2f, LosesPrepared, PrepareBelowAnchor, NoWindowBound, ChildOfLastBlock] {
         let failure = (0..WALKS).find_map(|seed| walk(seed, &[mistake]).err());
         println!("{mistake:?}: {}", failure.unwrap_or_else(|| panic!("no walk detects {mistake:?}")));
@@ -73,7 +73,7 @@ fn the_walks_detect_injected_bugs() {
 
 /// Replays the fork that the search finds with a bug in the model. It must fork real replicas that have the same bug.
 /// Returns the action at which correct replicas stop following it.
-fn replay_fork(bug: Bug, mistakes: &[Mistake]) -> Action {
+fn replay_fork(bug: Bug, mistakes: &[InjectedBug]) -> Action {
     // The Byzantine validator is the primary of views 0 and 4.
     let bounds = Bounds { name: "replay", views: &[4], window: 1, blocks: &["a", "b"], goals: &[] };
     let run = search(&bounds, &[Property::Agreement], Some(bug)).unwrap_err();
@@ -91,13 +91,13 @@ fn replay_fork(bug: Bug, mistakes: &[Mistake]) -> Action {
 
 #[test]
 fn r2_only_replicas_with_a_small_quorum_follow_its_counterexample() {
-    let refused = replay_fork(Bug::SmallQuorum, &[Mistake::QuorumOf2f]);
+    let refused = replay_fork(Bug::SmallQuorum, &[InjectedBug::QuorumOf2f]);
     assert!(matches!(refused, Action::Commit { .. }), "{refused}");
 }
 
 #[test]
 fn r18_only_replicas_that_forget_a_prepared_block_follow_its_counterexample() {
-    let refused = replay_fork(Bug::ForgetsPrepared, &[Mistake::LosesPrepared]);
+    let refused = replay_fork(Bug::ForgetsPrepared, &[InjectedBug::LosesPrepared]);
     assert!(matches!(refused, Action::ViewChange(_)), "{refused}");
 }
 

@@ -74,7 +74,7 @@ fn a_contract_loses_its_registration_and_can_only_be_frozen() {
     assert_eq!(outcome(&world.steps(ADMIN, vec![register, pay(account, 3)])), Ok(()));
     assert_eq!(world.deploy(&SETTER), future);
     assert_eq!((world.account(account).roles, world.balance(account)), (Roles::NONE, 3));
-    let approvals = world.approvals(decision::Decision::Admin(account), 0);
+    let approvals = world.approvals(decision::GovernanceProposal::Admin(account), 0);
     for step in [
         Instruction::NameAdmin { account, approvals },
         pay(account, 1),

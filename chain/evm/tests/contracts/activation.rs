@@ -6,7 +6,7 @@ use crate::world::*;
 use quorate_chain::execute_block;
 use quorate_types::codec::Bytes;
 use quorate_types::contracts::*;
-use quorate_types::decision::{Decision, DecisionError};
+use quorate_types::decision::{GovernanceProposal, ProposalError};
 use quorate_types::execution::InvalidTransaction;
 use quorate_types::parameters::Parameters;
 use quorate_types::receipt::ExecutionError;
@@ -15,7 +15,7 @@ use quorate_types::transaction::KeyWitness;
 use quorate_types::*;
 
 pub(crate) fn upgrade(world: &World, parameters: Parameters, rules: u16, ahead_ms: u64) -> Transaction {
-    let approvals = world.approvals(Decision::Parameters(&parameters, rules), ahead_ms);
+    let approvals = world.approvals(GovernanceProposal::Parameters(&parameters, rules), ahead_ms);
     world.native(1, vec![Instruction::SetParameters { parameters: Box::new(parameters), rules, approvals }])
 }
 
@@ -26,7 +26,7 @@ fn novelties(world: &World) -> Vec<Transaction> {
     let body = world.body(wallet(1).account(), vec![pay(id(1), 1)]);
     let message = crypto::signed_bytes(crypto::Domain::Transaction, CHAIN, &body);
     let settings = ContractSettings::new(ContractMode::Open, 1);
-    let approvals = world.approvals(Decision::Contracts(settings), 0);
+    let approvals = world.approvals(GovernanceProposal::Contracts(settings), 0);
     vec![
         world.native(1, vec![Instruction::RequireTimeBefore { time_ms: TimestampMs(1) }]),
         world.native(1, vec![Instruction::RequireTimeFrom { time_ms: TimestampMs(1) }]),
@@ -71,10 +71,10 @@ fn version_3_makes_parameter_bounds_and_approval_times_consensus_rules() {
     let new = World::new();
     for world in [&old, &new] {
         let error = world.rejection(vec![upgrade(world, unsafe_parameters.clone(), 3, 0)]);
-        assert!(matches!(error, InvalidTransaction::Undecided(DecisionError::Parameter(_))), "{error}");
+        assert!(matches!(error, InvalidTransaction::Undecided(ProposalError::Parameter(_))), "{error}");
     }
     let early = new.rejection(vec![upgrade(&new, Parameters::default(), 3, 1)]);
-    assert!(matches!(early, InvalidTransaction::Undecided(DecisionError::Time { .. })), "{early}");
+    assert!(matches!(early, InvalidTransaction::Undecided(ProposalError::Time { .. })), "{early}");
 }
 
 #[test]
@@ -103,7 +103,7 @@ fn the_evm_chain_id_must_be_in_range_and_match() {
     let world = World::new();
     for (id, valid) in [(0, false), (EVM_CHAIN_ID_MAX, true), (EVM_CHAIN_ID_MAX + 1, false)] {
         let settings = ContractSettings::new(ContractMode::Open, id);
-        let approvals = world.approvals(Decision::Contracts(settings), 0);
+        let approvals = world.approvals(GovernanceProposal::Contracts(settings), 0);
         let block =
             world.block(vec![world.native(1, vec![Instruction::SetContracts { settings, approvals }])]);
         assert_eq!(world.validate(&block).is_ok(), valid, "{id}");

@@ -7,7 +7,7 @@ use quorate_types::contracts::*;
 use quorate_types::crypto::ecdsa::P256Key;
 use quorate_types::crypto::{Domain, signed_bytes, verify_zip215};
 use quorate_types::execution::InvalidTransaction;
-use quorate_types::rules::Rules;
+use quorate_types::rules::ProtocolVersion;
 use quorate_types::state::AccountKey;
 use quorate_types::transaction::*;
 use quorate_types::*;
@@ -64,7 +64,7 @@ fn keys_of_all_kinds_sign_for_one_account() {
         );
         assert_eq!(world.rejection(vec![forged]), InvalidTransaction::Signature);
     }
-    assert_eq!(Rules::of(3).unwrap().work(&honest), 5 + 15 + 60 + 100 + 100 + 16);
+    assert_eq!(ProtocolVersion::of(3).unwrap().work(&honest), 5 + 15 + 60 + 100 + 100 + 16);
     let message = honest.signed_bytes(CHAIN);
     assert_eq!(honest.signed_messages(&message).filter(|one| verify_zip215(*one)).count(), 1);
     assert_eq!(Transaction::with_witnesses(body, honest.witnesses().collect()), Ok(honest.clone()));

@@ -8,7 +8,7 @@ use quorate_types::codec::{Bytes, List};
 use quorate_types::contracts::{ContractMode, ContractSettings, sign_ethereum_transaction};
 use quorate_types::crypto::SecretKey;
 use quorate_types::crypto::ecdsa::Secp256k1Key;
-use quorate_types::decision::{Approvals, Decision};
+use quorate_types::decision::{Approvals, GovernanceProposal};
 use quorate_types::execution::{BlockError, InvalidTransaction, Parent};
 use quorate_types::genesis::GenesisState;
 use quorate_types::parameters::Parameters;
@@ -108,17 +108,19 @@ impl World {
 
     pub(crate) fn set_mode(&mut self, mode: ContractMode) {
         let settings = ContractSettings::new(mode, EVM_CHAIN);
-        let approvals = self.approvals(Decision::Contracts(settings), 0);
+        let approvals = self.approvals(GovernanceProposal::Contracts(settings), 0);
         assert_eq!(self.step(1, Instruction::SetContracts { settings, approvals }), Ok(()));
     }
 
     /// Returns three validators' signed approvals of a governance proposal, dated `ahead_ms` after the next
     /// block.
-    pub(crate) fn approvals(&self, decision: Decision<'_>, ahead_ms: u64) -> Approvals {
+    pub(crate) fn approvals(&self, decision: GovernanceProposal<'_>, ahead_ms: u64) -> Approvals {
         let at = TimestampMs(self.next_time().0 + ahead_ms);
         List::new(
             (0..3)
-                .map(|seat| decision.approve(CHAIN, ValidatorIndex(seat), at, &identity_key(seat)))
+                .map(|validator| {
+                    decision.approve(CHAIN, ValidatorIndex(validator), at, &identity_key(validator))
+                })
                 .collect(),
         )
         .unwrap()

@@ -21,7 +21,7 @@ const SAVING_MIN: usize = 32;
 
 /// The zstd search for distant repetitions is given up for a segment after it has found none in this many
 /// frames in a row.
-const FRUITLESS_SEARCHES: u32 = 3;
+const FAILED_SEARCHES_MAX: u32 = 3;
 
 /// The zstd settings. Journals consist of hashes and signatures, of which some are repeated far apart. Entropy coding
 /// gains nothing on them, and a negative level turns it off. The window spans a whole frame.
@@ -84,7 +84,7 @@ impl<'a> Splitter<'a> {
 pub(super) struct Encoder {
     context: CCtx<'static>,
     output: Vec<u8>,
-    fruitless_searches: u32,
+    failed_searches: u32,
 }
 
 impl Encoder {
@@ -93,18 +93,18 @@ impl Encoder {
         for parameter in PARAMETERS {
             context.set_parameter(parameter).map_err(zstd_error)?;
         }
-        Ok(Self { context, output: Vec::new(), fruitless_searches: 0 })
+        Ok(Self { context, output: Vec::new(), failed_searches: 0 })
     }
 
     /// Returns the bytes to store for a frame, which are the frame itself if it does not compress.
     pub(super) fn encode<'a>(&'a mut self, frame: &'a [u8]) -> io::Result<&'a [u8]> {
         // A frame that holds each value twice shrinks to a half, and one with transfers to less.
-        let is_poor = |bytes: usize| bytes > frame.len() / 16 * 9;
+        let saved_little = |bytes: usize| bytes > frame.len() / 16 * 9;
         let mut bytes = self.compress(frame, false)?;
         // The fast search skips through random bytes, and so misses long values that older releases stored twice.
-        if is_poor(bytes) && self.fruitless_searches < FRUITLESS_SEARCHES {
+        if saved_little(bytes) && self.failed_searches < FAILED_SEARCHES_MAX {
             bytes = self.compress(frame, true)?;
-            self.fruitless_searches = if is_poor(bytes) { self.fruitless_searches + 1 } else { 0 };
+            self.failed_searches = if saved_little(bytes) { self.failed_searches + 1 } else { 0 };
         }
         Ok(if bytes < frame.len() - frame.len() / SAVING_MIN { &self.output } else { frame })
     }

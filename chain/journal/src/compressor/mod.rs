@@ -12,15 +12,15 @@ use std::path::Path;
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, PoisonError};
 
-use super::catalog::{Form, Segment, Shared};
+use super::catalog::{Segment, Shared, StorageFormat};
 use super::compressed::{FrameTable, SegmentFile};
 use super::disk::{DiskFile, read_exact_at, write_all_at};
 use super::error::{Corruption, Error};
 use super::format::{SegmentHeader, TEMPORARY_NAME, segment_path};
 use super::layout::{Position, SEGMENT_HEADER_BYTES};
 use super::reader::{SCAN_WINDOW_BYTES, Slot, Window, slot};
-use super::remains::Pace;
-use super::resource_shortage::Lack;
+use super::resource_shortage::ResourceShortage;
+use super::salvage::Throttle;
 use super::writer::Journal;
 use frames::{Encoder, Splitter};
 
@@ -81,7 +81,7 @@ impl Compressor {
         }
         let catalog = self.shared.catalog.read().unwrap_or_else(PoisonError::into_inner);
         let mut closed = catalog.segments.range(..catalog.end.segment).rev();
-        closed.find(|(_, segment)| segment.form == Form::Plain).map(|(number, _)| *number)
+        closed.find(|(_, segment)| segment.form == StorageFormat::Plain).map(|(number, _)| *number)
     }
 
     /// Replaces a closed segment with its compressed copy, and returns whether it did.
@@ -90,19 +90,19 @@ impl Compressor {
     /// is still being written, is already compressed or has been pruned.
     ///
     /// # Errors
-    /// No error harms the journal. After a shortage that [passes](Lack::passes), such as a full disk, the call can be
+    /// No error harms the journal. After a shortage that [passes](ResourceShortage::is_temporary), such as a full disk, the call can be
     /// repeated. After any other error the segment is skipped until the journal is opened again, so that it does not hold
     /// up the others. [`Error::Corrupt`] means that the original or the copy has a damaged record.
-    pub fn compress(&self, number: u64, pace: Pace<'_>) -> Result<bool, Error> {
+    pub fn compress(&self, number: u64, pace: Throttle<'_>) -> Result<bool, Error> {
         let shared = &self.shared;
         let _only_one = shared.compressing.lock().unwrap_or_else(PoisonError::into_inner);
         shared.check_poison()?;
         let Ok((segment, Some(next))) = shared.segment(Position::start_of(number)) else { return Ok(false) };
         // Without the next segment's header, the copy could not be checked for completeness.
-        if next.form == Form::Broken {
-            shared.set_form(number, Form::Skipped);
+        if next.form == StorageFormat::Broken {
+            shared.set_form(number, StorageFormat::Skipped);
         }
-        if segment.form != Form::Plain || next.form == Form::Broken {
+        if segment.form != StorageFormat::Plain || next.form == StorageFormat::Broken {
             return Ok(false);
         }
         let temporary = shared.dir.join(TEMPORARY_NAME);
@@ -121,11 +121,12 @@ impl Compressor {
         match &result {
             Ok(_) => {}
             Err(Error::Pruned { .. }) => return Ok(false),
-            Err(Error::Io { source, .. }) if Lack::of(source).is_some_and(Lack::passes) => {}
+            Err(Error::Io { source, .. })
+                if ResourceShortage::from_io_error(source).is_some_and(ResourceShortage::is_temporary) => {}
             Err(Error::Io { source, .. }) if source.kind() == io::ErrorKind::Unsupported => {
                 shared.cannot_rename.store(true, Ordering::Relaxed);
             }
-            Err(_) => shared.set_form(number, Form::Skipped),
+            Err(_) => shared.set_form(number, StorageFormat::Skipped),
         }
         result
     }
@@ -142,7 +143,7 @@ struct Job<'a> {
 }
 
 impl Job<'_> {
-    fn run(&self, pace: Pace<'_>) -> Result<bool, Error> {
+    fn run(&self, pace: Throttle<'_>) -> Result<bool, Error> {
         let shared = &self.compressor.shared;
         let free = shared.disk.free_bytes(&shared.dir).map_err(Error::io("stat", &shared.dir))?;
         if free < FREE_SEGMENTS_MIN * self.segment.bytes {
@@ -170,7 +171,12 @@ impl Job<'_> {
     }
 
     /// Writes the segment's compressed copy, and returns its length unless the `pace` callback cancels.
-    fn write(&self, original: &dyn DiskFile, copy: &dyn DiskFile, pace: Pace<'_>) -> io::Result<Option<u64>> {
+    fn write(
+        &self,
+        original: &dyn DiskFile,
+        copy: &dyn DiskFile,
+        pace: Throttle<'_>,
+    ) -> io::Result<Option<u64>> {
         let write = |offset, bytes: &[u8]| write_all_at(copy, offset, bytes).map_err(|(_, error)| error);
         let mut splitter = Splitter::new(original, self.segment, self.compressor.group_kind);
         let mut encoder = Encoder::new()?;
@@ -207,7 +213,7 @@ impl Job<'_> {
     /// Opens the segment's compressed copy as a reader would, and checks that it yields every record with a
     /// valid checksum (R68). This one pass finds damage in the original, in the compression and in the
     /// written file.
-    fn read_back(&self, pace: Pace<'_>) -> Result<ControlFlow<()>, Error> {
+    fn read_back(&self, pace: Throttle<'_>) -> Result<ControlFlow<()>, Error> {
         let path = self.temporary;
         let copy = SegmentFile::open(self.compressor.shared.disk.as_ref(), path, &Arc::default());
         let copy = copy.map_err(Error::io("open", path))?.file;
@@ -243,7 +249,7 @@ impl Job<'_> {
         let names = shared.names.lock().unwrap_or_else(PoisonError::into_inner);
         shared.segment(Position::start_of(self.number))?;
         shared.disk.rename(self.temporary, path).map_err(Error::io("replace", path))?;
-        shared.set_form(self.number, Form::Compressed { bytes });
+        shared.set_form(self.number, StorageFormat::Compressed { bytes });
         drop(names);
         // Readers that still have the original open can finish with it. Its space is freed when the last one does.
         shared.close(self.number);

@@ -9,8 +9,8 @@ use super::{DIR, OWNER, all, open, open_with, payload, segment};
 use crate::compressed::{FRAME_BYTES_MAX, FRAME_BYTES_MIN};
 use crate::format::{TEMPORARY_NAME, u64_at};
 use crate::{
-    CompressionBug, Compressor, Corruption, Disk, DiskFile, DiskLock, Entry, Error, Found, FsDisk, Journal,
-    MemDisk, Options, Position, PowerLoss, Survey,
+    CompressionBug, Compressor, Corruption, DamageScan, Disk, DiskFile, DiskLock, Entry, Error, FsDisk,
+    Journal, MemDisk, Options, Position, PowerLoss, ScanItem,
 };
 
 const GROUP: u8 = 1;
@@ -50,8 +50,8 @@ fn records(disk: &MemDisk) -> Result<Vec<Entry>, Error> {
     journal.scan(journal.first()).collect()
 }
 
-fn survey(disk: &MemDisk) -> Survey {
-    Survey::open(Arc::new(disk.clone()), Path::new(DIR), OWNER).unwrap()
+fn survey(disk: &MemDisk) -> DamageScan {
+    DamageScan::open(Arc::new(disk.clone()), Path::new(DIR), OWNER).unwrap()
 }
 
 fn has_temporary_file(disk: &MemDisk) -> bool {
@@ -90,7 +90,10 @@ fn compressed_segments_keep_every_record_at_its_position() {
     for entry in expected.iter().rev() {
         assert_eq!(journal.read(entry.position).unwrap(), (entry.kind, entry.payload.clone()));
     }
-    assert_eq!(survey(&disk).map(|found| assert!(matches!(found, Found::Record(_)))).count(), expected.len());
+    assert_eq!(
+        survey(&disk).map(|found| assert!(matches!(found, ScanItem::Record(_)))).count(),
+        expected.len()
+    );
     assert_eq!(journal.prune_before(journal.end()).unwrap(), size.compressed_bytes);
 }
 
@@ -307,7 +310,7 @@ fn readers_of_this_and_of_another_process_continue_across_a_replacement() {
         let options = Options { segment_bytes: 2 * MEDIUM.segment_bytes, ..MEDIUM };
         let (mut journal, _) = Journal::open(Arc::clone(&disk), directory.path(), OWNER, options).unwrap();
         let expected = fill(&mut journal, 2);
-        let outside = Survey::beside_writer(disk, directory.path(), OWNER).unwrap();
+        let outside = DamageScan::open_unlocked(disk, directory.path(), OWNER).unwrap();
         let mut scans = [journal.scan(journal.first()), outside.scan(outside.first())];
         scans.iter_mut().for_each(|scan| assert_eq!(scan.next().unwrap().unwrap(), expected[0]));
         compress_all(&journal.compressor(GROUP)).unwrap();
@@ -334,7 +337,7 @@ fn any_damaged_byte_of_a_compressed_segment_is_corruption_or_harmless() {
             Err(Error::Version { .. }) => assert!((8..10).contains(&offset)),
             Err(error) => {
                 assert!(error.is_corruption(), "byte {offset}: {error}");
-                assert!(survey(&disk).any(|found| matches!(found, Found::Damaged(_))), "byte {offset}");
+                assert!(survey(&disk).any(|found| matches!(found, ScanItem::Damaged(_))), "byte {offset}");
             }
         }
         disk.damage(&segment(1), offset as u64, &[*byte]).unwrap();
@@ -351,9 +354,9 @@ fn a_damaged_frame_costs_only_its_own_records() {
     disk.damage(&segment(1), 512, b"not a frame").unwrap();
     let lost = ..Position { segment: 1, offset: 512 + frames(&disk, 1)[0].0 };
     let found: Vec<_> = survey(&disk).collect();
-    assert!(matches!(&found[0], Found::Damaged(error) if error.is_corruption()));
+    assert!(matches!(&found[0], ScanItem::Damaged(error) if error.is_corruption()));
     assert_eq!(found.len() - 1, expected.iter().filter(|entry| !lost.contains(&entry.position)).count());
-    assert!(found[1..].iter().all(|found| matches!(found, Found::Record(_))));
+    assert!(found[1..].iter().all(|found| matches!(found, ScanItem::Record(_))));
 }
 
 #[test]
@@ -365,7 +368,7 @@ fn a_truncated_compressed_segment_and_a_lost_successor_are_corruption() {
     let assert_found = |expected| {
         assert!(matches!(open(&disk), Err(Error::Corrupt { what, .. }) if what == expected));
         assert!(
-            matches!(survey(&disk).next(), Some(Found::Damaged(Error::Corrupt { what, .. })) if what == expected)
+            matches!(survey(&disk).next(), Some(ScanItem::Damaged(Error::Corrupt { what, .. })) if what == expected)
         );
     };
     disk.create(&segment(1), 0).unwrap().write_at(0, &file[..file.len() - 1]).unwrap();

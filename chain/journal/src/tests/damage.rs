@@ -1,6 +1,6 @@
 //! Tests of bit rot. Synced data must be read back unchanged, or be reported as corrupt.
 
-use super::super::{Corruption, Found, PowerLoss, Survey};
+use super::super::{Corruption, DamageScan, PowerLoss, ScanItem};
 use super::*;
 use quorate_types::ids::ChainId;
 
@@ -148,13 +148,15 @@ fn a_journal_of_another_owner_is_refused_and_left_as_it_is() {
                 if *path == segment(1) && (*found, *expected) == (OWNER, other)),
             "{refused}"
         );
-        let found: Vec<_> = Survey::open(Arc::new(disk.clone()), Path::new(DIR), other).unwrap().collect();
-        assert!(matches!(&found[0], Found::Damaged(Error::Foreign { .. })), "{found:?}");
-        assert!(found.iter().all(|found| matches!(found, Found::Damaged(_))), "{found:?}");
+        let found: Vec<_> =
+            DamageScan::open(Arc::new(disk.clone()), Path::new(DIR), other).unwrap().collect();
+        assert!(matches!(&found[0], ScanItem::Damaged(Error::Foreign { .. })), "{found:?}");
+        assert!(found.iter().all(|found| matches!(found, ScanItem::Damaged(_))), "{found:?}");
         // No record is returned even if the header is damaged too.
         disk.damage(&segment(1), 57, &[before[57] ^ 1]).unwrap();
-        let found: Vec<_> = Survey::open(Arc::new(disk.clone()), Path::new(DIR), other).unwrap().collect();
-        assert!(found.iter().all(|found| matches!(found, Found::Damaged(_))), "{found:?}");
+        let found: Vec<_> =
+            DamageScan::open(Arc::new(disk.clone()), Path::new(DIR), other).unwrap().collect();
+        assert!(found.iter().all(|found| matches!(found, ScanItem::Damaged(_))), "{found:?}");
         disk.damage(&segment(1), 57, &before[57..58]).unwrap();
         assert_eq!((disk.contents(&segment(1)).unwrap(), disk.operations()), (before, operations));
         assert_eq!(open(&disk).unwrap().1.records, 1);

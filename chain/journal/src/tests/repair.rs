@@ -303,7 +303,7 @@ fn damage_to_the_end_is_refused_and_no_record_is_lost_by_setting_segments_aside(
         // The journal now ends with a compressed segment, which gets a new successor.
         let mut journal = open_damaged(&disk).unwrap();
         let mut payloads: Vec<_> = all(&journal).into_iter().map(|record| record.payload).collect();
-        for mut aside in journal.repairer().aside_segments().unwrap() {
+        for mut aside in journal.repairer().set_aside_segments().unwrap() {
             let mut offsets = Vec::new();
             aside.walk(&mut |offset, _, _| offsets.push(offset), &mut go_on).unwrap();
             payloads.extend(offsets.into_iter().map(|offset| aside.read(offset).unwrap().1));
@@ -312,6 +312,6 @@ fn damage_to_the_end_is_refused_and_no_record_is_lost_by_setting_segments_aside(
         assert_eq!(append(&mut journal, 0, 1), Position::start_of(4));
         drop(journal);
         Journal::set_aside(&disk, Path::new(DIR), 4).unwrap();
-        assert_eq!(open_damaged(&disk).unwrap().repairer().aside_segments().unwrap().len(), 3);
+        assert_eq!(open_damaged(&disk).unwrap().repairer().set_aside_segments().unwrap().len(), 3);
     }
 }

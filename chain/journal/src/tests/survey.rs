@@ -2,7 +2,7 @@
 //! writes nothing.
 
 use super::*;
-use crate::{Corruption, Found, Survey};
+use crate::{Corruption, DamageScan, ScanItem};
 
 /// Fills a journal with twenty records over several segments.
 fn filled(disk: &MemDisk) -> Vec<Entry> {
@@ -19,14 +19,14 @@ fn filled(disk: &MemDisk) -> Vec<Entry> {
 
 fn looked_through(disk: &MemDisk) -> (Vec<Entry>, Vec<Error>) {
     let operations = disk.operations();
-    let survey = Survey::open(Arc::new(disk.clone()), Path::new(DIR), OWNER).unwrap();
+    let survey = DamageScan::open(Arc::new(disk.clone()), Path::new(DIR), OWNER).unwrap();
     let mut entries = Vec::new();
     let mut damage = Vec::new();
     for found in survey {
         match found {
-            Found::Record(entry) => entries.push(entry),
-            Found::Damaged(error) => damage.push(error),
-            Found::Torn(tail) => panic!("{tail:?}"),
+            ScanItem::Record(entry) => entries.push(entry),
+            ScanItem::Damaged(error) => damage.push(error),
+            ScanItem::Torn(tail) => panic!("{tail:?}"),
         }
     }
     assert_eq!(disk.operations(), operations, "something was written");
@@ -45,7 +45,7 @@ fn a_whole_journal_is_read_to_its_end() {
     let (entries, damage) = looked_through(&disk);
     assert_eq!(entries, records);
     assert!(damage.is_empty(), "{damage:?}");
-    let mut survey = Survey::open(Arc::new(disk.clone()), Path::new(DIR), OWNER).unwrap();
+    let mut survey = DamageScan::open(Arc::new(disk.clone()), Path::new(DIR), OWNER).unwrap();
     assert_eq!(survey.bytes(), 4096 * survey.segments() as u64);
     assert_eq!(survey.reader().read(records[3].position).unwrap().1, records[3].payload);
     survey.by_ref().for_each(drop);
@@ -134,17 +134,17 @@ fn missing_segments_and_erased_records_are_told() {
 
 #[test]
 fn a_survey_holds_the_lock_of_a_folder() {
-    let folder = tempfile::tempdir().unwrap();
+    let directory = tempfile::tempdir().unwrap();
     let disk: Arc<dyn crate::Disk> = Arc::new(crate::FsDisk);
-    let journal = Journal::open(Arc::clone(&disk), folder.path(), OWNER, SMALL).unwrap();
-    let locked = Survey::open(Arc::clone(&disk), folder.path(), OWNER).unwrap_err();
+    let journal = Journal::open(Arc::clone(&disk), directory.path(), OWNER, SMALL).unwrap();
+    let locked = DamageScan::open(Arc::clone(&disk), directory.path(), OWNER).unwrap_err();
     assert!(matches!(locked, Error::Locked { .. }));
     drop(journal);
-    let survey = Survey::open(Arc::clone(&disk), folder.path(), OWNER).unwrap();
+    let survey = DamageScan::open(Arc::clone(&disk), directory.path(), OWNER).unwrap();
     assert!(matches!(
-        Journal::open(Arc::clone(&disk), folder.path(), OWNER, SMALL),
+        Journal::open(Arc::clone(&disk), directory.path(), OWNER, SMALL),
         Err(Error::Locked { .. })
     ));
     drop(survey);
-    assert!(Journal::open(disk, folder.path(), OWNER, SMALL).is_ok());
+    assert!(Journal::open(disk, directory.path(), OWNER, SMALL).is_ok());
 }

@@ -6,7 +6,7 @@
 use super::positions::{CONSUMER_NAME_BYTES_MAX, CONSUMERS_MAX, Positions, is_valid_name};
 use crate::error::LedgerError;
 use crate::file_errors::failed;
-use quorate_journal::{Disk, Lack, read_exact_at, write_all_at};
+use quorate_journal::{Disk, ResourceShortage, read_exact_at, write_all_at};
 use quorate_types::codec::{decode, encode};
 use quorate_types::{ChainId, Height};
 use std::io::{self, ErrorKind};
@@ -83,7 +83,9 @@ impl PositionFiles {
         let content = match read() {
             Ok(bytes) => decode_file(self.chain, &bytes).filter(|(generation, _)| generation % 2 == slot),
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
-            Err(error) if Lack::of(&error).is_some() => return Err(failed(&path)(error)),
+            Err(error) if ResourceShortage::from_io_error(&error).is_some() => {
+                return Err(failed(&path)(error));
+            }
             Err(_) => None,
         };
         if content.is_none() {

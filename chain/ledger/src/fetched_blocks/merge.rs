@@ -7,7 +7,7 @@ use crate::journal_records::{
     BODY, CommitRecord, Reference, append_commit, front, is_commit, read_body_of, read_long_commit,
 };
 use crate::replay::damaged;
-use crate::snapshot::{Kind, Shelf};
+use crate::snapshot::{Kind, SnapshotCatalog};
 use quorate_journal::{Disk, FsDisk, Journal, Options, Owner, Position, Reader};
 use quorate_types::block::Header;
 use quorate_types::codec::encode;
@@ -27,19 +27,19 @@ const LOG_EVERY: Duration = Duration::from_secs(5);
 pub(crate) fn merge(
     directory: &Path,
     journal: &Reader,
-    shelf: &Shelf,
+    catalog: &SnapshotCatalog,
     options: Options,
 ) -> Result<bool, LedgerError> {
     let merging = directory.join(MERGING);
     remove_directory(&merging)?;
     // A marker with another number was written before a state sync.
-    let is_ready = shelf.directory.list(Kind::Ready)?.contains(&shelf.first().0);
-    shelf.directory.remove_all(Kind::Ready)?;
+    let is_ready = catalog.directory.list(Kind::Ready)?.contains(&catalog.first().0);
+    catalog.directory.remove_all(Kind::Ready)?;
     if !is_ready {
         return Ok(false);
     }
-    tracing::info!(first = shelf.first().0, "adding the fetched earlier blocks to the journal");
-    if let Err(error) = write(&merging, journal, shelf, options) {
+    tracing::info!(first = catalog.first().0, "adding the fetched earlier blocks to the journal");
+    if let Err(error) = write(&merging, journal, catalog, options) {
         return abandon(&merging, &error).map(|()| false);
     }
     std::fs::rename(&merging, directory.join(MERGED)).map_err(failed(&merging))?;
@@ -47,16 +47,21 @@ pub(crate) fn merge(
     Ok(true)
 }
 
-fn write(merging: &Path, own: &Reader, shelf: &Shelf, options: Options) -> Result<(), LedgerError> {
-    shelf.directory.mark(Kind::Attempt, 0)?;
-    let (journal, _) = Journal::open(Arc::new(FsDisk), merging, Owner::Chain(shelf.chain()), options)?;
+fn write(
+    merging: &Path,
+    own: &Reader,
+    catalog: &SnapshotCatalog,
+    options: Options,
+) -> Result<(), LedgerError> {
+    catalog.directory.mark(Kind::Attempt, 0)?;
+    let (journal, _) = Journal::open(Arc::new(FsDisk), merging, Owner::Chain(catalog.chain()), options)?;
     let mut successor = Successor { journal, last: None, logged_at: Instant::now() };
-    for lowest in shelf.directory.list(Kind::Blocks)? {
-        let batch: Option<Batch> = shelf.directory.read(Kind::Blocks, lowest)?;
+    for lowest in catalog.directory.list(Kind::Blocks)? {
+        let batch: Option<Batch> = catalog.directory.read(Kind::Blocks, lowest)?;
         let batch = batch.ok_or_else(|| damaged(Height(lowest), "a file of fetched blocks is damaged"))?;
         batch.into_iter().rev().try_for_each(|fetched| successor.append(fetched, &[]))?;
     }
-    if successor.height().next() != shelf.first() {
+    if successor.height().next() != catalog.first() {
         return Err(damaged(
             successor.height(),
             "the fetched blocks do not lead to the ledger's first block",

@@ -17,7 +17,7 @@ pub(crate) use replace::{is_replacing, replace_journal};
 
 use crate::error::LedgerError;
 use crate::file_errors::remove_directory;
-use crate::snapshot::{Kind, Shelf};
+use crate::snapshot::{Kind, SnapshotCatalog};
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_types::block::{Block, BlockResult, Header};
 use quorate_types::certificate::{CommitCertificate, PATH_HEADERS_MAX};
@@ -48,17 +48,17 @@ pub(crate) struct FetchedBlock {
 pub(crate) type Batch = Vec<FetchedBlock>;
 
 /// Durably stores a batch under the height of its lowest block. An empty batch needs no file.
-pub(crate) fn save(shelf: &Shelf, batch: &Batch) -> Result<(), LedgerError> {
+pub(crate) fn save(catalog: &SnapshotCatalog, batch: &Batch) -> Result<(), LedgerError> {
     let Some(lowest) = batch.last() else { return Ok(()) };
-    shelf.directory.keep(Kind::Blocks, lowest.block.header.height.0, batch)?;
-    shelf.directory.sync()
+    catalog.directory.keep(Kind::Blocks, lowest.block.header.height.0, batch)?;
+    catalog.directory.sync()
 }
 
 /// Removes all fetched blocks, and the markers that refer to them.
-pub(crate) fn discard(shelf: &Shelf) -> Result<(), LedgerError> {
+pub(crate) fn discard(catalog: &SnapshotCatalog) -> Result<(), LedgerError> {
     [Kind::Ready, Kind::Blocks, Kind::Attempt]
         .into_iter()
-        .try_for_each(|kind| shelf.directory.remove_all(kind))
+        .try_for_each(|kind| catalog.directory.remove_all(kind))
 }
 
 /// Logs why the fetched blocks were not added, and removes the new journal in `successor`.

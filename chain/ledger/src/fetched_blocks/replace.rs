@@ -7,9 +7,9 @@ use crate::error::LedgerError;
 use crate::file_errors::{failed, remove_directory};
 use crate::journal_records::{first_commit, front, is_commit, starts_above};
 use crate::replay::damaged;
-use crate::snapshot::{Kind, Shelf};
+use crate::snapshot::{Kind, SnapshotCatalog};
 use crate::store::SledStore;
-use quorate_journal::{Disk, FsDisk, Owner, Position, Reader, Survey, segment_number};
+use quorate_journal::{DamageScan, Disk, FsDisk, Owner, Position, Reader, segment_number};
 use quorate_types::genesis::GenesisState;
 use quorate_types::{BlockHash, Height};
 use std::fs;
@@ -37,11 +37,11 @@ pub(crate) fn replace_journal(data: &Path, genesis: &GenesisState) -> Result<(),
         ErrorKind::WouldBlock => LedgerError::Locked(directory.clone()),
         _ => failed(&directory)(error),
     })?;
-    let shelf = Shelf::open_with(Arc::new(FsDisk), &directory, genesis)?;
+    let catalog = SnapshotCatalog::open_with(Arc::new(FsDisk), &directory, genesis)?;
     let merged = directory.join(MERGED);
     let moving = directory.join(MOVING);
     if is_directory(&merged) {
-        if let Some(error) = objection(&directory, &merged, &shelf)? {
+        if let Some(error) = reason_to_keep(&directory, &merged, &catalog)? {
             return abandon(&merged, &error);
         }
         let store = data.join("state");
@@ -52,54 +52,58 @@ pub(crate) fn replace_journal(data: &Path, genesis: &GenesisState) -> Result<(),
     }
     move_segments(&moving, &directory).map_err(failed(&moving))?;
     // If the new journal's start is unreadable by now, the fetched blocks count as pruned, and are fetched again.
-    if let Some(journal) = read(&directory, &shelf)?
-        && let Ok(first) = fetched_start(&journal, &shelf)
+    if let Some(journal) = read(&directory, &catalog)?
+        && let Ok(first) = fetched_start(&journal, &catalog)
     {
-        shelf.lower_first(first)?;
+        catalog.lower_first(first)?;
     }
-    discard(&shelf)?;
+    discard(&catalog)?;
     remove_directory(&moving)?;
     FsDisk.sync_dir(&directory).map_err(failed(&directory))
 }
 
 /// Returns the reason why the old journal in `directory` must stay, if there is one. Fails if the old journal is unreadable.
-fn objection(directory: &Path, merged: &Path, shelf: &Shelf) -> Result<Option<LedgerError>, LedgerError> {
-    let Some(old) = read(directory, shelf)? else { return Ok(None) };
-    let Err(error) = verify(merged, last_commit(&old)?, shelf) else { return Ok(None) };
+fn reason_to_keep(
+    directory: &Path,
+    merged: &Path,
+    catalog: &SnapshotCatalog,
+) -> Result<Option<LedgerError>, LedgerError> {
+    let Some(old) = read(directory, catalog)? else { return Ok(None) };
+    let Err(error) = verify(merged, last_commit(&old)?, catalog) else { return Ok(None) };
     // After a crash during the removal of the old segments, even a damaged successor has more blocks.
     let has_segments = !segment_names(merged).map_err(failed(merged))?.is_empty();
-    let is_too_late = has_segments && starts_above(&old, shelf.first())?;
+    let is_too_late = has_segments && starts_above(&old, catalog.first())?;
     Ok((!is_too_late).then_some(error))
 }
 
 /// Reads the whole successor, and checks that it reaches the old journal's last commit and that a store can be rebuilt.
-fn verify(merged: &Path, old_last: Option<Commit>, shelf: &Shelf) -> Result<(), LedgerError> {
-    let incomplete = || damaged(shelf.first(), "the new journal lacks blocks of the old one");
-    let successor = read(merged, shelf)?.ok_or_else(incomplete)?;
-    fetched_start(&successor, shelf)?;
+fn verify(merged: &Path, old_last: Option<Commit>, catalog: &SnapshotCatalog) -> Result<(), LedgerError> {
+    let incomplete = || damaged(catalog.first(), "the new journal lacks blocks of the old one");
+    let successor = read(merged, catalog)?.ok_or_else(incomplete)?;
+    fetched_start(&successor, catalog)?;
     let last = last_commit_from(&successor, successor.first())?.ok_or_else(incomplete)?;
     // The old journal ends earlier if no block has followed a state sync.
-    if last.0.next() < shelf.first() || old_last.is_some_and(|old| old != last && old.0 >= last.0) {
+    if last.0.next() < catalog.first() || old_last.is_some_and(|old| old != last && old.0 >= last.0) {
         return Err(incomplete());
     }
-    shelf.check(&mut || ControlFlow::Continue(()))?;
-    if shelf.is_bare() { Err(shelf.no_snapshot()) } else { Ok(()) }
+    catalog.check(&mut || ControlFlow::Continue(()))?;
+    if catalog.cannot_rebuild_state() { Err(catalog.no_snapshot()) } else { Ok(()) }
 }
 
 /// Opens a journal without changing it. Returns `None` if it has no segments.
-fn read(directory: &Path, shelf: &Shelf) -> Result<Option<Reader>, LedgerError> {
+fn read(directory: &Path, catalog: &SnapshotCatalog) -> Result<Option<Reader>, LedgerError> {
     if segment_names(directory).map_err(failed(directory))?.is_empty() {
         return Ok(None);
     }
-    Ok(Some(Survey::beside_writer(Arc::new(FsDisk), directory, Owner::Chain(shelf.chain()))?))
+    Ok(Some(DamageScan::open_unlocked(Arc::new(FsDisk), directory, Owner::Chain(catalog.chain()))?))
 }
 
 /// Returns the height of the lowest fetched block. Fails unless the journal starts with it.
-fn fetched_start(journal: &Reader, shelf: &Shelf) -> Result<Height, LedgerError> {
-    let lowest = shelf.directory.list(Kind::Blocks)?.first().copied().map(Height);
+fn fetched_start(journal: &Reader, catalog: &SnapshotCatalog) -> Result<Height, LedgerError> {
+    let lowest = catalog.directory.list(Kind::Blocks)?.first().copied().map(Height);
     first_commit(journal)?
         .filter(|first| Some(*first) == lowest)
-        .ok_or_else(|| damaged(shelf.first(), "the new journal does not start with the fetched blocks"))
+        .ok_or_else(|| damaged(catalog.first(), "the new journal does not start with the fetched blocks"))
 }
 
 /// Returns a journal's last commit, and reads as few segments as possible.

@@ -9,12 +9,12 @@ use std::sync::Arc;
 
 /// A complete index run (a sorted set of index entries), and its file if it has entries. The file is not
 /// durable yet.
-pub(crate) type Built = (Run, Option<Arc<RunFile>>);
+pub(crate) type FinishedRun = (Run, Option<Arc<RunFile>>);
 
 /// An index run (a file of sorted index entries) that is being written. Its block heights are known from the
 /// start. Dropping it removes the unfinished file.
 #[derive(Debug)]
-pub(super) struct Build {
+pub(super) struct RunBuilder {
     run: Run,
     directory: RunDirectory,
     output: NewFile,
@@ -24,7 +24,7 @@ pub(super) struct Build {
     pages: u64,
 }
 
-impl Build {
+impl RunBuilder {
     pub(super) fn new(directory: &RunDirectory, run: Run) -> Self {
         Self {
             run: Run { entries: 0, ..run },
@@ -83,7 +83,7 @@ impl Build {
     }
 
     /// Writes the remaining pages of the index file's B-tree, with the root last.
-    pub(super) fn finish(mut self) -> Result<Built, StoreError> {
+    pub(super) fn finish(mut self) -> Result<FinishedRun, StoreError> {
         if self.run.entries == 0 {
             return Ok((self.run, None));
         }

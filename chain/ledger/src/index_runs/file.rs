@@ -5,14 +5,14 @@ use super::page::{Address, Header, PAGE_BYTES};
 use crate::error::StoreError;
 use crate::sorted_runs::{Cursor, ForwardCursor, Listing, PageReader, Pages, ReverseCursor};
 use crate::store::{Run, RunDirectory};
-use quorate_journal::{DiskFile, Lack, read_exact_at};
+use quorate_journal::{DiskFile, ResourceShortage, read_exact_at};
 use std::collections::BTreeMap;
 use std::io::ErrorKind;
 use std::path::PathBuf;
 use std::sync::{Arc, OnceLock};
 
 /// A callback that receives the key and the value of an index entry.
-pub(super) type Visit<'a> = &'a mut dyn FnMut(&[u8], &[u8]) -> Result<(), StoreError>;
+pub(super) type EntryVisitor<'a> = &'a mut dyn FnMut(&[u8], &[u8]) -> Result<(), StoreError>;
 
 /// A failure to read an index run (a file of sorted index entries).
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -129,7 +129,7 @@ impl RunFile {
     }
 
     /// Visits all entries in ascending order, and verifies every page.
-    pub(super) fn walk(&self, visit: Visit<'_>) -> Result<(), StoreError> {
+    pub(super) fn walk(&self, visit: EntryVisitor<'_>) -> Result<(), StoreError> {
         let mut cursor = ForwardCursor::seek(self, &[])?;
         let mut seen = 0;
         while let Some(key) = cursor.key() {
@@ -163,7 +163,9 @@ impl RunFile {
         read_exact_at(file, number * PAGE_BYTES as u64, into).map_err(|error| match error.kind() {
             ErrorKind::UnexpectedEof => self.damaged("is truncated"),
             // A rebuild writes a new file, which does not use the unreadable sector.
-            _ if Lack::of(&error) == Some(Lack::Disk) => self.damaged(&format!("cannot be read: {error}")),
+            _ if ResourceShortage::from_io_error(&error) == Some(ResourceShortage::Disk) => {
+                self.damaged(&format!("cannot be read: {error}"))
+            }
             _ => RunError::Failed(self.directory.failed(&self.run, error)),
         })?;
         if (Address { run: &self.run, number, is_root: number + 1 == self.pages }).matches(into) {

@@ -1,6 +1,6 @@
 //! Tests of one index run (a file of sorted index entries): its bytes, searches in it, and damage to it.
 
-use super::build::Build;
+use super::build::RunBuilder;
 use super::file::{RunError, RunFile};
 use super::page::{Address, PAGE_BYTES};
 use crate::error::StoreError;
@@ -24,7 +24,7 @@ fn built(count: u32) -> (MemoryStore, RunDirectory, Arc<RunFile>) {
     let directory = RunDirectory::of(&store).unwrap();
     let mut keys: Vec<_> = (0..count).map(hash).collect();
     keys.sort_unstable();
-    let mut build = Build::new(&directory, RUN);
+    let mut build = RunBuilder::new(&directory, RUN);
     keys.iter().for_each(|key| build.push(key, &key[..12]).unwrap());
     (store, directory, build.finish().unwrap().1.unwrap())
 }
@@ -57,7 +57,7 @@ fn every_key_is_found_at_every_depth() {
 
 #[test]
 fn a_key_out_of_order_or_of_the_wrong_length_is_rejected() {
-    let mut build = Build::new(&RunDirectory::of(&MemoryStore::default()).unwrap(), RUN);
+    let mut build = RunBuilder::new(&RunDirectory::of(&MemoryStore::default()).unwrap(), RUN);
     build.push(&[5; 32], &[0; 12]).unwrap();
     for (key, value) in [(&[5; 32][..], 12), (&[4; 32], 12), (&[6; 31], 12), (&[6; 32], 11)] {
         assert!(build.push(key, &vec![0; value]).is_err());
@@ -165,7 +165,7 @@ fn mutated_pages_with_valid_checksums_cause_no_panic_or_endless_search() {
 fn golden_bytes() {
     let store = MemoryStore::default();
     let directory = RunDirectory::of(&store).unwrap();
-    let mut build = Build::new(&directory, Run { index: Index::Hashes, ..RUN });
+    let mut build = RunBuilder::new(&directory, Run { index: Index::Hashes, ..RUN });
     build.push(&[7; 32], &[1; 8]).unwrap();
     build.push(&[&[7; 30][..], &[8, 9]].concat(), &[2; 8]).unwrap();
     let path = directory.path_of(&build.finish().unwrap().0);

@@ -6,8 +6,8 @@
 //!
 //! R66: the rows are given up only after all run files are durable.
 
-use super::build::Build;
-use super::file::{RunFile, Visit};
+use super::build::RunBuilder;
+use super::file::{EntryVisitor, RunFile};
 use crate::error::StoreError;
 use crate::store::{Run, RunDirectory, Store, StoreBug, Table};
 use std::sync::Arc;
@@ -22,7 +22,7 @@ const PROGRESS_ENTRIES: u64 = 1 << 22;
 
 /// Visits the entries of an index run that is still in database rows, as releases before 0.5 kept it, in
 /// ascending order.
-pub(super) fn walk_rows(store: &dyn Store, run: &Run, visit: Visit<'_>) -> Result<(), StoreError> {
+pub(super) fn walk_rows(store: &dyn Store, run: &Run, visit: EntryVisitor<'_>) -> Result<(), StoreError> {
     let damaged = || StoreError::Failed(format!("a page of {run} is missing or damaged"));
     let (key_bytes, value_bytes) = run.index.widths();
     let mut first_key = Some(Vec::new());
@@ -59,7 +59,7 @@ pub(crate) fn copy_to_files(store: &dyn Store) -> Result<(), StoreError> {
     for run in manifest.stored() {
         let mut file = complete_file(&directory, run)?;
         if file.is_none() {
-            let mut build = Build::new(&directory, *run);
+            let mut build = RunBuilder::new(&directory, *run);
             walk_rows(store, run, &mut |key, value| {
                 let entries = done + build.run().entries + 1;
                 if entries.is_multiple_of(PROGRESS_ENTRIES) {

@@ -1,9 +1,9 @@
 //! Merges index runs (files of sorted index entries) into one in small steps, and drops the entries of pruned
 //! blocks.
 
-use super::build::Build;
+use super::build::RunBuilder;
 use super::file::{RunError, RunFile};
-use super::space::Need;
+use super::space::RequiredSpace;
 use crate::sorted_runs::{ForwardCursor, Merged};
 use crate::store::{Index, Run, RunDirectory};
 use std::sync::Arc;
@@ -13,8 +13,8 @@ use std::sync::Arc;
 #[derive(Debug)]
 pub(super) struct Merge {
     pub(super) inputs: Vec<Run>,
-    pub(super) output: Build,
-    pub(super) need: Need,
+    pub(super) output: RunBuilder,
+    pub(super) need: RequiredSpace,
     /// The entries that are still to be merged.
     entries: Merged<ForwardCursor<Arc<RunFile>>>,
 }
@@ -27,11 +27,11 @@ impl Merge {
         files: &[Arc<RunFile>],
         inputs: Vec<Run>,
         output: Run,
-        need: Need,
+        need: RequiredSpace,
     ) -> Result<Self, RunError> {
         let cursors = files.iter().map(|file| ForwardCursor::seek(Arc::clone(file), &[]));
         let entries = Merged::new(cursors.collect::<Result<_, _>>()?, false)?;
-        Ok(Self { inputs, output: Build::new(directory, output), need, entries })
+        Ok(Self { inputs, output: RunBuilder::new(directory, output), need, entries })
     }
 
     /// Checks whether this merge's inputs belong to the same index and merge level as `run`.

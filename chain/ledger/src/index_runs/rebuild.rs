@@ -8,10 +8,10 @@
 //! The last merge writes under the run's own name. If a crash interrupts it, the run is found damaged again.
 
 use super::MERGED_RUNS;
-use super::build::{Build, Built};
+use super::build::{FinishedRun, RunBuilder};
 use super::file::RunFile;
 use super::merge::Merge;
-use super::space::{Need, free_bytes};
+use super::space::{RequiredSpace, free_bytes};
 use crate::error::StoreError;
 use crate::store::{Run, RunDirectory};
 use quorate_types::ids::Height;
@@ -65,8 +65,8 @@ impl Rebuild {
     }
 
     /// Returns the disk space for the pieces and the new file, with the margin of a merge.
-    fn need(&self) -> Need {
-        Need::new(self.damaged.live_bytes().saturating_mul(2), false)
+    fn need(&self) -> RequiredSpace {
+        RequiredSpace::new(self.damaged.live_bytes().saturating_mul(2), false)
     }
 
     /// Returns the height of the next block to add, which is at least `first_kept`. Returns `None` if
@@ -93,7 +93,7 @@ impl Rebuild {
     ///
     /// # Errors
     /// Fails if a file cannot be written or read back. The rebuild must then be dropped.
-    pub(crate) fn work(&mut self, max: usize, first_kept: Height) -> Result<Option<Built>, StoreError> {
+    pub(crate) fn work(&mut self, max: usize, first_kept: Height) -> Result<Option<FinishedRun>, StoreError> {
         if let Some(mut merge) = self.merge.take() {
             if !merge.step(max)? {
                 self.merge = Some(merge);
@@ -114,9 +114,9 @@ impl Rebuild {
         Ok(None)
     }
 
-    fn write_piece(&mut self) -> Result<Built, StoreError> {
+    fn write_piece(&mut self) -> Result<FinishedRun, StoreError> {
         let (key_bytes, value_bytes) = self.damaged.index.widths();
-        let mut build = Build::new(&self.directory, Run { level: PIECE_LEVEL, ..self.damaged });
+        let mut build = RunBuilder::new(&self.directory, Run { level: PIECE_LEVEL, ..self.damaged });
         self.entries.sort_unstable();
         for entry in self.entries.drain(..) {
             build.push(&entry[..key_bytes], &entry[key_bytes..][..value_bytes])?;
@@ -124,7 +124,7 @@ impl Rebuild {
         build.finish()
     }
 
-    fn add_piece(&mut self, (piece, file): Built) -> Result<(), StoreError> {
+    fn add_piece(&mut self, (piece, file): FinishedRun) -> Result<(), StoreError> {
         self.directory.remove(&piece)?;
         self.pieces.extend(file);
         match self.pieces.len().checked_sub(MERGED_RUNS) {

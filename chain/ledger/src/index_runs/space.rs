@@ -13,14 +13,14 @@ const MARGIN_FACTOR: u64 = 15;
 
 /// The disk space that one merge of index files needs.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Need {
+pub(super) struct RequiredSpace {
     /// Size of the input files, which is an upper estimate of the output.
     bytes: u64,
     /// Bytes that must be free beside the output.
     margin: u64,
 }
 
-impl Need {
+impl RequiredSpace {
     /// Returns the disk space needed to merge index files of this total size. An urgent merge needs no spare
     /// space beyond its output.
     pub(super) fn new(bytes: u64, is_urgent: bool) -> Self {
@@ -53,9 +53,9 @@ pub(super) fn free_bytes(directory: &RunDirectory) -> u64 {
 /// The (index, merge level) pairs whose merge of index files waits for disk space. Each is logged once until
 /// its merge has finished.
 #[derive(Debug, Default)]
-pub(super) struct Postponed(BTreeSet<(Index, u8)>);
+pub(super) struct PostponedMerges(BTreeSet<(Index, u8)>);
 
-impl Postponed {
+impl PostponedMerges {
     /// Records that the merge that starts with the index run `oldest` has to wait for disk space, and returns
     /// whether that was logged.
     pub(super) fn insert(&mut self, oldest: &Run, needed_bytes: u64, free_bytes: u64) -> bool {

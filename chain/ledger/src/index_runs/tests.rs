@@ -5,7 +5,7 @@ mod rebuilds;
 
 use super::*;
 use crate::options::IndexLevel;
-use crate::store::{Applied, Index, Manifest, MemoryStore, RunDirectory, Store, StoreBug, Table};
+use crate::store::{Index, Manifest, MemoryStore, RunDirectory, Store, StoreBug, StoreCheckpoint, Table};
 use proptest::prelude::*;
 use quorate_types::codec::encode as borsh;
 use quorate_types::ids::Height;
@@ -79,8 +79,11 @@ impl Rig {
     }
 
     fn checkpoint(&mut self) {
-        let applied =
-            Applied { height: Height(self.tip), scan_from: Default::default(), index: IndexLevel::Full };
+        let applied = StoreCheckpoint {
+            height: Height(self.tip),
+            scan_from: Default::default(),
+            index: IndexLevel::Full,
+        };
         self.writer.checkpoint(&self.store, applied).unwrap();
     }
 
@@ -417,7 +420,7 @@ fn a_failed_or_dropped_merge_leaves_no_file() {
 #[test]
 fn a_postponed_merge_is_logged_once() {
     let run = several().manifest().runs()[0];
-    let mut postponed = space::Postponed::default();
+    let mut postponed = space::PostponedMerges::default();
     assert!(postponed.insert(&run, 2, 1) && !postponed.insert(&run, 2, 0));
     postponed.remove(&run);
     assert!(postponed.insert(&run, 2, 1));

@@ -1,7 +1,7 @@
 //! Reading all entries of an index run (a sorted set of index entries), for tools that must not change the
 //! store.
 
-use super::file::{RunFile, Visit};
+use super::file::{EntryVisitor, RunFile};
 use super::legacy;
 use crate::error::StoreError;
 use crate::store::{Run, RunDirectory, Store, Table};
@@ -11,7 +11,7 @@ use crate::store::{Run, RunDirectory, Store, Table};
 ///
 /// # Errors
 /// Fails if the run is damaged or incomplete, or if `visit` fails.
-pub(crate) fn walk(store: &dyn Store, run: &Run, visit: Visit<'_>) -> Result<(), StoreError> {
+pub(crate) fn walk(store: &dyn Store, run: &Run, visit: EntryVisitor<'_>) -> Result<(), StoreError> {
     if store.get(Table::Runs, &run.name())?.is_some() {
         legacy::walk_rows(store, run, visit)
     } else {

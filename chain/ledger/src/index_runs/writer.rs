@@ -3,16 +3,16 @@
 //! R64: a checkpoint lists a run only after its file and its name are durable. A file is removed only after a checkpoint
 //! without it is durable, and when no reader has it open.
 
-use super::build::{Build, Built};
+use super::build::{FinishedRun, RunBuilder};
 use super::file::{RunError, RunFile};
 use super::merge::Merge;
 use super::rebuild::Rebuild;
 use super::set::RunSet;
-use super::space::{Need, Postponed, free_bytes};
+use super::space::{PostponedMerges, RequiredSpace, free_bytes};
 use super::{MERGED_RUNS, RUNS_A_LEVEL_MAX};
 use crate::error::StoreError;
 use crate::options::IndexLevel;
-use crate::store::{Applied, Index, Manifest, Run, RunDirectory, Store, StoreBug};
+use crate::store::{Index, Manifest, Run, RunDirectory, Store, StoreBug, StoreCheckpoint};
 use quorate_types::ids::Height;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
@@ -32,9 +32,9 @@ pub(crate) struct Writer {
     /// The list of index files that the last store checkpoint recorded.
     durable: Manifest,
     /// The unfinished index files for the batch of blocks that is being written.
-    builds: Vec<Build>,
+    builds: Vec<RunBuilder>,
     merges: Vec<Merge>,
-    postponed: Postponed,
+    postponed: PostponedMerges,
     /// Replaced index files that the last store checkpoint or a reader may still need.
     retired: BTreeMap<Run, Weak<RunFile>>,
     /// The first height that is not pruned.
@@ -61,7 +61,7 @@ impl Writer {
             durable,
             builds: Vec::new(),
             merges: Vec::new(),
-            postponed: Postponed::default(),
+            postponed: PostponedMerges::default(),
             retired,
             first_kept: Height::ZERO,
         };
@@ -89,11 +89,12 @@ impl Writer {
         self.build(index, last).push(key, value)
     }
 
-    fn build(&mut self, index: Index, last: Height) -> &mut Build {
+    fn build(&mut self, index: Index, last: Height) -> &mut RunBuilder {
         let at = self.builds.iter().position(|build| build.run().index == index);
         let at = at.unwrap_or_else(|| {
             let first = self.runs.manifest.last(index).next();
-            self.builds.push(Build::new(&self.directory, Run { index, first, last, level: 0, entries: 0 }));
+            self.builds
+                .push(RunBuilder::new(&self.directory, Run { index, first, last, level: 0, entries: 0 }));
             self.builds.len() - 1
         });
         &mut self.builds[at]
@@ -125,7 +126,7 @@ impl Writer {
         self.runs.manifest.runs().iter().filter(|run| merge.is_of(run)).count() > RUNS_A_LEVEL_MAX
     }
 
-    fn add(&mut self, (run, file): Built) {
+    fn add(&mut self, (run, file): FinishedRun) {
         let runs = Arc::make_mut(&mut self.runs);
         runs.manifest.add(run);
         runs.files.extend(file.map(|file| (run, file)));
@@ -179,7 +180,7 @@ impl Writer {
     /// whether it has started.
     fn start(&mut self, inputs: &[Run], output: Run, is_urgent: bool) -> Result<bool, StoreError> {
         let files: Vec<_> = inputs.iter().filter_map(|run| self.runs.files.get(run)).cloned().collect();
-        let need = Need::new(files.iter().map(|file| file.disk_bytes()).sum(), is_urgent);
+        let need = RequiredSpace::new(files.iter().map(|file| file.disk_bytes()).sum(), is_urgent);
         let running = self.merges.iter().map(|merge| merge.need.remaining(merge.output.written_bytes()));
         // An urgent merge is finished, and its inputs are retired, before the others continue.
         let needed = need.to_start() + if is_urgent { 0 } else { running.sum() };
@@ -240,7 +241,7 @@ impl Writer {
     }
 
     /// Puts a new run in the place of consecutive old ones. If it begins later, all blocks before it are pruned.
-    fn replace(&mut self, old: &[Run], (run, file): Built) {
+    fn replace(&mut self, old: &[Run], (run, file): FinishedRun) {
         self.retire(old);
         if run.first > old[0].first {
             self.retire_up_to(run.index, run.first.previous());
@@ -258,7 +259,11 @@ impl Writer {
     ///
     /// # Errors
     /// Fails if the new file cannot be synced.
-    pub(crate) fn finish_rebuild(&mut self, damaged: Run, (run, file): Built) -> Result<(), StoreError> {
+    pub(crate) fn finish_rebuild(
+        &mut self,
+        damaged: Run,
+        (run, file): FinishedRun,
+    ) -> Result<(), StoreError> {
         // R64: the last checkpoint may already list this name, so the next one would not sync it.
         file.as_ref().map_or(Ok(()), |file| file.sync())?;
         self.directory.sync()?;
@@ -339,7 +344,11 @@ impl Writer {
     ///
     /// # Errors
     /// Fails if anything cannot be synced.
-    pub(crate) fn checkpoint(&mut self, store: &dyn Store, applied: Applied) -> Result<(), StoreError> {
+    pub(crate) fn checkpoint(
+        &mut self,
+        store: &dyn Store,
+        applied: StoreCheckpoint,
+    ) -> Result<(), StoreError> {
         let new: Vec<_> = self.runs.files.values().filter(|file| !self.durable.has(&file.run)).collect();
         if !new.is_empty() {
             if !StoreBug::RunNotSynced.is_injected() {

@@ -3,15 +3,15 @@
 //! Each block has the hashes of its parent and of the parent's result, so the ledger's own first block authenticates all earlier
 //! ones. The work can therefore end at any height, and needs no peer's word on which blocks exist.
 
-use super::downloads::{Fetch, Proven};
-use super::outcomes::{FetchOutcome, Outcome, Witnesses};
+use super::downloads::{Fetch, ProvenBlock};
+use super::outcomes::{FetchOutcome, Outcome, OutcomeSources};
 use crate::error::LedgerError;
 use crate::fetched_blocks::{self, Batch, FetchedBlock};
 use crate::journal_records::length;
 use crate::reader::Reader;
 use crate::shared::JournalDamage;
-use crate::snapshot::{Kind, MISSING_BLOCKS_PREFIX, Pace, Shelf, rest};
-use crate::snapshots_and_pruning::UpkeepOptions;
+use crate::snapshot::{Kind, MISSING_BLOCKS_PREFIX, SnapshotCatalog, Throttle, rest};
+use crate::snapshots_and_pruning::MaintenanceOptions;
 use quorate_types::block::Header;
 use quorate_types::execution::Executed;
 use quorate_types::ids::{BlockHash, Height, ResultHash, TimestampMs};
@@ -34,7 +34,7 @@ pub enum BackfillStep {
 
 /// A block that the ledger lacks, as its child describes it.
 #[derive(Clone, Copy, Debug)]
-struct Lacking {
+struct MissingBlock {
     height: Height,
     block: BlockHash,
     result: ResultHash,
@@ -42,7 +42,7 @@ struct Lacking {
     time: TimestampMs,
 }
 
-impl Lacking {
+impl MissingBlock {
     fn parent_of(child: &Header) -> Self {
         Self {
             height: child.height.previous(),
@@ -64,7 +64,7 @@ impl Lacking {
         match reader.header(newest.height)? {
             Some(header) => newest.time = header.timestamp_ms,
             // Without a recorded gap, the block was pruned because it had expired.
-            None if !reader.shelf().directory.has_gap()? => newest.time = TimestampMs(0),
+            None if !reader.snapshot_catalog().directory.has_gap()? => newest.time = TimestampMs(0),
             None => {}
         }
         Ok(newest)
@@ -73,14 +73,14 @@ impl Lacking {
 
 /// Fetches the retained blocks that a ledger lacks below its first one, as after a state sync. They become part of the
 /// ledger at the first opening after [`Self::prepare`].
-/// [`BaseStatus::missing_blocks`](crate::BaseStatus::missing_blocks) reports the progress.
+/// [`SnapshotStatus::missing_blocks`](crate::SnapshotStatus::missing_blocks) reports the progress.
 pub struct Backfill {
     reader: Reader,
-    options: UpkeepOptions,
+    options: MaintenanceOptions,
     /// The block before the ledger's first one.
-    newest: Lacking,
+    newest: MissingBlock,
     /// The block that is fetched next.
-    next: Lacking,
+    next: MissingBlock,
     /// The files of an earlier run that have not been checked yet, in ascending order.
     stored: Vec<u64>,
     batch: Batch,
@@ -94,7 +94,7 @@ pub struct Backfill {
     /// The report's sentence about fetching.
     progress: String,
     /// The report's sentences about adding the fetched blocks, each after a space.
-    outlook: String,
+    merge_advice: String,
 }
 
 impl std::fmt::Debug for Backfill {
@@ -110,30 +110,30 @@ impl Backfill {
     ///
     /// # Errors
     /// Fails if the ledger's first block cannot be read, or if the disk cannot be written.
-    pub fn start(reader: &Reader, options: UpkeepOptions) -> Result<Option<Self>, LedgerError> {
-        let shelf = reader.shelf();
-        if !shelf.is_pruned() || (options.is_archive() && !shelf.directory.has_gap()?) {
-            return Self::give_up(shelf).map(|()| None);
+    pub fn start(reader: &Reader, options: MaintenanceOptions) -> Result<Option<Self>, LedgerError> {
+        let catalog = reader.snapshot_catalog();
+        if !catalog.is_pruned() || (options.is_archive() && !catalog.directory.has_gap()?) {
+            return Self::give_up(catalog).map(|()| None);
         }
-        let newest = Lacking::newest(reader)?;
+        let newest = MissingBlock::newest(reader)?;
         let mut backfill = Self {
             reader: reader.clone(),
             options,
             newest,
             next: newest,
-            stored: shelf.directory.list(Kind::Blocks)?,
+            stored: catalog.directory.list(Kind::Blocks)?,
             batch: Batch::new(),
             batch_bytes: 0,
             fetched_bytes: 0,
-            has_failed: shelf.directory.has(Kind::Attempt)?,
+            has_failed: catalog.directory.has(Kind::Attempt)?,
             is_ready: false,
             progress: String::new(),
-            outlook: String::new(),
+            merge_advice: String::new(),
         };
         if !backfill.is_retained(newest) {
-            return Self::give_up(shelf).map(|()| None);
+            return Self::give_up(catalog).map(|()| None);
         }
-        shelf.directory.mark(Kind::Gap, 0)?;
+        catalog.directory.mark(Kind::Gap, 0)?;
         backfill.report("It fetches them from the validators once it has caught up");
         Ok(Some(backfill))
     }
@@ -142,10 +142,10 @@ impl Backfill {
     ///
     /// # Errors
     /// Fails if the disk cannot be written.
-    pub fn give_up(shelf: &Shelf) -> Result<(), LedgerError> {
-        fetched_blocks::discard(shelf)?;
-        shelf.directory.remove_all(Kind::Gap)?;
-        shelf.report_missing_blocks(None);
+    pub fn give_up(catalog: &SnapshotCatalog) -> Result<(), LedgerError> {
+        fetched_blocks::discard(catalog)?;
+        catalog.directory.remove_all(Kind::Gap)?;
+        catalog.report_missing_blocks(None);
         Ok(())
     }
 
@@ -154,21 +154,21 @@ impl Backfill {
     ///
     /// # Errors
     /// Fails if the disk fails or `pace` cancels.
-    pub fn prepare(&mut self, store_free_bytes: u64, pace: Pace<'_>) -> Result<bool, LedgerError> {
-        let shelf = self.reader.shelf();
+    pub fn prepare(&mut self, store_free_bytes: u64, pace: Throttle<'_>) -> Result<bool, LedgerError> {
+        let catalog = self.reader.snapshot_catalog();
         // Checking the snapshots reads them whole, so it waits until nothing else is in the way.
         if !self.is_ready && self.merge_obstacle(store_free_bytes)?.is_none() {
-            shelf.check(pace)?;
+            catalog.check(pace)?;
         }
         let obstacle = self.merge_obstacle(store_free_bytes)?;
         if obstacle.is_some() {
             self.is_ready = false;
-            shelf.directory.remove_all(Kind::Ready)?;
+            catalog.directory.remove_all(Kind::Ready)?;
         } else if !self.is_ready {
-            shelf.directory.mark(Kind::Ready, self.newest.height.next().0)?;
+            catalog.directory.mark(Kind::Ready, self.newest.height.next().0)?;
             self.is_ready = true;
         }
-        self.outlook = match obstacle {
+        self.merge_advice = match obstacle {
             Some(obstacle) => format!(" It {obstacle} before it can serve the fetched blocks."),
             None if self.has_failed => {
                 " Adding the fetched blocks failed or was interrupted. Check the log, and restart the node to try again.".to_owned()
@@ -181,13 +181,13 @@ impl Backfill {
 
     /// Returns what the node must do before the fetched blocks can be added, if anything.
     fn merge_obstacle(&self, store_free_bytes: u64) -> Result<Option<String>, LedgerError> {
-        let shelf = self.reader.shelf();
-        if shelf.is_bare() || self.reader.journal_damage() != JournalDamage::default() {
+        let catalog = self.reader.snapshot_catalog();
+        if catalog.cannot_rebuild_state() || self.reader.journal_damage() != JournalDamage::default() {
             return Ok(Some("must repair its ledger".to_owned()));
         }
         let index_bytes = self.fetched_bytes.saturating_add(self.options.reserve_bytes.saturating_mul(2));
         let needed = self.disk_bytes_needed();
-        let lacks_space = shelf.directory.free_bytes()? < needed || store_free_bytes < index_bytes;
+        let lacks_space = catalog.directory.free_bytes()? < needed || store_free_bytes < index_bytes;
         Ok(lacks_space.then(|| format!("needs {} MiB of free disk space", needed.div_ceil(1 << 20))))
     }
 
@@ -207,10 +207,10 @@ impl Backfill {
         peers: usize,
         fetch: Fetch<'_>,
         outcome: FetchOutcome<'_>,
-        pace: Pace<'_>,
+        pace: Throttle<'_>,
     ) -> Result<BackfillStep, LedgerError> {
         let enough = self.reader.tip().validators.quorum().one_honest();
-        let step = self.advance(Witnesses::new(peers, enough, outcome), fetch, pace);
+        let step = self.advance(OutcomeSources::new(peers, enough, outcome), fetch, pace);
         if step.is_err() {
             self.report_obstacle("its own disk or ledger has failed, and its log gives the cause");
         }
@@ -219,16 +219,16 @@ impl Backfill {
 
     fn advance(
         &mut self,
-        mut witnesses: Witnesses<'_>,
+        mut outcome_sources: OutcomeSources<'_>,
         fetch: Fetch<'_>,
-        pace: Pace<'_>,
+        pace: Throttle<'_>,
     ) -> Result<BackfillStep, LedgerError> {
         if !self.is_retained(self.newest) {
-            return Self::give_up(self.reader.shelf()).map(|()| BackfillStep::Expired);
+            return Self::give_up(self.reader.snapshot_catalog()).map(|()| BackfillStep::Expired);
         }
         // Without its marker, the next start would take the gap for the operator's choice.
-        if !self.reader.shelf().directory.has(Kind::Gap)? {
-            self.reader.shelf().directory.mark(Kind::Gap, 0)?;
+        if !self.reader.snapshot_catalog().directory.has(Kind::Gap)? {
+            self.reader.snapshot_catalog().directory.mark(Kind::Gap, 0)?;
         }
         if let Some(lowest) = self.stored.last().copied() {
             self.resume(lowest)?;
@@ -244,17 +244,17 @@ impl Backfill {
             self.save()?;
         }
         let needed = self.disk_bytes_needed();
-        if self.batch.is_empty() && self.reader.shelf().directory.free_bytes()? < needed {
+        if self.batch.is_empty() && self.reader.snapshot_catalog().directory.free_bytes()? < needed {
             return self.block(&format!("that needs {} MiB of free disk space", needed.div_ceil(1 << 20)));
         }
-        let Some(fetched) = self.download(&mut witnesses, fetch, pace)? else {
+        let Some(fetched) = self.download(&mut outcome_sources, fetch, pace)? else {
             return self.block(&format!(
                 "fewer than {} other validators supply it. They may be unreachable, have pruned it or run release 0.6.0",
-                witnesses.enough
+                outcome_sources.enough
             ));
         };
         self.report(&format!("It is fetching them, and has reached block {}", self.next.height));
-        self.next = Lacking::parent_of(&fetched.block.header);
+        self.next = MissingBlock::parent_of(&fetched.block.header);
         self.batch_bytes += length(&fetched);
         self.batch.push(fetched);
         Ok(BackfillStep::Fetched)
@@ -262,11 +262,11 @@ impl Backfill {
 
     /// Takes over a file of an earlier run if it is intact and starts with the next block, and removes it otherwise.
     fn resume(&mut self, lowest: u64) -> Result<(), LedgerError> {
-        let directory = &self.reader.shelf().directory;
+        let directory = &self.reader.snapshot_catalog().directory;
         let batch: Batch = directory.read(Kind::Blocks, lowest)?.unwrap_or_default();
         match batch.first().zip(batch.last()) {
             Some((newest, oldest)) if newest.block.hash() == self.next.block => {
-                self.next = Lacking::parent_of(&oldest.block.header);
+                self.next = MissingBlock::parent_of(&oldest.block.header);
                 self.fetched_bytes += length(&batch);
                 Ok(())
             }
@@ -275,7 +275,7 @@ impl Backfill {
     }
 
     /// Checks whether the retention settings cover a block.
-    fn is_retained(&self, block: Lacking) -> bool {
+    fn is_retained(&self, block: MissingBlock) -> bool {
         let tip = self.reader.tip();
         let age_ms = u128::from(tip.timestamp_ms.0.saturating_sub(block.time.0));
         let by_count =
@@ -294,23 +294,23 @@ impl Backfill {
 
     fn download(
         &self,
-        witnesses: &mut Witnesses<'_>,
+        outcome_sources: &mut OutcomeSources<'_>,
         fetch: Fetch<'_>,
-        pace: Pace<'_>,
+        pace: Throttle<'_>,
     ) -> Result<Option<FetchedBlock>, LedgerError> {
         let Some(Outcome { executed, result }) =
-            witnesses.outcome(self.next.height, self.next.result, pace)?
+            outcome_sources.outcome(self.next.height, self.next.result, pace)?
         else {
             return Ok(None);
         };
-        for peer in 0..witnesses.order.len() {
+        for peer in 0..outcome_sources.order.len() {
             rest(pace)?;
             let Some((block, path, certificate)) = fetch(peer, self.next.height).into_iter().next() else {
                 continue;
             };
-            let copy = Proven { block, path, certificate };
+            let copy = ProvenBlock { block, path, certificate };
             if copy.certified_result() == self.next.result && copy.is_valid(self.next.block, &self.reader)? {
-                let Proven { block, path, certificate } = copy;
+                let ProvenBlock { block, path, certificate } = copy;
                 let Executed { receipts, changes } = executed;
                 return Ok(Some(FetchedBlock { block, path, certificate, result, receipts, changes }));
             }
@@ -319,7 +319,7 @@ impl Backfill {
     }
 
     fn save(&mut self) -> Result<(), LedgerError> {
-        fetched_blocks::save(self.reader.shelf(), &self.batch)?;
+        fetched_blocks::save(self.reader.snapshot_catalog(), &self.batch)?;
         self.batch.clear();
         self.fetched_bytes += std::mem::take(&mut self.batch_bytes);
         Ok(())
@@ -341,11 +341,11 @@ impl Backfill {
     }
 
     fn publish(&self) {
-        let Self { progress, outlook, .. } = self;
+        let Self { progress, merge_advice, .. } = self;
         let first = self.newest.height.next();
         let report = format!(
-            "{MISSING_BLOCKS_PREFIX} {first} that its retention settings cover. {progress}.{outlook}"
+            "{MISSING_BLOCKS_PREFIX} {first} that its retention settings cover. {progress}.{merge_advice}"
         );
-        self.reader.shelf().report_missing_blocks(Some(report));
+        self.reader.snapshot_catalog().report_missing_blocks(Some(report));
     }
 }

@@ -3,8 +3,8 @@
 //! Nodes store different certificates for the same block, and may or may not refer to long values in its body. The longest
 //! encoding that fits is used, which is the length of the original whenever the peer's certificate allows that.
 
-use super::downloads::{Path, Proven};
-use super::missing::Missing;
+use super::downloads::{Path, ProvenBlock};
+use super::missing::DamagedBlock;
 use super::outcomes::Outcome;
 use crate::error::LedgerError;
 use crate::journal_records::{CommitRef, Reference, find_references, write_commit};
@@ -21,8 +21,8 @@ type Record = (Position, u8, Vec<u8>);
 pub(super) fn supply(
     shared: &Shared,
     segment: &mut SegmentRepair,
-    missing: &Missing,
-    copy: &Proven,
+    missing: &DamagedBlock,
+    copy: &ProvenBlock,
     outcome: &Outcome,
 ) -> Result<bool, LedgerError> {
     let encoder = Encoder { shared, missing, outcome };
@@ -56,7 +56,7 @@ fn fit(shared: &Shared, segment: &SegmentRepair, records: &[Record]) -> bool {
 /// Encodes the commit of one block with different proofs.
 struct Encoder<'a> {
     shared: &'a Shared,
-    missing: &'a Missing,
+    missing: &'a DamagedBlock,
     outcome: &'a Outcome,
 }
 
@@ -64,7 +64,7 @@ impl Encoder<'_> {
     fn longest_that_fits(
         &self,
         segment: &SegmentRepair,
-        copy: &Proven,
+        copy: &ProvenBlock,
     ) -> Result<Option<Vec<Record>>, LedgerError> {
         let executed = &self.outcome.executed;
         let references = find_references(&copy.block, &executed.receipts, &executed.changes);
@@ -100,7 +100,7 @@ impl Encoder<'_> {
         references: &[Reference],
         others: &[Position],
     ) -> Result<Vec<Record>, LedgerError> {
-        let Missing { height, place, .. } = self.missing;
+        let DamagedBlock { height, place, .. } = self.missing;
         let Outcome { executed, result } = self.outcome;
         let commit = CommitRef {
             height: *height,

@@ -1,10 +1,10 @@
 //! Asks one peer after the other for a missing block, and verifies what they send.
 
-use super::missing::Missing;
-use super::outcomes::{FetchOutcome, Witnesses};
+use super::missing::DamagedBlock;
+use super::outcomes::{FetchOutcome, OutcomeSources};
 use crate::error::LedgerError;
 use crate::reader::Reader;
-use crate::snapshot::{Pace, rest};
+use crate::snapshot::{Throttle, rest};
 use quorate_types::block::{Block, Header, transactions_root};
 use quorate_types::certificate::{CommitCertificate, PATH_HEADERS_MAX, check_path};
 use quorate_types::codec::List;
@@ -22,13 +22,13 @@ pub type UnverifiedBlock = (Block, List<Header, 0, PATH_HEADERS_MAX>, CommitCert
 pub(super) type Fetch<'a> = &'a mut dyn FnMut(usize, Height) -> Vec<UnverifiedBlock>;
 
 /// A copy of a missing block, with a valid proof that it is committed.
-pub(super) struct Proven {
+pub(super) struct ProvenBlock {
     pub(super) block: Block,
     pub(super) path: Path,
     pub(super) certificate: CommitCertificate,
 }
 
-impl Proven {
+impl ProvenBlock {
     /// Returns the hash of the result that the validators have certified for the block.
     pub(super) fn certified_result(&self) -> ResultHash {
         self.path.first().map_or(self.certificate.result_hash, |child| child.parent_result)
@@ -55,22 +55,23 @@ pub(super) struct Downloads<'a> {
     peer: usize,
     /// The rest of the last response.
     received: VecDeque<UnverifiedBlock>,
-    pub(super) witnesses: Witnesses<'a>,
+    pub(super) outcome_sources: OutcomeSources<'a>,
 }
 
 impl<'a> Downloads<'a> {
     pub(super) fn new(reader: &'a Reader, peers: usize, fetch: Fetch<'a>, outcome: FetchOutcome<'a>) -> Self {
-        let witnesses = Witnesses::new(peers, reader.tip().validators.quorum().one_honest(), outcome);
-        Self { reader, peers, fetch, peer: 0, received: VecDeque::new(), witnesses }
+        let outcome_sources =
+            OutcomeSources::new(peers, reader.tip().validators.quorum().one_honest(), outcome);
+        Self { reader, peers, fetch, peer: 0, received: VecDeque::new(), outcome_sources }
     }
 
     /// Returns another peer's copy of a block, or `None` once all have been asked. `asked` counts those peers.
     pub(super) fn next(
         &mut self,
-        missing: &Missing,
+        missing: &DamagedBlock,
         asked: &mut usize,
-        pace: Pace<'_>,
-    ) -> Result<Option<Proven>, LedgerError> {
+        pace: Throttle<'_>,
+    ) -> Result<Option<ProvenBlock>, LedgerError> {
         while *asked < self.peers {
             rest(pace)?;
             self.received.retain(|(block, ..)| block.header.height >= missing.height);
@@ -82,7 +83,7 @@ impl<'a> Downloads<'a> {
             }
             *asked += 1;
             if let Some((block, path, certificate)) = self.received.pop_front() {
-                let copy = Proven { block, path, certificate };
+                let copy = ProvenBlock { block, path, certificate };
                 if copy.is_valid(missing.place.hash, self.reader)? {
                     return Ok(Some(copy));
                 }

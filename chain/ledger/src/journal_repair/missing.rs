@@ -3,14 +3,14 @@
 use crate::error::LedgerError;
 use crate::journal_records::{BODY, CHANGES, LongCommit, front, is_commit, read_commit_of};
 use crate::shared::Shared;
-use crate::snapshot::{Pace, rest};
+use crate::snapshot::{Throttle, rest};
 use crate::state_and_index_updates::BlockPlace;
 use quorate_journal::{Position, SegmentRepair};
 use quorate_types::Height;
 use quorate_types::block::Header;
 
 /// A committed block of which a damaged segment lacks at least one record.
-pub(super) struct Missing {
+pub(super) struct DamagedBlock {
     pub(super) height: Height,
     pub(super) place: BlockPlace,
     pub(super) lacks_body: bool,
@@ -51,8 +51,8 @@ pub(super) fn blocks(
     shared: &Shared,
     number: u64,
     segment: &mut SegmentRepair,
-    pace: Pace<'_>,
-) -> Result<Vec<Missing>, LedgerError> {
+    pace: Throttle<'_>,
+) -> Result<Vec<DamagedBlock>, LedgerError> {
     let tip = shared.tip().height;
     let mut missing = Vec::new();
     // A commit's changes lie between the previous commit and itself, but a body can be stored at any earlier time.
@@ -81,7 +81,7 @@ pub(super) fn blocks(
         }
         may_have_changes = place.commit.segment == number;
         if lacks_body || lacks_commit {
-            missing.push(Missing { height, place, lacks_body, lacks_commit, commit });
+            missing.push(DamagedBlock { height, place, lacks_body, lacks_commit, commit });
         }
     }
     Ok(missing)
@@ -104,7 +104,7 @@ pub(super) fn lowest_usable_state(shared: &Shared, number: u64) -> Result<Height
 
 /// Returns the first kept block whose commit is in segment `number` or later, or else the height above `tip`.
 fn first_committed_from(shared: &Shared, number: u64, tip: Height) -> Result<Height, LedgerError> {
-    let mut low = shared.shelf.first();
+    let mut low = shared.catalog.first();
     let mut high = tip.next();
     while low < high {
         let middle = Height(low.0.midpoint(high.0));

@@ -35,14 +35,14 @@ use crate::error::LedgerError;
 use crate::journal_records::{BODY, CHANGES};
 use crate::reader::Reader;
 use crate::shared::Shared;
-use crate::snapshot::Pace;
+use crate::snapshot::Throttle;
 use crate::writer::Ledger;
 use downloads::{Downloads, Fetch};
-use missing::Missing;
+use missing::DamagedBlock;
 use obstacle::Obstacle;
 use outcomes::FetchOutcome;
 use past_state::PastStates;
-use quorate_journal::{Lack, Repairer, SegmentRepair};
+use quorate_journal::{Repairer, ResourceShortage, SegmentRepair};
 use quorate_types::block::Block;
 use quorate_types::codec::encode;
 use quorate_types::genesis::GenesisState;
@@ -88,7 +88,7 @@ impl JournalRepair {
         let _ = crate::file_errors::remove_directory(&scratch);
         let repairer = ledger.journal.repairer();
         // Reading the segments takes long, and until then at least the next block counts as missing.
-        if repairer.aside_segments().is_ok_and(|segments| !segments.is_empty()) {
+        if repairer.set_aside_segments().is_ok_and(|segments| !segments.is_empty()) {
             report_set_aside(
                 &ledger.shared,
                 ledger.tip().height.next(),
@@ -119,7 +119,7 @@ impl JournalRepair {
         peers: usize,
         fetch: Fetch<'_>,
         outcome: FetchOutcome<'_>,
-        pace: Pace<'_>,
+        pace: Throttle<'_>,
     ) {
         let mut downloads = Downloads::new(&self.reader, peers, fetch, outcome);
         let mut states = PastStates::new(&self.shared, &self.reader, self.genesis.as_deref(), &self.scratch);
@@ -154,7 +154,7 @@ impl JournalRepair {
             }
         }
         let is_shortage = |obstacle: &Obstacle| match obstacle {
-            Obstacle::Failed(error) => error.lack().is_some_and(Lack::passes),
+            Obstacle::Failed(error) => error.resource_shortage().is_some_and(ResourceShortage::is_temporary),
             obstacle => matches!(obstacle, Obstacle::DiskSpace(_)),
         };
         if first_obstacle.as_ref().is_some_and(|(_, obstacle)| !is_shortage(obstacle)) {
@@ -181,7 +181,7 @@ impl JournalRepair {
         downloads: &mut Downloads<'_>,
         states: &mut PastStates<'_>,
         on_start: &dyn Fn(),
-        pace: Pace<'_>,
+        pace: Throttle<'_>,
     ) -> Result<(), Obstacle> {
         let belongs =
             |position, kind, payload: &[u8]| missing::belongs(&self.shared, position, kind, payload);
@@ -201,7 +201,7 @@ impl JournalRepair {
         let copy_bytes = segment.copy_bytes().max(segment_bytes);
         // The copy of the segment must leave room for the writer's next segment.
         let needed = state_bytes + copy_bytes + segment_bytes + 2 * self.reserve_bytes;
-        if self.shared.shelf.directory.free_bytes()? < needed {
+        if self.shared.catalog.directory.free_bytes()? < needed {
             return Err(Obstacle::DiskSpace(needed.div_ceil(1 << 20)));
         }
         // Restoring a state can take hours, which one unavailable block would waste.
@@ -221,11 +221,11 @@ impl JournalRepair {
     /// Supplies the records of one block. The block is executed if there are `states`, and they reach it.
     fn restore(
         &self,
-        missing: &Missing,
+        missing: &DamagedBlock,
         segment: &mut SegmentRepair,
         downloads: &mut Downloads<'_>,
         states: Option<&mut PastStates<'_>>,
-        pace: Pace<'_>,
+        pace: Throttle<'_>,
     ) -> Result<(), Obstacle> {
         let height = missing.height;
         let mut asked = 0;
@@ -239,9 +239,9 @@ impl JournalRepair {
             None => Err(Obstacle::NoState(height)),
         };
         let outcome = match executed {
-            Err(obstacle) if obstacle.is_lack_of_state() && !missing.lacks_commit => return Ok(()),
-            Err(obstacle) if obstacle.is_lack_of_state() => {
-                downloads.witnesses.outcome(height, certified, pace)?.ok_or(obstacle)?
+            Err(obstacle) if obstacle.is_missing_state() && !missing.lacks_commit => return Ok(()),
+            Err(obstacle) if obstacle.is_missing_state() => {
+                downloads.outcome_sources.outcome(height, certified, pace)?.ok_or(obstacle)?
             }
             executed => executed?,
         };
@@ -258,8 +258,8 @@ impl JournalRepair {
     ///
     /// # Errors
     /// Fails if a file cannot be read or deleted, or if `pace` cancels.
-    pub fn set_aside_blocks(&mut self, pace: Pace<'_>) -> Result<Vec<UnverifiedBlock>, LedgerError> {
-        self.genesis.take_if(|_| self.shared.shelf.is_pruned());
+    pub fn set_aside_blocks(&mut self, pace: Throttle<'_>) -> Result<Vec<UnverifiedBlock>, LedgerError> {
+        self.genesis.take_if(|_| self.shared.catalog.is_pruned());
         let tip = self.reader.tip().height;
         let durable = self.reader.durable_height();
         let set_aside =
@@ -275,7 +275,7 @@ impl JournalRepair {
     ///
     /// # Errors
     /// Fails like [`Self::set_aside_blocks`].
-    pub fn set_aside_bodies(&mut self, pace: Pace<'_>) -> Result<Vec<Block>, LedgerError> {
+    pub fn set_aside_bodies(&mut self, pace: Throttle<'_>) -> Result<Vec<Block>, LedgerError> {
         let tip = self.reader.tip().height;
         self.set_aside.as_mut().map_or(Ok(Vec::new()), |set_aside| set_aside.take_bodies_above(tip, pace))
     }

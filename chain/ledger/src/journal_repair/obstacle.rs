@@ -39,7 +39,7 @@ pub(super) enum Obstacle {
 
 impl Obstacle {
     /// Returns whether a block cannot be executed because the state before it is pruned, or depends on a damaged record.
-    pub(super) fn is_lack_of_state(&self) -> bool {
+    pub(super) fn is_missing_state(&self) -> bool {
         match self {
             Self::Failed(LedgerError::Journal(error)) => error.is_damage(),
             obstacle => matches!(obstacle, Self::NoState(_)),

@@ -5,7 +5,7 @@
 
 use crate::error::LedgerError;
 use crate::reader::outcome_upload::{OutcomePart, PART_BYTES_MAX};
-use crate::snapshot::{Pace, rest};
+use crate::snapshot::{Throttle, rest};
 use quorate_types::block::BlockResult;
 use quorate_types::codec::decode;
 use quorate_types::execution::Executed;
@@ -24,7 +24,7 @@ pub(super) struct Outcome {
 }
 
 /// The validators that are asked for outcomes.
-pub(super) struct Witnesses<'a> {
+pub(super) struct OutcomeSources<'a> {
     /// The peers in the order in which they are asked. One that fails goes last, so that each block does not wait for it again.
     pub(super) order: Vec<usize>,
     /// The number of validators among which one is honest.
@@ -32,7 +32,7 @@ pub(super) struct Witnesses<'a> {
     fetch: FetchOutcome<'a>,
 }
 
-impl<'a> Witnesses<'a> {
+impl<'a> OutcomeSources<'a> {
     pub(super) fn new(peers: usize, enough: usize, fetch: FetchOutcome<'a>) -> Self {
         Self { order: (0..peers).collect(), enough, fetch }
     }
@@ -42,7 +42,7 @@ impl<'a> Witnesses<'a> {
         &mut self,
         height: Height,
         certified: ResultHash,
-        pace: Pace<'_>,
+        pace: Throttle<'_>,
     ) -> Result<Option<Outcome>, LedgerError> {
         let mut senders = BTreeMap::<_, Vec<_>>::new();
         for peer in self.order.clone() {
@@ -72,7 +72,7 @@ impl<'a> Witnesses<'a> {
         peer: usize,
         height: Height,
         first: &OutcomePart,
-        pace: Pace<'_>,
+        pace: Throttle<'_>,
     ) -> Result<Option<Vec<u8>>, LedgerError> {
         let mut whole = first.bytes.to_vec();
         // Short parts cannot prolong the download.
@@ -104,9 +104,10 @@ mod tests {
         assert_eq!(first.bytes.len(), PART_BYTES_MAX);
         let other = vec![8; whole.len()];
         let fetch = &mut |peer: usize, _, offset| OutcomePart::of([&whole, &other][peer], offset);
-        let mut witnesses = Witnesses::new(2, 1, fetch);
-        let mut download =
-            |peer| witnesses.download(peer, Height(1), &first, &mut || ControlFlow::Continue(())).unwrap();
+        let mut outcome_sources = OutcomeSources::new(2, 1, fetch);
+        let mut download = |peer| {
+            outcome_sources.download(peer, Height(1), &first, &mut || ControlFlow::Continue(())).unwrap()
+        };
         assert!(download(0).is_some_and(|found| found == whole));
         assert!(download(1).is_none());
     }

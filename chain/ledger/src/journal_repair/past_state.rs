@@ -10,9 +10,9 @@ use crate::executor::ParentState;
 use crate::file_errors::remove_directory;
 use crate::journal_records::read_commit_of;
 use crate::reader::Reader;
-use crate::replay::{Stored, pairs_below};
+use crate::replay::{StoredLeaves, pairs_below};
 use crate::shared::Shared;
-use crate::snapshot::{Pace, Snapshot, rest};
+use crate::snapshot::{Snapshot, Throttle, rest};
 use crate::state_and_index_updates::{state_entry, state_value};
 use crate::store::{SledStore, Store, Table};
 use quorate_types::block::{Block, BlockResult};
@@ -58,10 +58,10 @@ impl<'a> PastStates<'a> {
 
     /// Returns whether the ledger has a state at `lowest` or above, from which the block at `height` can be reached.
     pub(super) fn can_execute(&self, lowest: Height, height: Height) -> bool {
-        let shelf = &self.shared.shelf;
+        let catalog = &self.shared.catalog;
         self.state.as_ref().is_some_and(|state| (lowest..height).contains(&state.height))
-            || (lowest == Height::ZERO && self.genesis.is_some() && !shelf.is_pruned())
-            || shelf.good().iter().any(|snapshot| (lowest..height).contains(&snapshot.id.height))
+            || (lowest == Height::ZERO && self.genesis.is_some() && !catalog.is_pruned())
+            || catalog.good().iter().any(|snapshot| (lowest..height).contains(&snapshot.id.height))
     }
 
     /// Executes a committed block, and checks that its result has the hash `certified`.
@@ -69,7 +69,7 @@ impl<'a> PastStates<'a> {
         &mut self,
         block: &Block,
         certified: ResultHash,
-        pace: Pace<'_>,
+        pace: Throttle<'_>,
     ) -> Result<Outcome, Obstacle> {
         let shared = self.shared;
         let reader = self.reader;
@@ -88,13 +88,13 @@ impl<'a> PastStates<'a> {
     }
 
     /// Returns the latest state below `height` that is at hand.
-    fn state_below(&mut self, height: Height, pace: Pace<'_>) -> Result<State, Obstacle> {
-        let snapshot = self.shared.shelf.good().into_iter().rfind(|snapshot| snapshot.id.height < height);
+    fn state_below(&mut self, height: Height, pace: Throttle<'_>) -> Result<State, Obstacle> {
+        let snapshot = self.shared.catalog.good().into_iter().rfind(|snapshot| snapshot.id.height < height);
         let from = snapshot.as_ref().map_or(Height::ZERO, |snapshot| snapshot.id.height);
         if let Some(state) = self.state.take().filter(|state| (from..height).contains(&state.height)) {
             return Ok(state);
         }
-        match (snapshot, self.genesis.filter(|_| !self.shared.shelf.is_pruned())) {
+        match (snapshot, self.genesis.filter(|_| !self.shared.catalog.is_pruned())) {
             (Some(snapshot), _) => self.empty(from)?.with_snapshot(self.shared, &snapshot, pace),
             (None, Some(genesis)) => self.empty(from)?.with_genesis(genesis, pace),
             (None, None) => Err(Obstacle::NoState(height)),
@@ -146,7 +146,7 @@ struct State {
 }
 
 impl State {
-    fn with_genesis(mut self, genesis: &GenesisState, pace: Pace<'_>) -> Result<Self, Obstacle> {
+    fn with_genesis(mut self, genesis: &GenesisState, pace: Throttle<'_>) -> Result<Self, Obstacle> {
         for (key, value) in &genesis.entries {
             self.set(key.hash(), Some(state_entry(key, value)), pace)?;
         }
@@ -157,11 +157,11 @@ impl State {
         mut self,
         shared: &Shared,
         snapshot: &Snapshot,
-        pace: Pace<'_>,
+        pace: Throttle<'_>,
     ) -> Result<Self, Obstacle> {
-        let file = snapshot.judge(shared.shelf.file(snapshot))?;
-        for row in snapshot.judge(file.table())? {
-            for item in snapshot.judge(file.items(&row))? {
+        let file = snapshot.convert_read(shared.catalog.file(snapshot))?;
+        for row in snapshot.convert_read(file.table())? {
+            for item in snapshot.convert_read(file.items(&row))? {
                 self.set(item.pair.0, Some(item.bytes), pace)?;
             }
         }
@@ -169,7 +169,7 @@ impl State {
     }
 
     /// Applies the next block's changes from the journal. They are absolute values, so a failed call can be repeated.
-    fn follow_journal(&mut self, shared: &Shared, pace: Pace<'_>) -> Result<(), Obstacle> {
+    fn follow_journal(&mut self, shared: &Shared, pace: Throttle<'_>) -> Result<(), Obstacle> {
         rest(pace)?;
         let height = self.height.next();
         let found =
@@ -183,7 +183,7 @@ impl State {
         Ok(())
     }
 
-    fn execute(&mut self, reader: &Reader, block: &Block, pace: Pace<'_>) -> Result<Outcome, Obstacle> {
+    fn execute(&mut self, reader: &Reader, block: &Block, pace: Throttle<'_>) -> Result<Outcome, Obstacle> {
         self.write(pace)?;
         if block.header.version >= 4 {
             check_service(&*self, reader.executor().services(), block.header.height)?;
@@ -205,7 +205,7 @@ impl State {
         Ok(Outcome { executed, result })
     }
 
-    fn apply(&mut self, changes: &Changes, pace: Pace<'_>) -> Result<(), Obstacle> {
+    fn apply(&mut self, changes: &Changes, pace: Throttle<'_>) -> Result<(), Obstacle> {
         for entry in changes.iter() {
             self.set(
                 entry.key.hash(),
@@ -216,21 +216,22 @@ impl State {
         Ok(())
     }
 
-    fn set(&mut self, key: KeyHash, entry: Option<Vec<u8>>, pace: Pace<'_>) -> Result<(), Obstacle> {
+    fn set(&mut self, key: KeyHash, entry: Option<Vec<u8>>, pace: Throttle<'_>) -> Result<(), Obstacle> {
         self.batch_bytes += CHANGE_BYTES + entry.as_ref().map_or(0, Vec::len);
         self.batch.insert(key, entry);
         if self.batch_bytes >= BATCH_BYTES { self.write(pace) } else { Ok(()) }
     }
 
     /// Writes the collected entries into the store.
-    fn write(&mut self, pace: Pace<'_>) -> Result<(), Obstacle> {
+    fn write(&mut self, pace: Throttle<'_>) -> Result<(), Obstacle> {
         for (key, entry) in &self.batch {
             self.store.set(Table::State, &key.0, entry.as_deref())?;
             rest(pace)?;
         }
         if let Some(tree) = &mut self.tree {
-            *tree =
-                tree.refreshed(&Stored(&self.store), self.batch.keys().copied()).map_err(StateError::from)?;
+            *tree = tree
+                .refreshed(&StoredLeaves(&self.store), self.batch.keys().copied())
+                .map_err(StateError::from)?;
         }
         (self.batch, self.batch_bytes) = (BTreeMap::new(), 0);
         Ok(())

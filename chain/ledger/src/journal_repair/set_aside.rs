@@ -3,10 +3,10 @@
 use super::downloads::UnverifiedBlock;
 use crate::error::LedgerError;
 use crate::journal_records::{BODY, decode_commit, is_commit, read_body};
-use crate::snapshot::Pace;
+use crate::snapshot::Throttle;
 use crate::writer::BODIES_MAX;
 use borsh::BorshDeserialize;
-use quorate_journal::{AsideSegment, Position, Reader, Repairer};
+use quorate_journal::{Position, Reader, Repairer, SetAsideSegment};
 use quorate_types::block::{Block, Header};
 use quorate_types::codec::decode;
 use quorate_types::ids::{BlockHash, Height, TimestampMs};
@@ -39,7 +39,7 @@ pub(super) struct SetAside {
 
 /// One segment that was set aside.
 struct Segment {
-    file: AsideSegment,
+    file: SetAsideSegment,
     /// The lowest height of an intact record, if there is one.
     lowest: Option<Height>,
     /// The highest height that the segment may hold.
@@ -58,7 +58,7 @@ struct Offsets {
 }
 
 impl Offsets {
-    fn read(file: &AsideSegment, pace: Pace<'_>) -> Result<Self, LedgerError> {
+    fn read(file: &SetAsideSegment, pace: Throttle<'_>) -> Result<Self, LedgerError> {
         let mut offsets = Self::default();
         let mut visit = |offset: u64, kind: u8, mut payload: &[u8]| {
             if kind == BODY {
@@ -80,7 +80,7 @@ impl Segment {
         &mut self,
         height: Height,
         find: impl FnOnce(&Offsets) -> Option<u64>,
-        pace: Pace<'_>,
+        pace: Throttle<'_>,
     ) -> Result<Option<(u8, Vec<u8>)>, LedgerError> {
         if self.lowest.is_none_or(|lowest| !(lowest..=self.highest).contains(&height)) {
             return Ok(None);
@@ -93,11 +93,11 @@ impl Segment {
 
 impl SetAside {
     /// Reads all segments that were set aside, to learn their heights. `tip` is the ledger's height.
-    pub(super) fn read(repairer: &Repairer, tip: Height, pace: Pace<'_>) -> Result<Self, LedgerError> {
+    pub(super) fn read(repairer: &Repairer, tip: Height, pace: Throttle<'_>) -> Result<Self, LedgerError> {
         let mut segments = Vec::new();
         let mut last_commit = Height::ZERO;
         let mut last_time = TimestampMs(0);
-        for file in repairer.aside_segments()? {
+        for file in repairer.set_aside_segments()? {
             let Offsets { bodies, commits, last_time: time } = Offsets::read(&file, pace)?;
             last_time = last_time.max(time);
             let heights = bodies.keys().map(|(height, _)| *height).chain(commits.keys().copied());
@@ -140,7 +140,7 @@ impl SetAside {
         &mut self,
         tip: Height,
         kept: &KeptBodies,
-        pace: Pace<'_>,
+        pace: Throttle<'_>,
     ) -> Result<Vec<UnverifiedBlock>, LedgerError> {
         let mut blocks = Vec::new();
         for height in (tip.0 + 1..).take(BATCH_BLOCKS).map(Height) {
@@ -159,7 +159,7 @@ impl SetAside {
     pub(super) fn take_bodies_above(
         &mut self,
         tip: Height,
-        pace: Pace<'_>,
+        pace: Throttle<'_>,
     ) -> Result<Vec<Block>, LedgerError> {
         if self.are_bodies_taken || tip < self.last_commit {
             return Ok(Vec::new());
@@ -183,7 +183,7 @@ impl SetAside {
         &mut self,
         height: Height,
         hash: BlockHash,
-        pace: Pace<'_>,
+        pace: Throttle<'_>,
     ) -> Result<Option<Block>, LedgerError> {
         let record = self.record(height, |offsets| offsets.bodies.get(&(height, hash)).copied(), pace)?;
         Ok(record.and_then(|(_, payload)| decode(&payload).ok()))
@@ -194,7 +194,7 @@ impl SetAside {
         &mut self,
         height: Height,
         find: impl Fn(&Offsets) -> Option<u64>,
-        pace: Pace<'_>,
+        pace: Throttle<'_>,
     ) -> Result<Option<(u8, Vec<u8>)>, LedgerError> {
         self.segments
             .iter_mut()

@@ -8,7 +8,7 @@
 
 use super::Reader;
 use crate::error::LedgerError;
-use crate::snapshot::Pace;
+use crate::snapshot::Throttle;
 use crate::tip::Tip;
 use quorate_types::certificate::CertifiedHeader;
 use quorate_types::proof::LightClient;
@@ -30,7 +30,7 @@ const SHARES: u64 = 256;
 
 type Progress<'a> = &'a mut dyn FnMut(u8) -> ControlFlow<()>;
 
-fn tell(progress: Progress<'_>, percent: u64) -> Result<(), LedgerError> {
+fn report_progress(progress: Progress<'_>, percent: u64) -> Result<(), LedgerError> {
     if progress(percent as u8).is_break() { Err(LedgerError::Interrupted) } else { Ok(()) }
 }
 
@@ -77,12 +77,12 @@ impl Reader {
     ///
     /// # Errors
     /// Fails like [`Self::audit`].
-    pub fn audit_certificates(&self, pace: Pace<'_>) -> Result<(), LedgerError> {
+    pub fn audit_certificates(&self, pace: Throttle<'_>) -> Result<(), LedgerError> {
         let tip = self.tip();
         let progress = &mut |_| pace();
         let light = self.audit_epochs(&tip, progress)?;
         (self.first_block().0..=tip.height.0).try_for_each(|height| {
-            tell(progress, 0)?;
+            report_progress(progress, 0)?;
             self.certified(Height(height))?.map_or(Ok(()), |block| verify(&light, &block))
         })
     }
@@ -90,7 +90,7 @@ impl Reader {
     /// Verifies parts of the state, taking their numbers from the shared counter `next`, until none is left.
     fn audit_state(&self, next: &AtomicU64, progress: Progress<'_>) -> Result<(), LedgerError> {
         while let Ok(share) = u8::try_from(next.fetch_add(1, Ordering::Relaxed)) {
-            tell(progress, BLOCKS_PERCENT + u64::from(share) * (100 - BLOCKS_PERCENT) / SHARES)?;
+            report_progress(progress, BLOCKS_PERCENT + u64::from(share) * (100 - BLOCKS_PERCENT) / SHARES)?;
             let mut at = Some(KeyHash(std::array::from_fn(|byte| if byte == 0 { share } else { 0 })));
             while let Some(from) = at.filter(|at| at.0[0] == share) {
                 at = self.scrub.check_leaf(&from)?;
@@ -100,7 +100,7 @@ impl Reader {
     }
 
     fn audit_epochs(&self, tip: &Tip, progress: Progress<'_>) -> Result<LightClient, LedgerError> {
-        let first = &self.shelf().first_validators;
+        let first = &self.snapshot_catalog().first_validators;
         let begins_so = self.validators_of(Epoch::ZERO)?.as_ref() == Some(first);
         require(
             begins_so,
@@ -109,7 +109,7 @@ impl Reader {
         )?;
         let mut light = LightClient::new(self.chain(), first.clone());
         while light.epoch() < tip.epoch {
-            tell(progress, 0)?;
+            report_progress(progress, 0)?;
             let end = self
                 .end_of(light.epoch())?
                 .ok_or_else(|| forged(tip.height, "the last block of an epoch is missing"))?;
@@ -130,7 +130,9 @@ impl Reader {
     /// snapshot of a later epoch, which was just created or downloaded, is skipped until the ledger reaches
     /// that epoch.
     fn audit_snapshots(&self, light: &LightClient) -> Result<(), LedgerError> {
-        for snapshot in self.shelf().good().iter().filter(|snapshot| snapshot.id.epoch <= light.epoch()) {
+        for snapshot in
+            self.snapshot_catalog().good().iter().filter(|snapshot| snapshot.id.epoch <= light.epoch())
+        {
             let height = snapshot.id.height;
             let note = &snapshot.note;
             verify(light, &note.certified)?;
@@ -142,7 +144,7 @@ impl Reader {
                 "the headers that are stored with a state snapshot do not belong to it",
             )?;
             for epoch in (0..snapshot.id.epoch.0).map(Epoch) {
-                let (last, next) = self.shelf().needed_end(epoch)?;
+                let (last, next) = self.snapshot_catalog().needed_end(epoch)?;
                 verify(light, &last)?;
                 let is_end = last.header.epoch == epoch && last.result.next_set_hash == next.hash();
                 let leads_on = light.validators(epoch.next()).is_ok_and(|set| *set == next);
@@ -175,7 +177,10 @@ impl Reader {
             )?;
         }
         for height in (first..=tip.height.0).rev().map(Height) {
-            tell(progress, (tip.height.0 - height.0) * BLOCKS_PERCENT / (tip.height.0 + 1 - first))?;
+            report_progress(
+                progress,
+                (tip.height.0 - height.0) * BLOCKS_PERCENT / (tip.height.0 + 1 - first),
+            )?;
             let Some((block, commit)) =
                 self.shared.read_block(height, |place| self.scrub.read_whole(height, place))?
             else {

@@ -7,7 +7,7 @@ use super::Reader;
 use crate::error::LedgerError;
 use crate::journal_records::{LongCommit, read_long_commit};
 use crate::replay::damaged;
-use crate::snapshot::{Pace, Snapshot, rest};
+use crate::snapshot::{Snapshot, Throttle, rest};
 use quorate_types::Height;
 use quorate_types::genesis::GenesisState;
 use quorate_types::state::tree::{self, KeyHash, LeafSource, Pair, Prefix, Tree, ValueHash};
@@ -41,7 +41,7 @@ impl Reader {
     ///
     /// # Errors
     /// Returns [`LedgerError::Damaged`] for the first block with false changes, and otherwise fails as [`Self::audit`].
-    pub fn audit_changes(&self, genesis: &GenesisState, pace: Pace<'_>) -> Result<bool, LedgerError> {
+    pub fn audit_changes(&self, genesis: &GenesisState, pace: Throttle<'_>) -> Result<bool, LedgerError> {
         let tip = self.tip().height;
         // Each further round follows a pruning run that has overtaken the audit.
         'start: loop {
@@ -88,15 +88,18 @@ impl Reader {
     fn oldest_state(
         &self,
         genesis: &GenesisState,
-        pace: Pace<'_>,
+        pace: Throttle<'_>,
     ) -> Result<Option<(Height, Tree)>, LedgerError> {
-        if !self.shelf().is_pruned() {
+        if !self.snapshot_catalog().is_pruned() {
             let hashes =
                 genesis.entries.iter().map(|(key, value)| (key.hash(), Some(value_hash(key, value))));
             return Ok(Some((Height::ZERO, update(&Tree::EMPTY, &hashes.collect())?)));
         }
-        for snapshot in
-            self.shelf().good().iter().filter(|snapshot| snapshot.id.height.next() >= self.first_block())
+        for snapshot in self
+            .snapshot_catalog()
+            .good()
+            .iter()
+            .filter(|snapshot| snapshot.id.height.next() >= self.first_block())
         {
             match self.snapshot_tree(snapshot, pace) {
                 // The scrub repairs a damaged snapshot, and a removed one has a successor.
@@ -108,8 +111,8 @@ impl Reader {
     }
 
     /// Reads a state snapshot's hashes into a Merkle tree, and stops early if they need too much memory.
-    fn snapshot_tree(&self, snapshot: &Snapshot, pace: Pace<'_>) -> Result<Tree, LedgerError> {
-        let file = self.shelf().file(snapshot)?;
+    fn snapshot_tree(&self, snapshot: &Snapshot, pace: Throttle<'_>) -> Result<Tree, LedgerError> {
+        let file = self.snapshot_catalog().file(snapshot)?;
         let mut tree = Tree::EMPTY;
         for row in file.table()? {
             if self.is_too_large(&tree) {

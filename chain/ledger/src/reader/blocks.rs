@@ -6,7 +6,7 @@ use quorate_types::certificate::{CertifiedHeader, CommitCertificate, PATH_HEADER
 use quorate_types::codec::List;
 use quorate_types::ids::Height;
 use quorate_types::merkle;
-use quorate_types::proof::{Hexed, TransactionProof};
+use quorate_types::proof::{HexEncoded, TransactionProof};
 use quorate_types::receipt::Receipt;
 use quorate_types::transaction::Transaction;
 use std::collections::VecDeque;
@@ -65,8 +65,8 @@ impl CommittedBlock {
         let ids: Vec<_> = self.block.transactions.iter().map(|transaction| transaction.id().0).collect();
         let receipts: Vec<_> = self.receipts.iter().map(Receipt::hash).collect();
         Some(TransactionProof {
-            transaction: Hexed(record.transaction),
-            receipt: Hexed(record.receipt),
+            transaction: HexEncoded(record.transaction),
+            receipt: HexEncoded(record.receipt),
             transaction_path: merkle::prove(&ids, at)?,
             receipt_path: merkle::prove(&receipts, at)?,
         })

@@ -11,7 +11,7 @@ use std::sync::Arc;
 /// survive restarts.
 ///
 /// Pruning keeps the blocks that a registered consumer has not acknowledged, up to the limits in
-/// [`UpkeepOptions`](crate::UpkeepOptions). Delivery is at least once: after a crash a consumer resumes at the last saved
+/// [`MaintenanceOptions`](crate::MaintenanceOptions). Delivery is at least once: after a crash a consumer resumes at the last saved
 /// position, which can be slightly before its last acknowledgement.
 ///
 /// The handle is cheap to clone and can be used from any thread. Like a [`Reader`], it keeps the store open.
@@ -73,14 +73,14 @@ impl Consumers {
     /// ledger is closed or the positions cannot be written.
     pub fn register(&self, name: &str, from: Height) -> Result<Height, StreamError> {
         let mut registry = self.shared.consumers.lock().ok_or(StreamError::Closed)?;
-        registry.register(name, from, self.shared.shelf.first())
+        registry.register(name, from, self.shared.catalog.first())
     }
 
     /// Records that a block stream consumer has processed all blocks up to and including `height`. This call
     /// does no I/O.
     ///
     /// A position never moves back, so acknowledging an earlier block has no effect. The position is saved by
-    /// [`Upkeep::step`](crate::Upkeep::step), by [`Self::flush`], and when the ledger is dropped.
+    /// [`Maintenance::step`](crate::Maintenance::step), by [`Self::flush`], and when the ledger is dropped.
     ///
     /// # Errors
     /// Returns [`StreamError::UnknownConsumer`] if the name is not registered, [`StreamError::NotDelivered`] above

@@ -4,7 +4,7 @@ use super::{CommittedBlock, TransactionRecord};
 use quorate_types::codec::List;
 use quorate_types::ids::MerkleRoot;
 use quorate_types::merkle::{self, MerkleProof};
-use quorate_types::proof::{Hexed, TransactionProof};
+use quorate_types::proof::{HexEncoded, TransactionProof};
 use quorate_types::receipt::Receipt;
 use std::collections::HashMap;
 use std::ops::Range;
@@ -35,8 +35,8 @@ impl MerklePaths {
     /// Returns the same proof as [`CommittedBlock::prove_transaction`] for a transaction of this block.
     pub fn prove(&mut self, record: TransactionRecord) -> Option<TransactionProof> {
         Some(TransactionProof {
-            transaction: Hexed(record.transaction),
-            receipt: Hexed(record.receipt),
+            transaction: HexEncoded(record.transaction),
+            receipt: HexEncoded(record.receipt),
             transaction_path: self.ids.prove(record.index)?,
             receipt_path: self.receipts.prove(record.index)?,
         })

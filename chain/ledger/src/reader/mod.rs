@@ -18,7 +18,7 @@
 //! | `outcome_upload.rs` | [`OutcomePart`]: a block's receipts and state changes for a peer |
 //! | `memory.rs` | reporting and limiting the ledger's memory |
 //! | `nonce_lookup.rs` | finds a transaction by account and nonce |
-//! | `state_proofs.rs` | [`Recorded`]: reads the state, and proves every entry that was read |
+//! | `state_proofs.rs` | [`RecordingReader`]: reads the state, and proves every entry that was read |
 
 mod audit;
 mod audit_changes;
@@ -45,7 +45,7 @@ pub use consumers::Consumers;
 pub use merkle_paths::MerklePaths;
 pub use outcome_upload::OutcomePart;
 pub use state_at::{AccountRecord, StateAt, StateProof};
-pub use state_proofs::Recorded;
+pub use state_proofs::RecordingReader;
 pub use store_usage::StoreUsage;
 pub use stream::BlockWithChanges;
 

@@ -13,7 +13,7 @@ const PASSED_MAX: usize = 1_024;
 const PAGE: usize = 64;
 
 /// The result of looking for the last block in a range of heights in which the account sent a transaction.
-enum Look {
+enum SearchResult {
     /// The account's last block in the range contains the transaction with the requested nonce.
     Found(Box<TransactionRecord>),
     Other(Height, Nonce),
@@ -38,11 +38,11 @@ impl Reader {
         let mut high = self.tip().height.next();
         let mut below = high;
         while low.next() < high {
-            match self.look(account, nonce, low.next()..below)? {
-                Look::Found(found) => return Ok(Some(*found)),
-                Look::Hidden => return Ok(None),
-                Look::Other(height, other) if other > nonce => high = height,
-                Look::Other(..) | Look::Nothing => low = below.previous(),
+            match self.search_range(account, nonce, low.next()..below)? {
+                SearchResult::Found(found) => return Ok(Some(*found)),
+                SearchResult::Hidden => return Ok(None),
+                SearchResult::Other(height, other) if other > nonce => high = height,
+                SearchResult::Other(..) | SearchResult::Nothing => low = below.previous(),
             }
             below = Height(low.0.midpoint(high.0) + 1).min(high);
         }
@@ -50,14 +50,19 @@ impl Reader {
     }
 
     /// Searches a range of heights from its end. No two steps of a search read the same block.
-    fn look(&self, account: AccountId, nonce: Nonce, range: Range<Height>) -> Result<Look, LedgerError> {
+    fn search_range(
+        &self,
+        account: AccountId,
+        nonce: Nonce,
+        range: Range<Height>,
+    ) -> Result<SearchResult, LedgerError> {
         let mut passed = 0;
         let mut below = range.end;
         loop {
             let page = self.history(account, Some((below, 0)), PAGE)?;
             let mut heights: Vec<_> =
                 page.iter().map(|(height, _)| *height).filter(|height| range.contains(height)).collect();
-            let Some(last) = heights.last().copied() else { return Ok(Look::Nothing) };
+            let Some(last) = heights.last().copied() else { return Ok(SearchResult::Nothing) };
             heights.dedup();
             for height in heights {
                 let Some(block) = self.block(height)? else { continue };
@@ -71,13 +76,13 @@ impl Reader {
                         found = found.or((body.nonce == nonce).then_some(index));
                     }
                     let found = found.and_then(|index| block.transaction(index));
-                    return Ok(
-                        found.map_or(Look::Other(height, latest), |found| Look::Found(Box::new(found)))
-                    );
+                    return Ok(found.map_or(SearchResult::Other(height, latest), |found| {
+                        SearchResult::Found(Box::new(found))
+                    }));
                 }
                 passed += 1;
                 if passed > PASSED_MAX {
-                    return Ok(Look::Hidden);
+                    return Ok(SearchResult::Hidden);
                 }
             }
             below = last;

@@ -4,7 +4,7 @@
 use super::{Reader, another_block};
 use crate::error::LedgerError;
 use crate::journal_records::front;
-use crate::snapshot::Shelf;
+use crate::snapshot::SnapshotCatalog;
 use quorate_types::certificate::CertifiedHeader;
 use quorate_types::proof::EpochEnd;
 use quorate_types::{Epoch, Header, Height};
@@ -12,15 +12,15 @@ use quorate_types::{Epoch, Header, Height};
 impl Reader {
     /// Returns the ledger's catalog of state snapshots.
     #[must_use]
-    pub fn shelf(&self) -> &Shelf {
-        &self.shared.shelf
+    pub fn snapshot_catalog(&self) -> &SnapshotCatalog {
+        &self.shared.catalog
     }
 
     /// Returns the lowest height whose block is kept, which is 1 on an archive node. Right after a state
     /// sync, it is the height above the tip.
     #[must_use]
     pub fn first_block(&self) -> Height {
-        self.shelf().first()
+        self.snapshot_catalog().first()
     }
 
     /// Returns the size of the journal's files. This call does no I/O.
@@ -59,7 +59,7 @@ impl Reader {
             if header.hash() == place.hash { Ok(header) } else { Err(another_block(height, place.hash)) }
         })?;
         let noted = || {
-            let snapshots = self.shelf().snapshots();
+            let snapshots = self.snapshot_catalog().snapshots();
             snapshots
                 .iter()
                 .flat_map(|snapshot| snapshot.note.headers())
@@ -75,7 +75,7 @@ impl Reader {
     /// # Errors
     /// Fails if the journal or the store cannot be read.
     pub fn certified(&self, height: Height) -> Result<Option<CertifiedHeader>, LedgerError> {
-        let noted = || self.shelf().at(height).filter(|_| height <= self.tip().height);
+        let noted = || self.snapshot_catalog().at(height).filter(|_| height <= self.tip().height);
         let kept = self.block(height)?.map(|block| block.certified());
         Ok(kept.or_else(|| noted().map(|snapshot| snapshot.note.certified.clone())))
     }
@@ -90,9 +90,11 @@ impl Reader {
         let Some(next) = self.shared.epoch_start(epoch.next())? else { return Ok(None) };
         let last = match self.block(next.first.previous()) {
             Ok(Some(block)) => block.certified(),
-            Ok(None) => self.shelf().needed_end(epoch)?.0,
+            Ok(None) => self.snapshot_catalog().needed_end(epoch)?.0,
             // The state snapshots keep a second copy, with which a node can start while it repairs the block.
-            Err(error) => self.shelf().end(epoch)?.filter(|(_, set)| *set == next.validators).ok_or(error)?.0,
+            Err(error) => {
+                self.snapshot_catalog().end(epoch)?.filter(|(_, set)| *set == next.validators).ok_or(error)?.0
+            }
         };
         Ok(Some(EpochEnd { last, validators: next.validators }))
     }

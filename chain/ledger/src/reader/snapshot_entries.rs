@@ -11,7 +11,11 @@ impl Reader {
     #[must_use]
     pub fn snapshot_headers(&self) -> Vec<Header> {
         let heights = self.first_block().previous()..=self.tip().height;
-        let usable = self.shelf().good().into_iter().filter(|snapshot| heights.contains(&snapshot.id.height));
+        let usable = self
+            .snapshot_catalog()
+            .good()
+            .into_iter()
+            .filter(|snapshot| heights.contains(&snapshot.id.height));
         usable.map(|snapshot| snapshot.note.certified.header.clone()).collect()
     }
 
@@ -26,14 +30,14 @@ impl Reader {
     ) -> Result<impl Iterator<Item = Result<Vec<(StateKey, StateValue)>, LedgerError>> + use<>, LedgerError>
     {
         let pruned = || LedgerError::Pruned { first: self.first_block(), last: self.tip().height };
-        let snapshot = self.shelf().at(height).ok_or_else(pruned)?;
-        let file = self.shelf().file(&snapshot)?;
-        let rows = snapshot.judge(file.table())?;
+        let snapshot = self.snapshot_catalog().at(height).ok_or_else(pruned)?;
+        let file = self.snapshot_catalog().file(&snapshot)?;
+        let rows = snapshot.note_damage(file.table())?;
         Ok(rows.into_iter().map(move |row| {
             let damaged =
                 |_| LedgerError::Damaged { height, what: "a snapshot entry cannot be decoded".into() };
             snapshot
-                .judge(file.items(&row))?
+                .note_damage(file.items(&row))?
                 .iter()
                 .map(|item| decode(&item.bytes).map_err(damaged))
                 .collect()

@@ -90,7 +90,7 @@ impl StateAt {
     /// Fails like [`Self::get`].
     pub fn account(&self, id: AccountId) -> Result<Option<AccountRecord>, LedgerError> {
         let Some(StateValue::Account(account)) = self.get(&StateKey::Account(id))? else { return Ok(None) };
-        let balances = self.judge(balances(self, id, &account))?;
+        let balances = self.convert_read(balances(self, id, &account))?;
         Ok(Some(AccountRecord { account, balances, height: self.tip.height }))
     }
 
@@ -99,7 +99,7 @@ impl StateAt {
     ///
     /// # Errors
     /// Fails like [`Self::get`].
-    pub fn judge<T>(&self, read: Result<T, StateError>) -> Result<T, LedgerError> {
+    pub fn convert_read<T>(&self, read: Result<T, StateError>) -> Result<T, LedgerError> {
         match read {
             Err(StateError::Missing(what)) => {
                 Err(self.shared.missing(format!("the state is incomplete: {what}")))

@@ -70,7 +70,7 @@ impl Reader {
     /// Looks up a key of the transaction index, which is a transaction id or an Ethereum transaction's hash.
     fn indexed_transaction(&self, id: TransactionId) -> Result<Option<TransactionRecord>, LedgerError> {
         let Some(place) = self.shared.transaction_place(id)? else { return Ok(None) };
-        let found = match self.read_alone(place)? {
+        let found = match self.read_single(place)? {
             Some(found) => Some(found),
             None => match self.block(place.height)? {
                 Some(committed) => committed.transaction(place.index),
@@ -92,7 +92,7 @@ impl Reader {
 
     /// Reads a transaction without decoding its block. Returns `None` if the whole block must be asked for instead,
     /// because it is in memory, pruned or damaged.
-    fn read_alone(&self, place: TransactionPlace) -> Result<Option<TransactionRecord>, LedgerError> {
+    fn read_single(&self, place: TransactionPlace) -> Result<Option<TransactionRecord>, LedgerError> {
         let TransactionPlace { height, index } = place;
         if self.recent_block(height).is_some() {
             return Ok(None);

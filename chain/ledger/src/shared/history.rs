@@ -21,22 +21,22 @@ const INNER_NODE_BYTES: usize = 720;
 const ENTRY_BYTES: usize = 32;
 
 /// A state entry as it was before a block changed it.
-pub(crate) type Before = (KeyHash, Entry);
+pub(crate) type PreviousEntry = (KeyHash, Entry);
 
 /// The state after one block.
-pub(crate) struct Past {
+pub(crate) struct RetainedState {
     pub(crate) tip: Arc<Tip>,
     pub(crate) tree: Tree,
     /// The previous values of the entries that the block changed, in ascending order of key hash.
-    before: Vec<Before>,
+    before: Vec<PreviousEntry>,
     /// Balances that the block removed, ascending.
     removed: Vec<(AccountId, AssetId)>,
     bytes: usize,
 }
 
-impl Past {
+impl RetainedState {
     /// Creates the state after one block. `before` must be sorted by key hash.
-    pub(crate) fn new(tip: Arc<Tip>, tree: Tree, before: Vec<Before>, value_bytes: usize) -> Self {
+    pub(crate) fn new(tip: Arc<Tip>, tree: Tree, before: Vec<PreviousEntry>, value_bytes: usize) -> Self {
         let bytes = value_bytes + before.len() * ENTRY_BYTES + tree_bytes(tree.len(), before.len());
         Self { tip, tree, before, removed: Vec::new(), bytes }
     }
@@ -47,7 +47,7 @@ impl Past {
         self
     }
 
-    fn range(&self, first: &KeyHash, last: &KeyHash) -> &[Before] {
+    fn range(&self, first: &KeyHash, last: &KeyHash) -> &[PreviousEntry] {
         let from = self.before.partition_point(|(hash, _)| hash < first);
         let to = self.before.partition_point(|(hash, _)| hash <= last);
         self.before.get(from..to).unwrap_or_default()
@@ -79,7 +79,7 @@ pub(super) fn whole_tree_bytes(keys: u64) -> u64 {
 
 /// The retained states of consecutive heights, ending with the tip.
 pub(crate) struct History {
-    past: VecDeque<Past>,
+    past: VecDeque<RetainedState>,
     states_max: usize,
     bytes: usize,
     byte_limit: usize,
@@ -87,7 +87,7 @@ pub(crate) struct History {
 
 impl History {
     pub(crate) fn new(tip: Arc<Tip>, tree: Tree, states_max: usize) -> Self {
-        let past = VecDeque::from([Past::new(tip, tree, Vec::new(), 0)]);
+        let past = VecDeque::from([RetainedState::new(tip, tree, Vec::new(), 0)]);
         Self { past, states_max, bytes: 0, byte_limit: HISTORY_BYTES_MAX }
     }
 
@@ -111,13 +111,13 @@ impl History {
     }
 
     /// The state after the block at a height.
-    pub(crate) fn at(&self, height: Height) -> Result<&Past, StateError> {
+    pub(crate) fn at(&self, height: Height) -> Result<&RetainedState, StateError> {
         let place = height.0.checked_sub(self.first().0).and_then(|place| usize::try_from(place).ok());
         place.and_then(|place| self.past.get(place)).ok_or_else(|| self.pruned())
     }
 
     /// Adds the next height, and drops the oldest ones that exceed the count or memory limit.
-    pub(crate) fn push(&mut self, past: Past) {
+    pub(crate) fn push(&mut self, past: RetainedState) {
         self.bytes += past.bytes;
         self.past.push_back(past);
         while self.past.len() > self.states_max || self.bytes > self.byte_limit && self.past.len() > KEPT_MIN
@@ -128,7 +128,7 @@ impl History {
     }
 
     /// Iterates over the retained in-memory states above `height`, in ascending order.
-    fn above(&self, height: Height) -> impl DoubleEndedIterator<Item = &Past> {
+    fn above(&self, height: Height) -> impl DoubleEndedIterator<Item = &RetainedState> {
         let skipped = height.0.saturating_add(1).saturating_sub(self.first().0);
         self.past.iter().skip(usize::try_from(skipped).unwrap_or(usize::MAX))
     }
@@ -154,7 +154,7 @@ impl History {
         height: Height,
         first: &KeyHash,
         last: &KeyHash,
-    ) -> impl Iterator<Item = &Before> {
+    ) -> impl Iterator<Item = &PreviousEntry> {
         let first = *first;
         let last = *last;
         self.above(height).rev().flat_map(move |past| past.range(&first, &last))
@@ -162,7 +162,7 @@ impl History {
 
     /// Returns the assets for which a block above `height` removed the account's balance.
     pub(crate) fn removed(&self, height: Height, account: AccountId) -> Vec<AssetId> {
-        let of = |past: &'_ Past| {
+        let of = |past: &'_ RetainedState| {
             let from = past.removed.partition_point(|(owner, _)| *owner < account);
             past.removed[from..]
                 .iter()

@@ -88,10 +88,10 @@ impl Shared {
         let tip = self.tip().height;
         let place = self.index(Table::Blocks, &height.0.to_be_bytes())?;
         // Check this after the lookup, because pruning raises the first height before it removes anything.
-        if height < self.shelf.first() {
+        if height < self.catalog.first() {
             return Ok(None);
         }
-        self.there(place, height <= tip, || format!("the index entry for block {height} is missing"))
+        self.expect_indexed(place, height <= tip, || format!("the index entry for block {height} is missing"))
     }
 
     /// Calls `read` with a block's journal positions. Returns `None` above the tip and for a pruned block,
@@ -103,7 +103,7 @@ impl Shared {
     ) -> Result<Option<T>, LedgerError> {
         let Some(place) = self.block_place(height)? else { return Ok(None) };
         match read(place) {
-            Err(_) if height < self.shelf.first() => Ok(None),
+            Err(_) if height < self.catalog.first() => Ok(None),
             Err(error @ LedgerError::Damaged { .. }) => {
                 let damage = |position| segment_damage(&self.journal, position);
                 Err(damage(place.body).or_else(|| damage(place.commit)).unwrap_or(error))
@@ -136,7 +136,7 @@ impl Shared {
     pub(crate) fn epoch_start(&self, epoch: Epoch) -> Result<Option<EpochStart>, LedgerError> {
         let last = self.tip().epoch;
         let start = self.index(Table::Epochs, &epoch.0.to_be_bytes())?;
-        self.there(start, epoch <= last, || format!("the index entry for epoch {epoch} is missing"))
+        self.expect_indexed(start, epoch <= last, || format!("the index entry for epoch {epoch} is missing"))
     }
 
     /// Fails with `NotIndexed` if this node's index level (its choice of transaction indexes) is below
@@ -148,7 +148,7 @@ impl Shared {
 
     /// Passes on the result of an index lookup. If the entry is absent although `must_be` is set, it stops
     /// the ledger.
-    fn there<T>(
+    fn expect_indexed<T>(
         &self,
         found: Option<T>,
         must_be: bool,

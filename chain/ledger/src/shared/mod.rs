@@ -47,14 +47,14 @@ use crate::error::{LedgerError, StoreError};
 use crate::index_runs::RunSet;
 use crate::locks::{Guard, Mutex, Rank, RwLock};
 use crate::options::LedgerOptions;
-use crate::snapshot::Shelf;
+use crate::snapshot::SnapshotCatalog;
 use crate::state_and_index_updates::{Commit, IndexKey, RunKey, RunValue, state_value, state_value_hash};
-use crate::store::{Applied, Store};
-use crate::tail::{Batch, weight};
+use crate::store::{Store, StoreCheckpoint};
 use crate::tip::Tip;
+use crate::unwritten_commits::{Batch, weight};
 use cache::Cache;
 use change_counter::{ChangedBytes, changed_bytes};
-use history::{Before, History, Past};
+use history::{History, PreviousEntry, RetainedState};
 use leaves::CapturingLeaves;
 use quorate_journal as journal;
 use quorate_types::ids::{ChainId, Height};
@@ -66,7 +66,7 @@ use std::time::Instant;
 /// The ledger's data that the readers and the single writer share.
 pub(super) struct Shared {
     pub(super) chain: ChainId,
-    pub(super) shelf: Shelf,
+    pub(super) catalog: SnapshotCatalog,
     pub(super) consumers: Arc<Registry>,
     pub(super) store: Box<dyn Store>,
     pub(super) journal: journal::Reader,
@@ -119,16 +119,16 @@ pub(super) struct Publication<'a> {
     pub(super) version: &'a Version,
     /// The new tip's Merkle tree, with its leaves released from memory.
     pub(super) tree: Tree,
-    pub(super) before: Vec<Before>,
+    pub(super) before: Vec<PreviousEntry>,
     pub(super) tip: Tip,
-    pub(super) applied: Applied,
+    pub(super) applied: StoreCheckpoint,
     /// Bytes committed to the journal since it was opened.
     pub(super) journal_bytes: u64,
 }
 
 impl Shared {
     pub(super) fn new(
-        (shelf, consumers): (Shelf, Registry),
+        (catalog, consumers): (SnapshotCatalog, Registry),
         store: Box<dyn Store>,
         runs: Arc<RunSet>,
         journal: journal::Reader,
@@ -149,8 +149,8 @@ impl Shared {
             committed_at: None,
         };
         Self {
-            chain: shelf.chain(),
-            shelf,
+            chain: catalog.chain(),
+            catalog,
             consumers: Arc::new(consumers),
             store,
             journal,
@@ -306,7 +306,7 @@ impl Shared {
     }
 
     /// Returns the values at the tip of the state entries that a block is about to change.
-    pub(super) fn before(&self, version: &Version) -> Result<Vec<Before>, LedgerError> {
+    pub(super) fn before(&self, version: &Version) -> Result<Vec<PreviousEntry>, LedgerError> {
         let before = version.hashed().map(|(hash, Entry { key, .. })| {
             let value = self.read(None, key)?;
             Ok((*hash, Entry { key: key.clone(), value }))
@@ -350,7 +350,7 @@ impl Shared {
             }
         }
         batch.index(&commit, runs);
-        let past = Past::new(Arc::clone(&tip), tree, before, old_bytes).removing(removed);
+        let past = RetainedState::new(Arc::clone(&tip), tree, before, old_bytes).removing(removed);
         inner.history.push(past);
         *self.tip.write() = tip;
     }

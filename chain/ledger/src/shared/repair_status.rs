@@ -1,7 +1,7 @@
 //! The reported state of the journal's repair, and the logging of newly found damage.
 
 use super::Shared;
-use crate::snapshot::End;
+use crate::snapshot::EpochBoundary;
 use quorate_types::{Height, TimestampMs};
 use std::sync::Arc;
 
@@ -42,7 +42,7 @@ pub(crate) struct RepairStatus {
     /// Upper bounds for the height and the time of the committed blocks in the segments that were set aside.
     pub(crate) set_aside_bounds: (Height, TimestampMs),
     /// The end of the previous epoch, which is written again if the journal loses it.
-    pub(crate) epoch_end: Option<Arc<End>>,
+    pub(crate) epoch_end: Option<Arc<EpochBoundary>>,
 }
 
 impl Shared {

@@ -2,16 +2,16 @@
 //! pruned. Any thread can read it, and one thread writes.
 
 use super::file::SnapshotFile;
-use super::files::{Kind, Pace, SnapshotDirectory};
-use super::manifest_file::{BaseId, End, Note, ends_digest};
-use super::status::{BaseStatus, Task, Work};
+use super::files::{Kind, SnapshotDirectory, Throttle};
+use super::manifest_file::{EpochBoundary, SnapshotHeaders, SnapshotId, ends_digest};
+use super::status::{SnapshotStatus, Task, TaskProgress};
 use crate::data_directory::{is_of, journal_directory};
 use crate::error::LedgerError;
 use crate::locks::{Mutex, Rank};
 use crate::tip::Tip;
 use quorate_journal::Disk;
 use quorate_types::genesis::GenesisState;
-use quorate_types::mistakes::Mistake;
+use quorate_types::injected_bugs::InjectedBug;
 use quorate_types::{ChainId, Epoch, Height, ValidatorSet};
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -22,9 +22,9 @@ use std::time::{Duration, Instant};
 /// Number of intact state snapshots that are kept.
 const KEPT: usize = 2;
 /// Interval between two progress messages in the log.
-const TELL_EVERY: Duration = Duration::from_secs(5);
+const LOG_INTERVAL: Duration = Duration::from_secs(5);
 
-/// The first words of every report in [`BaseStatus::missing_blocks`], by which a client finds it among a node's health notes.
+/// The first words of every report in [`SnapshotStatus::missing_blocks`], by which a client finds it among a node's health notes.
 pub const MISSING_BLOCKS_PREFIX: &str = "This node lacks blocks below";
 
 /// Returns the report on a gap below `first` that no [`Backfill`](crate::Backfill) has examined yet.
@@ -37,23 +37,23 @@ fn unexamined_gap(first: Height) -> String {
 /// A complete state snapshot, which was read back and verified once.
 #[derive(Debug)]
 pub(crate) struct Snapshot {
-    pub(crate) id: BaseId,
-    pub(crate) note: Note,
+    pub(crate) id: SnapshotId,
+    pub(crate) note: SnapshotHeaders,
     damage: OnceLock<String>,
 }
 
 impl Snapshot {
-    fn new(id: BaseId, note: Note) -> Arc<Self> {
+    fn new(id: SnapshotId, note: SnapshotHeaders) -> Arc<Self> {
         Arc::new(Self { id, note, damage: OnceLock::new() })
     }
 
-    pub(crate) fn is_good(&self) -> bool {
+    pub(crate) fn is_intact(&self) -> bool {
         self.damage.get().is_none()
     }
 
     /// Passes on the result of reading this snapshot, and marks the snapshot as damaged if the error reports
     /// damage.
-    pub(crate) fn judge<T>(&self, read: Result<T, LedgerError>) -> Result<T, LedgerError> {
+    pub(crate) fn note_damage<T>(&self, read: Result<T, LedgerError>) -> Result<T, LedgerError> {
         if let Err(LedgerError::Damaged { what, .. }) = &read
             && self.damage.set(what.clone()).is_ok()
         {
@@ -66,17 +66,17 @@ impl Snapshot {
 /// The catalog of a ledger's state snapshots (the `bases/` directory). It can be read and repaired without
 /// opening the journal or the state store.
 #[derive(Debug)]
-pub struct Shelf {
+pub struct SnapshotCatalog {
     pub(crate) directory: SnapshotDirectory,
     pub(crate) first_validators: ValidatorSet,
     first: AtomicU64,
     snapshots: Mutex<BTreeMap<Height, Arc<Snapshot>>>,
     /// The status of the state snapshots that is reported to operators, except for the list of snapshots,
     /// which `status` adds.
-    shown: Mutex<BaseStatus>,
+    shown: Mutex<SnapshotStatus>,
 }
 
-impl Shelf {
+impl SnapshotCatalog {
     /// Opens the snapshot catalog in the journal directory `journal` of any `Disk`. Snapshots with a damaged
     /// manifest are left out.
     ///
@@ -102,7 +102,10 @@ impl Shelf {
             first_validators: genesis.validators.clone(),
             first: AtomicU64::new(first),
             snapshots: Mutex::new(Rank::Snapshots, snapshots),
-            shown: Mutex::new(Rank::Snapshots, BaseStatus { missing_blocks, ..BaseStatus::default() }),
+            shown: Mutex::new(
+                Rank::Snapshots,
+                SnapshotStatus { missing_blocks, ..SnapshotStatus::default() },
+            ),
         })
     }
 
@@ -154,7 +157,7 @@ impl Shelf {
     /// Returns whether the state cannot be rebuilt locally, because blocks are pruned and no snapshot is
     /// intact. A snapshot must then come from peers.
     #[must_use]
-    pub fn is_bare(&self) -> bool {
+    pub fn cannot_rebuild_state(&self) -> bool {
         self.is_pruned() && self.good().is_empty()
     }
 
@@ -173,7 +176,7 @@ impl Shelf {
 
     /// Returns the state snapshots in which no damage has been found, in ascending order of height.
     pub(crate) fn good(&self) -> Vec<Arc<Snapshot>> {
-        self.snapshots().into_iter().filter(|snapshot| snapshot.is_good()).collect()
+        self.snapshots().into_iter().filter(|snapshot| snapshot.is_intact()).collect()
     }
 
     pub(crate) fn at(&self, height: Height) -> Option<Arc<Snapshot>> {
@@ -191,26 +194,26 @@ impl Shelf {
         Ok(SnapshotFile { file, chain: self.chain(), id: *id, root: note.certified.result.state_root })
     }
 
-    pub(crate) fn end(&self, epoch: Epoch) -> Result<Option<End>, LedgerError> {
+    pub(crate) fn end(&self, epoch: Epoch) -> Result<Option<EpochBoundary>, LedgerError> {
         self.directory.read(Kind::End, epoch.0)
     }
 
     /// Reads the file that records the end of an epoch. If it is missing or damaged, all snapshots of later
     /// epochs are marked as damaged.
-    pub(crate) fn needed_end(&self, epoch: Epoch) -> Result<End, LedgerError> {
+    pub(crate) fn needed_end(&self, epoch: Epoch) -> Result<EpochBoundary, LedgerError> {
         let end = self.end(epoch)?.ok_or_else(|| self.missing(self.first(), Kind::End, epoch.0));
         self.snapshots()
             .iter()
             .filter(|snapshot| snapshot.id.epoch > epoch)
-            .fold(end, |end, snapshot| snapshot.judge(end))
+            .fold(end, |end, snapshot| snapshot.note_damage(end))
     }
 
     /// Reads the certified last headers of all epochs before a state snapshot. Fails if one of them or the
     /// snapshot's manifest is missing or damaged.
-    pub(crate) fn ends(&self, id: &BaseId) -> Result<Vec<End>, LedgerError> {
+    pub(crate) fn ends(&self, id: &SnapshotId) -> Result<Vec<EpochBoundary>, LedgerError> {
         let ends: Vec<_> =
             (0..id.epoch.0).map(|epoch| self.needed_end(Epoch(epoch))).collect::<Result<_, _>>()?;
-        let noted = self.directory.read::<(BaseId, Note)>(Kind::Note, id.height.0)?;
+        let noted = self.directory.read::<(SnapshotId, SnapshotHeaders)>(Kind::Note, id.height.0)?;
         let is_whole = noted.is_some() && ends_digest(&ends) == id.ends;
         if is_whole { Ok(ends) } else { Err(self.missing(id.height, Kind::Note, id.height.0)) }
     }
@@ -249,18 +252,18 @@ impl Shelf {
     }
 
     /// Reads and verifies a whole snapshot, and marks it if it is damaged.
-    pub(crate) fn read(&self, snapshot: &Snapshot, pace: Pace<'_>) -> Result<(), LedgerError> {
-        snapshot.judge(self.ends(&snapshot.id).and_then(|_| self.file(snapshot)?.check(drop, pace)))
+    pub(crate) fn read(&self, snapshot: &Snapshot, pace: Throttle<'_>) -> Result<(), LedgerError> {
+        snapshot.note_damage(self.ends(&snapshot.id).and_then(|_| self.file(snapshot)?.check(drop, pace)))
     }
 
     /// Reads and verifies all snapshots. Afterwards, [`Self::status`] reports which ones are damaged.
     ///
     /// # Errors
     /// Fails on an I/O error that is not damage, or if `pace` cancels the check.
-    pub fn check(&self, pace: Pace<'_>) -> Result<(), LedgerError> {
+    pub fn check(&self, pace: Throttle<'_>) -> Result<(), LedgerError> {
         for snapshot in self.good() {
             match self.read(&snapshot, pace) {
-                Err(error) if snapshot.is_good() => return Err(error),
+                Err(error) if snapshot.is_intact() => return Err(error),
                 _ => {}
             }
         }
@@ -277,14 +280,14 @@ impl Shelf {
             let present = self.directory.list(kind)?;
             for snapshot in self.good().iter().filter(|snapshot| !present.contains(&snapshot.id.height.0)) {
                 let height = snapshot.id.height;
-                let _ = snapshot.judge::<()>(Err(self.missing(height, kind, height.0)));
+                let _ = snapshot.note_damage::<()>(Err(self.missing(height, kind, height.0)));
             }
         }
         self.restore_first()
     }
 
     /// Durably writes the end of an epoch if its file is missing.
-    pub(crate) fn restore_end(&self, end: &End) -> Result<(), LedgerError> {
+    pub(crate) fn restore_end(&self, end: &EpochBoundary) -> Result<(), LedgerError> {
         let epoch = end.0.header.epoch;
         if self.end(epoch)?.is_none() {
             self.directory.keep(Kind::End, epoch.0, end)?;
@@ -306,12 +309,12 @@ impl Shelf {
     pub(crate) fn add(
         &self,
         file: &SnapshotFile,
-        note: Note,
-        ends: &[End],
-        pace: Pace<'_>,
+        note: SnapshotHeaders,
+        ends: &[EpochBoundary],
+        pace: Throttle<'_>,
     ) -> Result<(), LedgerError> {
         let id = file.id;
-        if !Mistake::PruneBeforeReadBack.is_made() {
+        if !InjectedBug::PruneBeforeReadBack.is_injected() {
             let working = self.begin(Task::Checking, id.height, id.bytes);
             file.check(|bytes| working.advance(bytes), pace)?;
         }
@@ -328,7 +331,7 @@ impl Shelf {
         self.ends(&id)?;
         self.snapshots.lock().insert(id.height, Snapshot::new(id, note));
         // A snapshot that only lacked an epoch end may be intact again now.
-        for other in self.snapshots().iter().filter(|other| !other.is_good()) {
+        for other in self.snapshots().iter().filter(|other| !other.is_intact()) {
             if self.read(other, pace).is_ok() {
                 self.snapshots.lock().insert(other.id.height, Snapshot::new(other.id, other.note.clone()));
             }
@@ -408,10 +411,10 @@ impl Shelf {
 
     /// Returns the state snapshots and the work that is in progress on them.
     #[must_use]
-    pub fn status(&self) -> BaseStatus {
+    pub fn status(&self) -> SnapshotStatus {
         let bases =
             self.snapshots().iter().map(|snapshot| (snapshot.id, snapshot.damage.get().cloned())).collect();
-        BaseStatus { bases, ..self.shown.lock().clone() }
+        SnapshotStatus { bases, ..self.shown.lock().clone() }
     }
 
     /// Reports why due snapshot work is delayed, or clears the report for `None`. A reason is logged only
@@ -433,25 +436,26 @@ impl Shelf {
     }
 
     /// Reports a long-running task in the status, until the returned guard is dropped.
-    pub(crate) fn begin(&self, task: Task, height: Height, total: u64) -> Working<'_> {
+    pub(crate) fn begin(&self, task: Task, height: Height, total: u64) -> TaskGuard<'_> {
         let now = Instant::now();
-        self.shown.lock().work = Some(Work { task, height, done: 0, total, began: now, told: now });
+        self.shown.lock().work =
+            Some(TaskProgress { task, height, done: 0, total, began: now, logged_at: now });
         tracing::info!(height = height.0, bytes = total, "{} a state snapshot", task.name());
-        Working(self)
+        TaskGuard(self)
     }
 }
 
 /// A guard that reports the progress of a long-running snapshot task until it is dropped.
 #[derive(Debug)]
-pub(crate) struct Working<'a>(&'a Shelf);
+pub(crate) struct TaskGuard<'a>(&'a SnapshotCatalog);
 
-impl Working<'_> {
+impl TaskGuard<'_> {
     pub(crate) fn advance(&self, bytes: u64) {
         let mut shown = self.0.shown.lock();
         let Some(work) = &mut shown.work else { return };
         work.done = work.total.min(work.done + bytes);
-        if work.told.elapsed() >= TELL_EVERY {
-            work.told = Instant::now();
+        if work.logged_at.elapsed() >= LOG_INTERVAL {
+            work.logged_at = Instant::now();
             tracing::info!(
                 height = work.height.0,
                 bytes = work.done,
@@ -465,7 +469,7 @@ impl Working<'_> {
     }
 }
 
-impl Drop for Working<'_> {
+impl Drop for TaskGuard<'_> {
     fn drop(&mut self) {
         self.0.shown.lock().work = None;
     }

@@ -5,8 +5,8 @@
 //! | magic (8) | chain id (32) | height (8) | ranges | rows, 77 bytes each | number of rows (4) |
 //! ```
 
-use super::files::{File, Pace, rest};
-use super::manifest_file::BaseId;
+use super::files::{File, Throttle, rest};
+use super::manifest_file::SnapshotId;
 use super::range::{Item, RANGE_BYTES_MAX, Row};
 use super::table::{HEAD_BYTES, check_table};
 use crate::error::LedgerError;
@@ -17,12 +17,12 @@ use std::fmt::Display;
 const MAGIC: [u8; 8] = *b"QRTBASE1";
 const ROW_BYTES: usize = 77;
 
-fn row_at(id: &BaseId, index: u32) -> u64 {
+fn row_at(id: &SnapshotId, index: u32) -> u64 {
     HEAD_BYTES + id.bytes + u64::from(index) * ROW_BYTES as u64
 }
 
 /// Returns the length of a snapshot's file, in bytes.
-pub(crate) fn file_bytes(id: &BaseId) -> u64 {
+pub(crate) fn file_bytes(id: &SnapshotId) -> u64 {
     row_at(id, id.ranges) + size_of::<u32>() as u64
 }
 
@@ -31,7 +31,7 @@ pub(crate) fn file_bytes(id: &BaseId) -> u64 {
 pub(crate) struct SnapshotFile {
     pub(crate) file: File,
     pub(crate) chain: ChainId,
-    pub(crate) id: BaseId,
+    pub(crate) id: SnapshotId,
     pub(crate) root: StateRoot,
 }
 
@@ -47,7 +47,7 @@ impl SnapshotFile {
     /// Reads bytes from the file. An I/O error that is not a resource shortage is reported as damage.
     fn read(&self, offset: u64, length: usize) -> Result<Vec<u8>, LedgerError> {
         self.file.read(offset, length).map_err(|error| match &error {
-            LedgerError::Io { source, .. } if error.lack().is_none() => self.damaged(source),
+            LedgerError::Io { source, .. } if error.resource_shortage().is_none() => self.damaged(source),
             _ => error,
         })
     }
@@ -95,7 +95,7 @@ impl SnapshotFile {
 
     /// Reads and verifies the whole state snapshot file. `read` receives the size of each range (chunk) in
     /// bytes.
-    pub(crate) fn check(&self, mut read: impl FnMut(u64), pace: Pace<'_>) -> Result<(), LedgerError> {
+    pub(crate) fn check(&self, mut read: impl FnMut(u64), pace: Throttle<'_>) -> Result<(), LedgerError> {
         for row in self.table()? {
             self.items(&row)?;
             read(row.length.into());

@@ -22,9 +22,9 @@ const BLOCKS_BYTES: u64 = 2 * 1024 * 1024 * 1024;
 
 /// A callback that long-running work calls every few milliseconds. It may sleep, or cancel the work with
 /// [`LedgerError::Interrupted`].
-pub type Pace<'a> = &'a mut dyn FnMut() -> ControlFlow<()>;
+pub type Throttle<'a> = &'a mut dyn FnMut() -> ControlFlow<()>;
 
-pub(crate) fn rest(pace: Pace<'_>) -> Result<(), LedgerError> {
+pub(crate) fn rest(pace: Throttle<'_>) -> Result<(), LedgerError> {
     if pace().is_break() { Err(LedgerError::Interrupted) } else { Ok(()) }
 }
 
@@ -175,7 +175,7 @@ impl SnapshotDirectory {
     ) -> Result<Option<T>, LedgerError> {
         let Some(file) = self.open(kind, number)? else { return Ok(None) };
         let bytes = match file.read(0, file.len()?.min(kind.read_bytes()) as usize) {
-            Err(error) if error.lack().is_none() => return Ok(None),
+            Err(error) if error.resource_shortage().is_none() => return Ok(None),
             read => read?,
         };
         let whole =

@@ -12,7 +12,7 @@ pub(crate) const EARLIER_MAX: usize = 63;
 
 /// The identity of a state snapshot. All honest nodes compute the same value for the same height.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize, BorshDeserialize)]
-pub struct BaseId {
+pub struct SnapshotId {
     /// The height of the last block that the snapshot includes.
     pub height: Height,
     /// The epoch of the next block.
@@ -30,13 +30,13 @@ pub struct BaseId {
 /// The certified header of a snapshot's height, with its ancestors. It can differ between nodes, because
 /// certificates do.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
-pub(crate) struct Note {
+pub(crate) struct SnapshotHeaders {
     pub(crate) certified: CertifiedHeader,
     /// The ancestor headers in descending order, starting with the parent of the certified header.
     pub(crate) earlier: List<Header, 0, EARLIER_MAX>,
 }
 
-impl Note {
+impl SnapshotHeaders {
     /// Returns the certified header and its ancestors, in descending order of height.
     pub(crate) fn headers(&self) -> impl Iterator<Item = &Header> {
         std::iter::once(&self.certified.header).chain(self.earlier.iter())
@@ -44,11 +44,11 @@ impl Note {
 }
 
 /// The last block of an epoch, and the validators of the next.
-pub(crate) type End = (CertifiedHeader, ValidatorSet);
+pub(crate) type EpochBoundary = (CertifiedHeader, ValidatorSet);
 
 /// Hashes the last headers and results of epochs. Certificates are left out, so the hash does not depend on
 /// the signers.
-pub(crate) fn ends_digest(ends: &[End]) -> Digest {
+pub(crate) fn ends_digest(ends: &[EpochBoundary]) -> Digest {
     let mut hasher = blake3::Hasher::new();
     for (last, _) in ends {
         hasher.update(&last.header.hash().0).update(&last.result.hash().0);

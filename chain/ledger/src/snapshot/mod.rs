@@ -18,7 +18,7 @@
 //! | `files.rs` | the directory, where small files are checksummed and large ones synced every 2 MiB |
 //! | `file.rs` | the file of one snapshot |
 //! | `status.rs` | the status that is reported to operators |
-//! | `catalog.rs` | [`Shelf`]: the complete snapshots, the epoch ends, and the lowest unpruned height |
+//! | `catalog.rs` | [`SnapshotCatalog`]: the complete snapshots, the epoch ends, and the lowest unpruned height |
 
 mod catalog;
 mod file;
@@ -28,13 +28,13 @@ mod range;
 mod status;
 mod table;
 
-pub use catalog::{MISSING_BLOCKS_PREFIX, Shelf};
-pub(crate) use catalog::{Snapshot, Working};
+pub use catalog::{MISSING_BLOCKS_PREFIX, SnapshotCatalog};
+pub(crate) use catalog::{Snapshot, TaskGuard};
 pub(crate) use file::{SnapshotFile, file_bytes};
-pub use files::Pace;
+pub use files::Throttle;
 pub(crate) use files::{File, Kind, rest};
-pub use manifest_file::BaseId;
-pub(crate) use manifest_file::{EARLIER_MAX, End, Note, ends_digest};
+pub use manifest_file::SnapshotId;
+pub(crate) use manifest_file::{EARLIER_MAX, EpochBoundary, SnapshotHeaders, ends_digest};
 pub(crate) use range::{Item, RANGE_BYTES_MAX, Row, digest};
-pub use status::{BaseStatus, Task, Work};
+pub use status::{SnapshotStatus, Task, TaskProgress};
 pub(crate) use table::{HEAD_BYTES, RANGES_MAX, check_table, table_digest};

@@ -3,7 +3,7 @@
 
 use crate::state_and_index_updates::state_value_hash;
 use borsh::{BorshDeserialize, BorshSerialize};
-use quorate_types::mistakes::Mistake;
+use quorate_types::injected_bugs::InjectedBug;
 use quorate_types::state::tree::{Digest, EMPTY, KeyHash, Pair, Prefix, inner_digest, leaf_digest};
 use quorate_types::state::{StateKey, StateValue};
 
@@ -63,7 +63,7 @@ impl Row {
             items.push(Item::new(key, from[..from.len() - bytes.len()].to_vec()));
         }
         let pairs: Vec<_> = items.iter().map(|item| item.pair).collect();
-        if digest(&prefix, &pairs) != self.digest && !Mistake::RangeWithoutProof.is_made() {
+        if digest(&prefix, &pairs) != self.digest && !InjectedBug::RangeWithoutProof.is_injected() {
             return Err(format!("the range {prefix} of the state snapshot does not match the state root"));
         }
         Ok(items)

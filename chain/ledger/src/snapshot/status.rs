@@ -1,6 +1,6 @@
 //! The status of the state snapshots, as reported to operators.
 
-use super::manifest_file::BaseId;
+use super::manifest_file::SnapshotId;
 use quorate_types::Height;
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -33,7 +33,7 @@ impl Task {
 
 /// The progress of a long-running task on a state snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Work {
+pub struct TaskProgress {
     /// The task that is in progress.
     pub task: Task,
     /// The snapshot's height.
@@ -44,10 +44,10 @@ pub struct Work {
     pub total: u64,
     pub(super) began: Instant,
     /// The time of the last progress message in the log.
-    pub(super) told: Instant,
+    pub(super) logged_at: Instant,
 }
 
-impl Work {
+impl TaskProgress {
     /// Returns the average speed so far, in bytes per second.
     #[must_use]
     pub fn rate(&self) -> u64 {
@@ -65,11 +65,11 @@ impl Work {
 
 /// A ledger's state snapshots, and the work that is in progress on them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct BaseStatus {
+pub struct SnapshotStatus {
     /// The snapshots in ascending order of height, each with a description of its damage if it has any.
-    pub bases: Vec<(BaseId, Option<String>)>,
+    pub bases: Vec<(SnapshotId, Option<String>)>,
     /// The task that is in progress, if any.
-    pub work: Option<Work>,
+    pub work: Option<TaskProgress>,
     /// The reason why due work on the state snapshots is delayed, if it is.
     pub waits: Option<String>,
     /// A report on the retained blocks that the ledger lacks below its first one, if there are any.

@@ -1,7 +1,7 @@
 //! A state snapshot's table, which has one row per range (a chunk of entries), in ascending order of Merkle
 //! tree prefix. Empty subtrees have no row.
 
-use super::manifest_file::BaseId;
+use super::manifest_file::SnapshotId;
 use super::range::{RANGE_BYTES_MAX, Row};
 use quorate_types::StateRoot;
 use quorate_types::codec::encode;
@@ -25,7 +25,7 @@ pub(crate) fn table_digest(rows: &[Row]) -> Digest {
 /// Checks that the rows of a state snapshot's table, one per range (chunk), match the snapshot's id and hash
 /// to the state root. No certificate covers the lengths in the rows, so a length is confirmed only when its
 /// range matches its digest.
-pub(crate) fn check_table(rows: &[Row], id: &BaseId, root: StateRoot) -> Result<(), String> {
+pub(crate) fn check_table(rows: &[Row], id: &SnapshotId, root: StateRoot) -> Result<(), String> {
     let end = rows.iter().try_fold(HEAD_BYTES, |at, row| {
         let fits = row.offset == at && (1..=RANGE_BYTES_MAX).contains(&(row.length as usize));
         fits.then_some(at + u64::from(row.length))

@@ -1,7 +1,7 @@
 //! The blocks that pruning spares for registered consumers of the block stream (such as indexers), and the
 //! periodic saving of their positions.
 
-use super::Upkeep;
+use super::Maintenance;
 use crate::consumers::Consumer;
 use crate::error::LedgerError;
 use quorate_types::Height;
@@ -15,19 +15,19 @@ pub const CONSUMER_LAG_BLOCKS_MAX: u64 = 1_000_000;
 pub const CONSUMER_LAG_BYTES_MAX: u64 = 8 * 1024 * 1024 * 1024;
 
 /// The state of the periodic saving of the block stream consumers' positions.
-pub(super) struct Saving {
+pub(super) struct PositionSaver {
     last_attempt: Instant,
     /// Whether the last attempt to save the block stream consumers' positions failed and was logged.
     is_failing: bool,
 }
 
-impl Saving {
+impl PositionSaver {
     pub(super) fn new() -> Self {
         Self { last_attempt: Instant::now(), is_failing: false }
     }
 }
 
-impl Upkeep {
+impl Maintenance {
     /// Returns the block stream consumers within the lag limits that still need a block at or below `height`.
     ///
     /// State sync to a snapshot skips and deletes all blocks up to the snapshot's height. If the result for
@@ -64,7 +64,7 @@ impl Upkeep {
         }
         // Otherwise a crash could move a consumer back to a block that has been deleted.
         registry.save()?;
-        self.shared.shelf.keep_from(first)?;
+        self.shared.catalog.keep_from(first)?;
         for consumer in self.shared.consumers.list().iter().filter(|one| (before..first).contains(&one.next))
         {
             tracing::warn!(
@@ -88,6 +88,6 @@ impl Upkeep {
         if let Some(error) = error.as_ref().filter(|_| !self.saving.is_failing) {
             tracing::warn!(%error, "cannot save the consumer positions. Pruning pauses until they can be saved");
         }
-        self.saving = Saving { last_attempt: Instant::now(), is_failing: error.is_some() };
+        self.saving = PositionSaver { last_attempt: Instant::now(), is_failing: error.is_some() };
     }
 }

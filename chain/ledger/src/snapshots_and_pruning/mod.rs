@@ -26,7 +26,7 @@ use crate::replay::damaged;
 use crate::shared::Shared;
 use crate::snapshot::{RANGE_BYTES_MAX, Snapshot, file_bytes};
 use crate::writer::Ledger;
-use consumer_holds::Saving;
+use consumer_holds::PositionSaver;
 use prune::Pruning;
 use quorate_types::Height;
 use quorate_types::genesis::GenesisState;
@@ -38,7 +38,7 @@ use std::time::Duration;
 /// blocks are kept.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct UpkeepOptions {
+pub struct MaintenanceOptions {
     /// Minimum number of recent blocks to keep.
     pub retain_blocks: Option<u64>,
     /// Minimum time span of blocks to keep, measured back from the tip's timestamp.
@@ -66,7 +66,7 @@ pub struct UpkeepOptions {
     pub consumer_save_interval: Duration,
 }
 
-impl Default for UpkeepOptions {
+impl Default for MaintenanceOptions {
     fn default() -> Self {
         Self {
             retain_blocks: None,
@@ -82,7 +82,7 @@ impl Default for UpkeepOptions {
     }
 }
 
-impl UpkeepOptions {
+impl MaintenanceOptions {
     /// Whether all blocks are kept.
     #[must_use]
     pub const fn is_archive(&self) -> bool {
@@ -93,7 +93,7 @@ impl UpkeepOptions {
 /// The blocks that follow the last state snapshot (or genesis), and whose changes have been counted towards
 /// the threshold for the next one.
 #[derive(Clone, Copy, Debug, Default)]
-struct Stretch {
+struct BlocksSinceSnapshot {
     after: Height,
     last: Height,
     /// Total size of these blocks' state changes, in bytes.
@@ -102,40 +102,40 @@ struct Stretch {
 
 /// Creates a ledger's state snapshots and prunes its old blocks. It keeps the store open, so drop it with the
 /// ledger.
-pub struct Upkeep {
+pub struct Maintenance {
     shared: Arc<Shared>,
     reader: Reader,
-    options: UpkeepOptions,
+    options: MaintenanceOptions,
     /// The genesis state and the size of its entries in bytes. It is dropped once the first blocks are
     /// pruned.
     genesis: Option<(Arc<GenesisState>, u64)>,
-    counted: Stretch,
+    counted: BlocksSinceSnapshot,
     pruning: Pruning,
-    saving: Saving,
+    saving: PositionSaver,
     /// The height of the state snapshot that is being checked for damage, and the index of its next range
     /// (chunk).
     scrubbed: (Height, u32),
 }
 
-impl std::fmt::Debug for Upkeep {
+impl std::fmt::Debug for Maintenance {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Upkeep").field("options", &self.options).field("counted", &self.counted).finish()
+        f.debug_struct("Maintenance").field("options", &self.options).field("counted", &self.counted).finish()
     }
 }
 
-impl Upkeep {
+impl Maintenance {
     /// Creates the snapshot and pruning service of a ledger. A ledger must have at most one.
     #[must_use]
-    pub fn new(ledger: &Ledger, genesis: Arc<GenesisState>, options: UpkeepOptions) -> Self {
+    pub fn new(ledger: &Ledger, genesis: Arc<GenesisState>, options: MaintenanceOptions) -> Self {
         let bytes = genesis.entries.iter().map(|entry| length(&entry)).sum();
         Self {
             shared: Arc::clone(&ledger.shared),
             reader: ledger.reader(),
             options,
             genesis: Some((genesis, bytes)),
-            counted: Stretch::default(),
+            counted: BlocksSinceSnapshot::default(),
             pruning: Pruning::new(ledger),
-            saving: Saving::new(),
+            saving: PositionSaver::new(),
             scrubbed: (Height::ZERO, 0),
         }
     }
@@ -157,37 +157,37 @@ impl Upkeep {
     /// Ensures that the disk has room for a new snapshot of `bytes` bytes. It removes the older snapshot only
     /// if that is necessary and frees enough space.
     fn make_room(&self, bytes: u64, older: Option<&Snapshot>) -> Result<(), LedgerError> {
-        let shelf = &self.shared.shelf;
-        shelf.sweep(None)?;
+        let catalog = &self.shared.catalog;
+        catalog.sweep(None)?;
         let needed = bytes.saturating_add(self.options.reserve_bytes.saturating_mul(2));
-        let free = shelf.directory.free_bytes()?;
+        let free = catalog.directory.free_bytes()?;
         match older {
             _ if free >= needed => Ok(()),
-            Some(older) if free + file_bytes(&older.id) >= needed => shelf.remove(older.id.height),
-            _ => Err(shelf.directory.no_room(self.counted.last, needed)),
+            Some(older) if free + file_bytes(&older.id) >= needed => catalog.remove(older.id.height),
+            _ => Err(catalog.directory.no_room(self.counted.last, needed)),
         }
     }
 
     /// Verifies the next range (chunk) of the state snapshots, and returns `false` once all are checked.
-    /// Damage is reported in [`Shelf::status`](crate::Shelf::status).
+    /// Damage is reported in [`SnapshotCatalog::status`](crate::SnapshotCatalog::status).
     ///
     /// # Errors
     /// Fails on an I/O error that is not damage, such as a resource shortage.
     pub fn scrub(&mut self) -> Result<bool, LedgerError> {
-        let shelf = &self.shared.shelf;
+        let catalog = &self.shared.catalog;
         let (height, next) = std::mem::take(&mut self.scrubbed);
-        let Some(snapshot) = shelf.good().into_iter().find(|snapshot| snapshot.id.height >= height) else {
+        let Some(snapshot) = catalog.good().into_iter().find(|snapshot| snapshot.id.height >= height) else {
             return Ok(false);
         };
         let next = if snapshot.id.height == height { next } else { 0 };
-        let read = shelf.file(&snapshot).and_then(|file| match next < snapshot.id.ranges {
+        let read = catalog.file(&snapshot).and_then(|file| match next < snapshot.id.ranges {
             true => file.range(next).map(|_| (snapshot.id.height, next + 1)),
             false => {
-                file.table().and_then(|_| shelf.ends(&snapshot.id)).map(|_| (snapshot.id.height.next(), 0))
+                file.table().and_then(|_| catalog.ends(&snapshot.id)).map(|_| (snapshot.id.height.next(), 0))
             }
         });
-        self.scrubbed = match snapshot.judge(read) {
-            Err(_) if !snapshot.is_good() => (snapshot.id.height.next(), 0),
+        self.scrubbed = match snapshot.note_damage(read) {
+            Err(_) if !snapshot.is_intact() => (snapshot.id.height.next(), 0),
             read => read?,
         };
         Ok(true)

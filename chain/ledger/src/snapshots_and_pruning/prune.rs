@@ -5,14 +5,14 @@
 //! The snapshot catalog first records the new lowest height durably. All deletions follow from that record,
 //! and are repeated after a crash.
 
-use super::Upkeep;
+use super::Maintenance;
 use crate::error::LedgerError;
-use crate::snapshot::{Pace, Snapshot, rest};
+use crate::snapshot::{Snapshot, Throttle, rest};
 use crate::write_behind::WriteBehind;
 use crate::writer::Ledger;
 use quorate_journal::{Position, Pruner};
 use quorate_types::Height;
-use quorate_types::mistakes::Mistake;
+use quorate_types::injected_bugs::InjectedBug;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -36,13 +36,13 @@ impl Pruning {
     }
 }
 
-impl Upkeep {
-    pub(super) fn prune(&mut self, older: Option<&Snapshot>, pace: Pace<'_>) -> Result<(), LedgerError> {
-        let shelf = &self.shared.shelf;
+impl Maintenance {
+    pub(super) fn prune(&mut self, older: Option<&Snapshot>, pace: Throttle<'_>) -> Result<(), LedgerError> {
+        let catalog = &self.shared.catalog;
         let older = older.filter(|_| !self.options.is_archive());
-        let applied = self.shared.store.applied().filter(|_| older.is_some() || shelf.is_pruned());
+        let applied = self.shared.store.applied().filter(|_| older.is_some() || catalog.is_pruned());
         let Some(applied) = applied else { return Ok(()) };
-        for height in (self.pruning.seen.next().max(shelf.first()).0..=applied.height.0).map(Height) {
+        for height in (self.pruning.seen.next().max(catalog.first()).0..=applied.height.0).map(Height) {
             self.pruning
                 .highest
                 .extend(self.shared.block_place(height)?.map(|place| (place.body.segment, height)));
@@ -52,16 +52,16 @@ impl Upkeep {
         if let Some(older) = older {
             self.raise_first_block(older.id.height, applied.height)?;
         }
-        let first = shelf.first();
+        let first = catalog.first();
         let pruning = &mut self.pruning;
         pruning.highest.retain(|_, highest| *highest >= first);
         // The checkpoint's journal position precedes the bodies of all later blocks, committed or not.
         let body = pruning.highest.keys().next().map(|segment| Position::start_of(*segment));
         let mut needed = body.map_or(applied.scan_from, |body| body.min(applied.scan_from));
-        if Mistake::PruneKeptBodies.is_made() {
+        if InjectedBug::PruneKeptBodies.is_injected() {
             needed = self.shared.block_place(first)?.map_or(needed, |place| place.body);
         }
-        let freed = if shelf.is_pruned() { pruning.journal.prune_before(needed)? } else { 0 };
+        let freed = if catalog.is_pruned() { pruning.journal.prune_before(needed)? } else { 0 };
         if pruning.swept < first {
             while pruning.write_behind.prune_slice(first)? {
                 rest(pace)?;

@@ -97,8 +97,8 @@ impl RangeSplitter {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::snapshot::{BaseId, Kind, check_table, table_digest};
-    use crate::tests::shelf;
+    use crate::snapshot::{Kind, SnapshotId, check_table, table_digest};
+    use crate::tests::snapshot_catalog;
     use proptest::prelude::*;
     use quorate_types::state::tree::Tree;
     use quorate_types::{Epoch, StateRoot};
@@ -110,7 +110,7 @@ mod tests {
         let items: Vec<_> =
             entries.iter().map(|(key, bytes)| Item::new(*key, vec![key.0[31]; *bytes])).collect();
         let mut splitter =
-            RangeSplitter::new(shelf().directory.create(Kind::Snapshot, 1, 0).unwrap(), bytes_max);
+            RangeSplitter::new(snapshot_catalog().directory.create(Kind::Snapshot, 1, 0).unwrap(), bytes_max);
         for item in &items {
             splitter.push(item.clone()).unwrap();
         }
@@ -119,7 +119,7 @@ mod tests {
         let check = |rows: &[Row]| {
             let bytes = rows.iter().map(|row| u64::from(row.length)).sum();
             let ranges = rows.len() as u32;
-            let id = BaseId {
+            let id = SnapshotId {
                 height: Height(1),
                 epoch: Epoch(0),
                 bytes,

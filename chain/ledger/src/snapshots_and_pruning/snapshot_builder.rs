@@ -3,13 +3,13 @@
 
 use super::range_split::RangeSplitter;
 use super::sort::{Sorted, Sorter};
-use super::{Stretch, Upkeep};
+use super::{BlocksSinceSnapshot, Maintenance};
 use crate::error::LedgerError;
 use crate::replay::damaged;
 use crate::shared::change_counter::changed_bytes;
 use crate::snapshot::{
-    BaseId, EARLIER_MAX, End, Item, Kind, Note, Pace, Snapshot, SnapshotFile, Task, Working, ends_digest,
-    rest, table_digest,
+    EARLIER_MAX, EpochBoundary, Item, Kind, Snapshot, SnapshotFile, SnapshotHeaders, SnapshotId, Task,
+    TaskGuard, Throttle, ends_digest, rest, table_digest,
 };
 use crate::state_and_index_updates::state_entry;
 use quorate_types::codec::List;
@@ -23,7 +23,7 @@ fn changes_up_to(
     last: KeyHash,
     sorted: &mut Sorted,
     splitter: &mut RangeSplitter,
-    pace: Pace<'_>,
+    pace: Throttle<'_>,
 ) -> Result<bool, LedgerError> {
     let mut is_changed = false;
     while let Some((key, entry)) = sorted.next_up_to(last)? {
@@ -37,31 +37,31 @@ fn changes_up_to(
     Ok(is_changed)
 }
 
-impl Upkeep {
+impl Maintenance {
     /// Creates the state snapshot at the height at which it became due, starting from the snapshot `before`
     /// or from genesis.
-    pub(super) fn make(&self, before: Option<&Snapshot>, pace: Pace<'_>) -> Result<(), LedgerError> {
-        let shelf = &self.shared.shelf;
-        let Stretch { last: height, changed, .. } = self.counted;
+    pub(super) fn make(&self, before: Option<&Snapshot>, pace: Throttle<'_>) -> Result<(), LedgerError> {
+        let catalog = &self.shared.catalog;
+        let BlocksSinceSnapshot { last: height, changed, .. } = self.counted;
         let note = self.note(height)?;
         let ends = self.ends(height)?;
         let working =
-            shelf.begin(Task::Making, height, changed + before.map_or(0, |snapshot| snapshot.id.bytes));
+            catalog.begin(Task::Making, height, changed + before.map_or(0, |snapshot| snapshot.id.bytes));
         let mut sorted = self.sort(&working, pace)?;
         // This replaces a damaged snapshot that no peer could repair. Verify the previous one before
         // discarding the ranges that are still intact.
-        if let Some(snapshot) = before.filter(|_| shelf.at(height).is_some()) {
-            shelf.read(snapshot, pace)?;
+        if let Some(snapshot) = before.filter(|_| catalog.at(height).is_some()) {
+            catalog.read(snapshot, pace)?;
         }
-        shelf.remove(height)?;
+        catalog.remove(height)?;
         let mut splitter = RangeSplitter::new(
-            shelf.directory.create(Kind::Snapshot, height.0, 0)?,
+            catalog.directory.create(Kind::Snapshot, height.0, 0)?,
             self.options.range_bytes,
         );
         if let Some(snapshot) = before {
-            let file = snapshot.judge(shelf.file(snapshot))?;
-            for row in snapshot.judge(file.table())? {
-                for item in snapshot.judge(file.items(&row))? {
+            let file = snapshot.note_damage(catalog.file(snapshot))?;
+            for row in snapshot.note_damage(file.table())? {
+                for item in snapshot.note_damage(file.items(&row))? {
                     if !changes_up_to(item.pair.0, &mut sorted, &mut splitter, pace)? {
                         splitter.push(item)?;
                     }
@@ -72,7 +72,7 @@ impl Upkeep {
         }
         changes_up_to(KeyHash([u8::MAX; 32]), &mut sorted, &mut splitter, pace)?;
         let (file, rows) = splitter.finish()?;
-        let id = BaseId {
+        let id = SnapshotId {
             height,
             epoch: Epoch(ends.len() as u64),
             bytes: rows.iter().map(|row| u64::from(row.length)).sum(),
@@ -81,17 +81,19 @@ impl Upkeep {
             ends: ends_digest(&ends),
         };
         let mut file =
-            SnapshotFile { file, chain: shelf.chain(), id, root: note.certified.result.state_root };
+            SnapshotFile { file, chain: catalog.chain(), id, root: note.certified.result.state_root };
         file.close(&rows)?;
-        shelf.add(&file, note, &ends, pace)?;
+        catalog.add(&file, note, &ends, pace)?;
         tracing::info!(height = height.0, bytes = id.bytes, ranges = id.ranges, "created a state snapshot");
         Ok(())
     }
 
-    fn sort(&self, working: &Working<'_>, pace: Pace<'_>) -> Result<Sorted, LedgerError> {
-        let Stretch { after, last, .. } = self.counted;
-        let mut sorter =
-            Sorter::new(self.shared.shelf.directory.create(Kind::Sort, last.0, 0)?, self.options.sort_bytes);
+    fn sort(&self, working: &TaskGuard<'_>, pace: Throttle<'_>) -> Result<Sorted, LedgerError> {
+        let BlocksSinceSnapshot { after, last, .. } = self.counted;
+        let mut sorter = Sorter::new(
+            self.shared.catalog.directory.create(Kind::Sort, last.0, 0)?,
+            self.options.sort_bytes,
+        );
         if let Some((genesis, _)) = self.genesis.as_ref().filter(|_| after == Height::ZERO) {
             for (key, value) in &genesis.entries {
                 sorter.push((key.hash(), Some(state_entry(key, value))), pace)?;
@@ -109,7 +111,7 @@ impl Upkeep {
         sorter.finish()
     }
 
-    fn note(&self, height: Height) -> Result<Note, LedgerError> {
+    fn note(&self, height: Height) -> Result<SnapshotHeaders, LedgerError> {
         let certified = self
             .reader
             .certified(height)?
@@ -118,10 +120,10 @@ impl Upkeep {
             (1..height.0).rev().take(EARLIER_MAX).map_while(|at| self.reader.header(Height(at)).transpose());
         let earlier =
             List::new(earlier.collect::<Result<_, _>>()?).map_err(|error| damaged(height, &error.0))?;
-        Ok(Note { certified, earlier })
+        Ok(SnapshotHeaders { certified, earlier })
     }
 
-    fn ends(&self, height: Height) -> Result<Vec<End>, LedgerError> {
+    fn ends(&self, height: Height) -> Result<Vec<EpochBoundary>, LedgerError> {
         let mut ends = Vec::new();
         while let Some(end) = self.reader.end_of(Epoch(ends.len() as u64))?
             && end.last.header.height <= height

@@ -4,7 +4,7 @@
 
 use crate::error::LedgerError;
 use crate::replay::damaged;
-use crate::snapshot::{File, Pace, rest};
+use crate::snapshot::{File, Throttle, rest};
 use quorate_types::Height;
 use quorate_types::codec::{decode, encode};
 use quorate_types::state::tree::KeyHash;
@@ -44,14 +44,14 @@ impl Sorter {
     }
 
     /// Adds a change, which overrides any earlier change of the same key.
-    pub(super) fn push(&mut self, (key, mut entry): Change, pace: Pace<'_>) -> Result<(), LedgerError> {
+    pub(super) fn push(&mut self, (key, mut entry): Change, pace: Throttle<'_>) -> Result<(), LedgerError> {
         entry.iter_mut().for_each(Vec::shrink_to_fit);
         self.held_bytes += weight(entry.as_ref());
         self.held_bytes -= self.held.insert(key, entry).map_or(0, |old| weight(old.as_ref()));
         if self.held_bytes >= self.bytes_max { self.spill(pace) } else { Ok(()) }
     }
 
-    fn spill(&mut self, pace: Pace<'_>) -> Result<(), LedgerError> {
+    fn spill(&mut self, pace: Throttle<'_>) -> Result<(), LedgerError> {
         let mut run = Run::default();
         let mut chunk = Vec::new();
         let mut bytes = 0;

@@ -5,13 +5,13 @@
 //! be attributed to that peer. The ranges come from all peers.
 
 use super::chunk_writer::ChunkWriter;
-use super::messages::Ask;
+use super::messages::SnapshotRequest;
 use super::snapshot_selection::Choice;
 use super::snapshot_verification::SnapshotVerifier;
 use crate::error::LedgerError;
-use crate::snapshot::{Pace, Shelf};
+use crate::snapshot::{SnapshotCatalog, Throttle};
 use quorate_types::Header;
-use quorate_types::proof::Pin;
+use quorate_types::proof::TrustedCheckpoint;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
 use std::time::{Duration, Instant};
@@ -21,7 +21,7 @@ const WINDOW: usize = 8;
 /// Maximum number of outstanding requests over all peers.
 const ASKED_MAX: usize = 32;
 /// Time after which an unanswered request is also sent to another peer.
-const PATIENCE: Duration = Duration::from_millis(500);
+const RESEND_AFTER: Duration = Duration::from_millis(500);
 /// A response time above this indicates a slow link. That peer then gets one request at a time, so that none
 /// times out.
 const SLOW: Duration = Duration::from_secs(2);
@@ -30,7 +30,7 @@ const SLOW: Duration = Duration::from_secs(2);
 const SILENCES: u32 = 3;
 /// Maximum number of requested parts of a state snapshot that a peer may lack. A peer that lacks more is
 /// assumed to have removed the snapshot.
-const LACKS: usize = 256;
+const MISSING_PARTS_MAX: usize = 256;
 
 #[derive(Debug, Default)]
 struct Source {
@@ -38,21 +38,21 @@ struct Source {
     /// Whether this peer has already been asked to send the certified headers and the chunk table that prove
     /// the state snapshot.
     tried: bool,
-    asked: BTreeMap<Ask, Instant>,
+    asked: BTreeMap<SnapshotRequest, Instant>,
     /// The parts of the proof that wait for an earlier part before they can be verified. There is at most one
     /// for each of [`SnapshotVerifier::known_requests`].
-    unverified: BTreeMap<Ask, Vec<u8>>,
+    unverified: BTreeMap<SnapshotRequest, Vec<u8>>,
     /// Number of outstanding requests that this peer may have in addition to the first.
     credit: usize,
     silences: u32,
     /// The requests that were outstanding at the last counted silence. One dropped connection fails them all.
-    counted: BTreeSet<Ask>,
-    lacks: BTreeSet<Ask>,
+    counted: BTreeSet<SnapshotRequest>,
+    lacks: BTreeSet<SnapshotRequest>,
 }
 
 impl Source {
     /// Updates the number of silences with the outcome of a request that is no longer outstanding.
-    fn count_outcome(&mut self, ask: Ask, is_answered: bool) {
+    fn count_outcome(&mut self, ask: SnapshotRequest, is_answered: bool) {
         let is_counted = self.counted.remove(&ask);
         if is_answered {
             self.silences = 0;
@@ -66,9 +66,9 @@ impl Source {
 /// One attempt to download a state snapshot from peers. `P` identifies a peer.
 #[derive(Debug)]
 pub struct Transfer<'a, P> {
-    shelf: &'a Shelf,
+    catalog: &'a SnapshotCatalog,
     choice: Choice<P>,
-    trust: Option<Pin>,
+    trust: Option<TrustedCheckpoint>,
     reserve_bytes: u64,
     sources: BTreeMap<P, Source>,
     /// The time at which a peer was last asked to start sending the headers and the chunk table that prove
@@ -83,17 +83,23 @@ pub struct Transfer<'a, P> {
 
 impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
     /// Starts the download of a state snapshot. `trust` is the latest epoch that the node trusts, from its
-    /// own ledger or from a trusted checkpoint (R50). Nothing else may write to the snapshot catalog `shelf`
+    /// own ledger or from a trusted checkpoint (R50). Nothing else may write to the snapshot catalog `catalog`
     /// during the download.
     #[must_use]
-    pub fn new(shelf: &'a Shelf, choice: Choice<P>, trust: Option<Pin>, reserve_bytes: u64) -> Self {
+    pub fn new(
+        catalog: &'a SnapshotCatalog,
+        choice: Choice<P>,
+        trust: Option<TrustedCheckpoint>,
+        reserve_bytes: u64,
+    ) -> Self {
         let sources = choice.sources.iter().map(|peer| (*peer, Source::default())).collect();
         // A snapshot that this node already has needs no trusted checkpoint, because its id commits to its
         // table.
-        let trust = trust
-            .filter(|_| choice.leaps || shelf.at(choice.id.height).is_none_or(|own| own.id != choice.id));
+        let trust = trust.filter(|_| {
+            choice.discards_older_blocks || catalog.at(choice.id.height).is_none_or(|own| own.id != choice.id)
+        });
         Self {
-            shelf,
+            catalog,
             choice,
             trust,
             reserve_bytes,
@@ -108,7 +114,7 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
 
     /// Returns the next request and the peer to send it to, if there is one. The outcome of each request must
     /// be passed to [`Self::answered`].
-    pub fn next(&mut self, now: Instant) -> Option<(P, Ask)> {
+    pub fn next(&mut self, now: Instant) -> Option<(P, SnapshotRequest)> {
         if self.asked().count() >= ASKED_MAX {
             return None;
         }
@@ -118,16 +124,16 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
         Some((peer, ask))
     }
 
-    fn asked(&self) -> impl Iterator<Item = (&Ask, &Instant)> {
+    fn asked(&self) -> impl Iterator<Item = (&SnapshotRequest, &Instant)> {
         self.sources.values().flat_map(|source| &source.asked)
     }
 
-    fn next_proof(&mut self, now: Instant) -> Option<(P, Ask)> {
+    fn next_proof(&mut self, now: Instant) -> Option<(P, SnapshotRequest)> {
         let verifier = self.sources.values().filter(|source| source.verifier.is_some()).count() as u32;
-        if self.turn.is_none_or(|turn| now >= turn + PATIENCE * verifier * verifier)
+        if self.turn.is_none_or(|turn| now >= turn + RESEND_AFTER * verifier * verifier)
             && let Some(source) = self.sources.values_mut().find(|source| !source.tried)
         {
-            source.verifier = Some(SnapshotVerifier::new(self.shelf, self.choice.id, self.trust));
+            source.verifier = Some(SnapshotVerifier::new(self.catalog, self.choice.id, self.trust));
             (source.tried, self.turn) = (true, Some(now));
         }
         self.sources.iter().find_map(|(peer, source)| {
@@ -138,19 +144,20 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
         })
     }
 
-    fn next_range(&self, now: Instant) -> Option<(P, Ask)> {
+    fn next_range(&self, now: Instant) -> Option<(P, SnapshotRequest)> {
         let missing = &self.chunk_writer.as_ref()?.missing;
-        let last_asked = |ask: &Ask| self.asked().filter(|(other, _)| *other == ask).map(|(_, at)| *at).max();
+        let last_asked =
+            |ask: &SnapshotRequest| self.asked().filter(|(other, _)| *other == ask).map(|(_, at)| *at).max();
         let mut free: Vec<_> =
             self.sources.iter().filter(|(_, source)| source.asked.len() <= source.credit).collect();
         free.sort_by_key(|(_, source)| source.asked.len());
         free.into_iter().find_map(|(peer, source)| {
-            let asks = missing.iter().map(|index| Ask::Range(self.choice.id.height, *index));
+            let asks = missing.iter().map(|index| SnapshotRequest::Range(self.choice.id.height, *index));
             let mut asks = asks.filter(|ask| !source.lacks.contains(ask) && !source.asked.contains_key(ask));
             let new = asks.clone().find(|ask| last_asked(ask).is_none());
             // On a long or full link, a second request would only compete with the first.
-            let patience = PATIENCE.max(self.range_time * 3 / 2);
-            let late = || asks.find(|ask| last_asked(ask).is_some_and(|at| now >= at + patience));
+            let timeout = RESEND_AFTER.max(self.range_time * 3 / 2);
+            let late = || asks.find(|ask| last_asked(ask).is_some_and(|at| now >= at + timeout));
             Some((*peer, new.or_else(late)?))
         })
     }
@@ -161,14 +168,14 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
     /// Fails if this node's disk fails, which ends the transfer.
     pub fn answered(
         &mut self,
-        (peer, ask): (P, Ask),
+        (peer, ask): (P, SnapshotRequest),
         answer: Option<&[u8]>,
         now: Instant,
-        pace: Pace<'_>,
+        pace: Throttle<'_>,
     ) -> Result<(), LedgerError> {
         let Some(source) = self.sources.get_mut(&peer) else { return Ok(()) };
         let Some(asked) = source.asked.remove(&ask) else { return Ok(()) };
-        let is_quick = matches!(ask, Ask::Range(..)) && answer.is_some() && now < asked + SLOW;
+        let is_quick = matches!(ask, SnapshotRequest::Range(..)) && answer.is_some() && now < asked + SLOW;
         source.credit = if is_quick { (2 * source.credit + 3).min(WINDOW - 1) } else { 0 };
         if is_quick {
             self.range_time = now - asked;
@@ -179,13 +186,15 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
             (Some([]), ..) => {
                 source.verifier = None;
                 source.lacks.insert(ask);
-                if source.lacks.len() > LACKS {
+                if source.lacks.len() > MISSING_PARTS_MAX {
                     Err("the peer does not have the state snapshot that it offered".to_owned())
                 } else {
                     Ok(())
                 }
             }
-            (Some(bytes), Ask::Range(_, index), Some(chunk_writer)) => chunk_writer.take(index, bytes)?,
+            (Some(bytes), SnapshotRequest::Range(_, index), Some(chunk_writer)) => {
+                chunk_writer.take(index, bytes)?
+            }
             (Some(bytes), _, None) => {
                 source.unverified.insert(ask, bytes.to_vec());
                 return self.verify_proof(peer, pace);
@@ -201,7 +210,7 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
 
     /// Verifies a peer's proof in order, up to the first part that has not arrived. A complete proof starts the
     /// download of the ranges.
-    fn verify_proof(&mut self, peer: P, pace: Pace<'_>) -> Result<(), LedgerError> {
+    fn verify_proof(&mut self, peer: P, pace: Throttle<'_>) -> Result<(), LedgerError> {
         let Some(source) = self.sources.get_mut(&peer) else { return Ok(()) };
         let Some(mut verifier) = source.verifier.take() else { return Ok(()) };
         while let Some(ask) = verifier.wants() {
@@ -218,7 +227,7 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
             };
             self.received_bytes += bytes.len() as u64;
         }
-        self.chunk_writer = Some(ChunkWriter::begin(self.shelf, verifier, self.reserve_bytes, pace)?);
+        self.chunk_writer = Some(ChunkWriter::begin(self.catalog, verifier, self.reserve_bytes, pace)?);
         Ok(())
     }
 
@@ -243,7 +252,7 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
         );
         self.sources.remove(&peer);
         self.blamed.insert(peer.to_string(), why);
-        self.shelf.blame(self.blamed.clone());
+        self.catalog.blame(self.blamed.clone());
     }
 
     fn is_whole(&self) -> bool {
@@ -257,7 +266,7 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
         self.is_whole() || self.asked().next().is_none()
     }
 
-    /// Adds the downloaded snapshot to the catalog. If `Choice::leaps` is set, the ledger also gives up its
+    /// Adds the downloaded snapshot to the catalog. If `Choice::discards_older_blocks` is set, the ledger also gives up its
     /// blocks up to the snapshot, and must be reopened. If parts are missing, the inner error describes them,
     /// and the received ranges (chunks) are kept for the next attempt.
     ///
@@ -269,36 +278,36 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
     pub fn finish(
         mut self,
         now: Instant,
-        pace: Pace<'_>,
+        pace: Throttle<'_>,
         confirm: impl FnOnce(&Header) -> bool,
     ) -> Result<Result<(), String>, LedgerError> {
         let Some(chunk_writer) = self.chunk_writer.take_if(|chunk_writer| chunk_writer.missing.is_empty())
         else {
-            return Ok(Err(self.lack()));
+            return Ok(Err(self.resource_shortage()));
         };
-        let is_late = |source: &Source| source.asked.values().any(|at| now >= *at + PATIENCE);
+        let is_late = |source: &Source| source.asked.values().any(|at| now >= *at + RESEND_AFTER);
         let silent = self.sources.iter().filter(|(_, source)| source.credit == 0 && is_late(source));
         let silent: Vec<_> = silent.map(|(peer, _)| *peer).collect();
         silent.into_iter().for_each(|peer| self.blame(peer, "the peer does not answer in time".into()));
-        for peer in std::mem::take(&mut self.choice.dissenters) {
+        for peer in std::mem::take(&mut self.choice.disagreeing) {
             self.blame(peer, "the peer offers a different state snapshot for this height".into());
         }
-        self.shelf.blame(self.blamed);
+        self.catalog.blame(self.blamed);
         let header = chunk_writer.header().clone();
         let height = self.choice.id.height;
         chunk_writer.finish(false, pace)?;
-        if !self.choice.leaps {
+        if !self.choice.discards_older_blocks {
             return Ok(Ok(()));
         }
         // Reading the snapshot back can take minutes, so the decision comes after it.
         if confirm(&header) {
-            return self.shelf.skip_to(height.next()).map(Ok);
+            return self.catalog.skip_to(height.next()).map(Ok);
         }
-        self.shelf.remove(height)?;
+        self.catalog.remove(height)?;
         Ok(Err(format!("the state snapshot at height {height} is no longer needed")))
     }
 
-    fn lack(&self) -> String {
+    fn resource_shortage(&self) -> String {
         let height = self.choice.id.height;
         match (&self.chunk_writer, self.sources.values().find_map(|source| source.lacks.first())) {
             (Some(chunk_writer), _) => {
@@ -307,7 +316,7 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
                     chunk_writer.missing.len()
                 )
             }
-            (None, Some(Ask::Opening(epoch))) => format!(
+            (None, Some(SnapshotRequest::Opening(epoch))) => format!(
                 "no peer has a block of the trusted epoch {epoch}, which is needed to verify the state \
                  snapshot at height {height}. If that epoch cannot commit a block without this node, set \
                  --trust to the previous epoch"
@@ -325,7 +334,7 @@ mod tests {
     #[test]
     fn requests_that_fail_together_count_as_one_silence() {
         let now = Instant::now();
-        let asks = [0, 1, 2, 3].map(|index| Ask::Range(Height(1), index));
+        let asks = [0, 1, 2, 3].map(|index| SnapshotRequest::Range(Height(1), index));
         let mut source = Source { asked: asks.map(|ask| (ask, now)).into(), ..Source::default() };
         for round in 1..=SILENCES {
             for ask in asks {

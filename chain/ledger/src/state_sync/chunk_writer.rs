@@ -5,52 +5,55 @@
 use super::snapshot_verification::SnapshotVerifier;
 use crate::error::LedgerError;
 use crate::replay::damaged;
-use crate::snapshot::{End, Kind, Note, Pace, Row, Shelf, SnapshotFile, Task, Working, file_bytes, rest};
+use crate::snapshot::{
+    EpochBoundary, Kind, Row, SnapshotCatalog, SnapshotFile, SnapshotHeaders, Task, TaskGuard, Throttle,
+    file_bytes, rest,
+};
 use quorate_types::Header;
 use std::collections::BTreeSet;
 
 #[derive(Debug)]
 pub(crate) struct ChunkWriter<'a> {
-    shelf: &'a Shelf,
+    catalog: &'a SnapshotCatalog,
     file: SnapshotFile,
-    ends: Vec<End>,
-    note: Note,
+    ends: Vec<EpochBoundary>,
+    note: SnapshotHeaders,
     rows: Vec<Row>,
     /// The table indexes of the state snapshot's ranges (chunks) that are still missing.
     pub(crate) missing: BTreeSet<u32>,
-    working: Working<'a>,
+    working: TaskGuard<'a>,
 }
 
 impl<'a> ChunkWriter<'a> {
     /// Opens or creates the snapshot's file, and finds the missing ranges (chunks). Fails if completing the
     /// file would leave less than twice `reserve_bytes` free.
     pub(crate) fn begin(
-        shelf: &'a Shelf,
+        catalog: &'a SnapshotCatalog,
         proven: SnapshotVerifier,
         reserve_bytes: u64,
-        pace: Pace<'_>,
+        pace: Throttle<'_>,
     ) -> Result<Self, LedgerError> {
         let is_proven = proven.wants().is_none();
         let SnapshotVerifier { id, ends, note, rows, .. } = proven;
         let note = note.filter(|_| is_proven).ok_or_else(|| {
             damaged(id.height, "cannot fetch the state snapshot before its proof has been verified")
         })?;
-        if shelf.at(id.height).is_some_and(|own| own.id != id) {
-            shelf.remove(id.height)?;
+        if catalog.at(id.height).is_some_and(|own| own.id != id) {
+            catalog.remove(id.height)?;
         }
-        shelf.sweep(Some(id.height))?;
-        let there = shelf.directory.open(Kind::Snapshot, id.height.0)?;
+        catalog.sweep(Some(id.height))?;
+        let there = catalog.directory.open(Kind::Snapshot, id.height.0)?;
         let bytes = file_bytes(&id);
         let had = there.as_ref().map_or(Ok(0), |file| file.len())?;
         let needed = bytes.saturating_sub(had).saturating_add(reserve_bytes.saturating_mul(2));
-        if had < bytes && shelf.directory.free_bytes()? < needed {
-            return Err(shelf.directory.no_room(id.height, needed));
+        if had < bytes && catalog.directory.free_bytes()? < needed {
+            return Err(catalog.directory.no_room(id.height, needed));
         }
         let there = there.filter(|_| had <= bytes);
         let is_new = there.is_none();
-        let file = there.map_or_else(|| shelf.directory.create(Kind::Snapshot, id.height.0, bytes), Ok)?;
+        let file = there.map_or_else(|| catalog.directory.create(Kind::Snapshot, id.height.0, bytes), Ok)?;
         let mut file =
-            SnapshotFile { file, chain: shelf.chain(), id, root: note.certified.result.state_root };
+            SnapshotFile { file, chain: catalog.chain(), id, root: note.certified.result.state_root };
         let mut missing = BTreeSet::new();
         let mut lacking = 0;
         for (index, row) in (0..).zip(&rows) {
@@ -62,8 +65,8 @@ impl<'a> ChunkWriter<'a> {
             }
             rest(pace)?;
         }
-        let working = shelf.begin(Task::Fetching, id.height, lacking);
-        Ok(Self { shelf, file, ends, note, rows, missing, working })
+        let working = catalog.begin(Task::Fetching, id.height, lacking);
+        Ok(Self { catalog, file, ends, note, rows, missing, working })
     }
 
     /// Returns the certified header of the snapshot's block.
@@ -84,11 +87,15 @@ impl<'a> ChunkWriter<'a> {
         Ok(verdict)
     }
 
-    /// Completes the file and adds the snapshot to the catalog. If `leaps` is set, the ledger continues from
+    /// Completes the file and adds the snapshot to the catalog. If `discards_older_blocks` is set, the ledger continues from
     /// the snapshot when it is next opened.
-    pub(crate) fn finish(mut self, leaps: bool, pace: Pace<'_>) -> Result<(), LedgerError> {
+    pub(crate) fn finish(
+        mut self,
+        discards_older_blocks: bool,
+        pace: Throttle<'_>,
+    ) -> Result<(), LedgerError> {
         self.file.close(&self.rows)?;
-        self.shelf.add(&self.file, self.note, &self.ends, pace)?;
-        if leaps { self.shelf.skip_to(self.file.id.height.next()) } else { Ok(()) }
+        self.catalog.add(&self.file, self.note, &self.ends, pace)?;
+        if discards_older_blocks { self.catalog.skip_to(self.file.id.height.next()) } else { Ok(()) }
     }
 }

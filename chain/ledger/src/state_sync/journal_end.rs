@@ -3,16 +3,16 @@
 
 use crate::error::LedgerError;
 use crate::journal_records;
-use quorate_journal::{Found, Survey};
+use quorate_journal::{DamageScan, ScanItem};
 use quorate_types::Header;
 
 /// Reads the journal to its end and returns the header of its last committed block, if it has one.
 ///
 /// # Errors
 /// Fails if that block's body cannot be read.
-pub fn last_committed(survey: &mut Survey) -> Result<Option<Header>, LedgerError> {
+pub fn last_committed(survey: &mut DamageScan) -> Result<Option<Header>, LedgerError> {
     let body = survey.filter_map(|found| match found {
-        Found::Record(entry) if journal_records::is_commit(entry.kind) => {
+        ScanItem::Record(entry) if journal_records::is_commit(entry.kind) => {
             journal_records::decode_commit(entry.kind, &entry.payload).ok().map(|found| found.commit.body)
         }
         _ => None,

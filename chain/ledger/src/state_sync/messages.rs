@@ -3,7 +3,7 @@
 
 use crate::error::LedgerError;
 use crate::reader::Reader;
-use crate::snapshot::{BaseId, End, Row, Shelf};
+use crate::snapshot::{EpochBoundary, Row, SnapshotCatalog, SnapshotId};
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_types::codec::{List, encode};
 use quorate_types::{Epoch, Header, Height};
@@ -15,12 +15,12 @@ const PAGE_ENDS: usize = 32;
 const PAGE_HEADERS: usize = 512;
 const PAGE_ROWS: usize = 8_192;
 
-/// The response to the state sync request [`Ask::Ends`]: the certified last headers of epochs, each with the
+/// The response to the state sync request [`SnapshotRequest::Ends`]: the certified last headers of epochs, each with the
 /// next validator set.
-pub(super) type Ends = List<End, 1, PAGE_ENDS>;
-/// The response to the state sync request [`Ask::Headers`]: block headers in descending order of height.
+pub(super) type EpochEnds = List<EpochBoundary, 1, PAGE_ENDS>;
+/// The response to the state sync request [`SnapshotRequest::Headers`]: block headers in descending order of height.
 pub(super) type Headers = List<Header, 1, PAGE_HEADERS>;
-/// The response to the state sync request [`Ask::Table`]: rows that each give the location and digest of one
+/// The response to the state sync request [`SnapshotRequest::Table`]: rows that each give the location and digest of one
 /// chunk of a snapshot.
 pub(super) type Rows = List<Row, 1, PAGE_ROWS>;
 
@@ -28,7 +28,7 @@ pub(super) type Rows = List<Row, 1, PAGE_ROWS>;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize, BorshDeserialize)]
 #[borsh(use_discriminant = true)]
 #[repr(u8)]
-pub enum Ask {
+pub enum SnapshotRequest {
     /// Requests the peer's [`Offer`], which lists its snapshots.
     Offer = 1,
     /// Requests the certified last headers of epochs and the next validator sets, starting with this epoch.
@@ -52,7 +52,7 @@ pub struct Offer {
     pub first: Height,
     /// The node's snapshots, newest first. Damaged ones are included, because most of their ranges (chunks)
     /// are still usable.
-    pub bases: List<BaseId, 0, OFFERED>,
+    pub bases: List<SnapshotId, 0, OFFERED>,
 }
 
 fn page<T: BorshSerialize>(items: &[T]) -> Option<Vec<u8>> {
@@ -68,26 +68,26 @@ fn served(found: Result<Option<Vec<u8>>, LedgerError>) -> Vec<u8> {
         .unwrap_or_default()
 }
 
-impl Shelf {
+impl SnapshotCatalog {
     /// Answers a peer's state sync request from the snapshot files alone, which also works if the ledger
     /// cannot be opened. Requests that need blocks get an empty response.
     #[must_use]
-    pub fn answer(&self, ask: Ask) -> Vec<u8> {
+    pub fn answer(&self, ask: SnapshotRequest) -> Vec<u8> {
         served(self.find(ask))
     }
 
-    pub(crate) fn find(&self, ask: Ask) -> Result<Option<Vec<u8>>, LedgerError> {
+    pub(crate) fn find(&self, ask: SnapshotRequest) -> Result<Option<Vec<u8>>, LedgerError> {
         match ask {
-            Ask::Offer => {
+            SnapshotRequest::Offer => {
                 let bases = self.snapshots().iter().rev().take(OFFERED).map(|snapshot| snapshot.id).collect();
                 Ok(List::new(bases).ok().map(|bases| encode(&Offer { first: self.first(), bases })))
             }
-            Ask::Ends(from) => {
+            SnapshotRequest::Ends(from) => {
                 let ends = (from.0..u64::MAX).take(PAGE_ENDS).map_while(|at| self.end(Epoch(at)).transpose());
                 Ok(page(&ends.collect::<Result<Vec<_>, _>>()?))
             }
-            Ask::Note(height) => Ok(self.at(height).map(|snapshot| encode(&snapshot.note))),
-            Ask::Table(height, row) | Ask::Range(height, row) => {
+            SnapshotRequest::Note(height) => Ok(self.at(height).map(|snapshot| encode(&snapshot.note))),
+            SnapshotRequest::Table(height, row) | SnapshotRequest::Range(height, row) => {
                 let Some(snapshot) = self.at(height).filter(|snapshot| row < snapshot.id.ranges) else {
                     return Ok(None);
                 };
@@ -96,12 +96,12 @@ impl Shelf {
                 if self.at(height).is_none() {
                     return Ok(None);
                 }
-                snapshot.judge(file.and_then(|file| match ask {
-                    Ask::Range(..) => file.range(row).map(Some),
+                snapshot.note_damage(file.and_then(|file| match ask {
+                    SnapshotRequest::Range(..) => file.range(row).map(Some),
                     _ => Ok(file.table()?[row as usize..].chunks(PAGE_ROWS).next().and_then(page)),
                 }))
             }
-            Ask::Opening(_) | Ask::Headers(_) => Ok(None),
+            SnapshotRequest::Opening(_) | SnapshotRequest::Headers(_) => Ok(None),
         }
     }
 }
@@ -109,24 +109,24 @@ impl Shelf {
 impl Reader {
     /// Answers a request from a peer that downloads a state snapshot. All data is verified as it is read.
     #[must_use]
-    pub fn answer(&self, ask: Ask) -> Vec<u8> {
+    pub fn answer(&self, ask: SnapshotRequest) -> Vec<u8> {
         served(self.find(ask))
     }
 
-    fn find(&self, ask: Ask) -> Result<Option<Vec<u8>>, LedgerError> {
+    fn find(&self, ask: SnapshotRequest) -> Result<Option<Vec<u8>>, LedgerError> {
         match ask {
-            Ask::Opening(epoch) => {
+            SnapshotRequest::Opening(epoch) => {
                 let Some(end) = self.end_of(epoch.previous())? else { return Ok(None) };
                 Ok(self
                     .certified(end.last.header.height.next())?
                     .map(|first| encode(&(first, end.validators))))
             }
-            Ask::Headers(top) => {
+            SnapshotRequest::Headers(top) => {
                 let headers =
                     (1..=top.0).rev().take(PAGE_HEADERS).map_while(|at| self.header(Height(at)).transpose());
                 Ok(page(&headers.collect::<Result<Vec<_>, _>>()?))
             }
-            _ => self.shelf().find(ask),
+            _ => self.snapshot_catalog().find(ask),
         }
     }
 }

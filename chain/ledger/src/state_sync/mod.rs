@@ -25,6 +25,6 @@ mod snapshot_verification;
 pub use chunk_scheduler::Transfer;
 pub(crate) use chunk_writer::ChunkWriter;
 pub use journal_end::last_committed;
-pub use messages::{Ask, Offer};
-pub use snapshot_selection::{Choice, FAR_HEIGHTS, Need, choose};
+pub use messages::{Offer, SnapshotRequest};
+pub use snapshot_selection::{Choice, FAR_HEIGHTS, SyncReason, choose};
 pub(crate) use snapshot_verification::SnapshotVerifier;

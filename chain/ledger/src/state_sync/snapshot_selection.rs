@@ -3,7 +3,7 @@
 //! A node that is stuck or repairs a snapshot acts on a single offer.
 
 use super::messages::Offer;
-use crate::snapshot::{BaseId, Shelf};
+use crate::snapshot::{SnapshotCatalog, SnapshotId};
 use quorate_types::Height;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -14,77 +14,77 @@ pub const FAR_HEIGHTS: u64 = 64;
 
 /// The reason why a node needs a state snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Need {
+pub enum SyncReason {
     /// The node is at this height, and takes a snapshot if that is faster than fetching the blocks.
     Behind(Height),
     /// The node is at this height, and cannot get further blocks from its peers.
     Stuck(Height),
     /// One of the node's snapshots is damaged, or none is left. The value is the node's height, if its ledger
     /// opens.
-    Mend(Option<Height>),
+    Repair(Option<Height>),
 }
 
 /// A state snapshot to download, and the peers that offer it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Choice<P> {
     /// The identity of the snapshot.
-    pub id: BaseId,
+    pub id: SnapshotId,
     /// The peers that offer the snapshot.
     pub sources: BTreeSet<P>,
     /// Whether the ledger will continue from the snapshot and discard the blocks below it. The ledger must
     /// then be reopened.
-    pub leaps: bool,
+    pub discards_older_blocks: bool,
     /// The peers that offer a different snapshot for the same height.
-    pub(super) dissenters: BTreeSet<P>,
+    pub(super) disagreeing: BTreeSet<P>,
 }
 
 /// Returns the offered state snapshots that suit the node's reason for downloading one, the best first. Every
 /// peer may serve a snapshot, but only the offers of peers for which `counts` is true, such as validators,
-/// count towards the `enough` equal offers. Only `Need::Behind` requires that many. For the other needs, the
+/// count towards the `enough` equal offers. Only `SyncReason::Behind` requires that many. For the other needs, the
 /// count only ranks the choices.
 #[must_use]
 pub fn choose<P: Copy + Ord>(
-    shelf: &Shelf,
-    need: Need,
+    catalog: &SnapshotCatalog,
+    need: SyncReason,
     offers: &BTreeMap<P, Offer>,
     enough: usize,
     counts: impl Fn(&P) -> bool,
 ) -> Vec<Choice<P>> {
     let votes = |peers: &BTreeSet<P>| peers.iter().filter(|peer| counts(peer)).count();
-    let who = |has: &dyn Fn(&BaseId) -> bool| -> BTreeSet<P> {
+    let who = |has: &dyn Fn(&SnapshotId) -> bool| -> BTreeSet<P> {
         offers.iter().filter(|(_, offer)| offer.bases.iter().any(has)).map(|(peer, _)| *peer).collect()
     };
-    let own = |id: &BaseId| shelf.at(id.height).filter(|snapshot| snapshot.id == *id);
+    let own = |id: &SnapshotId| catalog.at(id.height).filter(|snapshot| snapshot.id == *id);
     // The blocks between two snapshots change as many bytes as a snapshot has, so skipping a whole interval
     // pays off.
-    let is_far = |id: &BaseId, tip: Height| {
+    let is_far = |id: &SnapshotId, tip: Height| {
         let spans = votes(&who(&|other| tip < other.height && other.height < id.height)) >= enough;
-        let is_new = shelf.snapshots().iter().all(|snapshot| snapshot.id.height > tip);
+        let is_new = catalog.snapshots().iter().all(|snapshot| snapshot.id.height > tip);
         let is_pruned = offers.values().all(|offer| offer.first > tip.next());
         is_pruned || (spans || is_new) && id.height.0 - tip.0 >= FAR_HEIGHTS
     };
     let ids: BTreeSet<_> = offers.values().flat_map(|offer| offer.bases.iter().copied()).collect();
     let mut choices = Vec::new();
-    for id in ids.into_iter().filter(|id| id.height.next() >= shelf.first()) {
+    for id in ids.into_iter().filter(|id| id.height.next() >= catalog.first()) {
         let sources = who(&|other| *other == id);
-        let (is_wanted, leaps) = match (need, own(&id)) {
-            (Need::Behind(tip), _) => {
+        let (is_wanted, discards_older_blocks) = match (need, own(&id)) {
+            (SyncReason::Behind(tip), _) => {
                 (id.height > tip && votes(&sources) >= enough && is_far(&id, tip), true)
             }
-            (Need::Stuck(tip), _) => (id.height > tip, true),
-            (Need::Mend(_), Some(snapshot)) => (!snapshot.is_good(), false),
-            (Need::Mend(tip), None) => {
-                (shelf.is_bare() && tip.is_none_or(|tip| id.height <= tip), tip.is_none())
+            (SyncReason::Stuck(tip), _) => (id.height > tip, true),
+            (SyncReason::Repair(_), Some(snapshot)) => (!snapshot.is_intact(), false),
+            (SyncReason::Repair(tip), None) => {
+                (catalog.cannot_rebuild_state() && tip.is_none_or(|tip| id.height <= tip), tip.is_none())
             }
         };
         if is_wanted {
-            let dissenters = who(&|other| other.height == id.height && *other != id);
-            choices.push(Choice { id, sources, leaps, dissenters });
+            let disagreeing = who(&|other| other.height == id.height && *other != id);
+            choices.push(Choice { id, sources, discards_older_blocks, disagreeing });
         }
     }
     choices.sort_by_key(|choice| {
-        let mends = own(&choice.id).is_some() && !choice.leaps;
-        Reverse((mends, votes(&choice.sources).min(enough), choice.id.height))
+        let is_repair = own(&choice.id).is_some() && !choice.discards_older_blocks;
+        Reverse((is_repair, votes(&choice.sources).min(enough), choice.id.height))
     });
     choices
 }

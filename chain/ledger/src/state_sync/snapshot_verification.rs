@@ -5,12 +5,15 @@
 //! state. A snapshot from before the trusted epoch is therefore accepted only if a chain of headers links it
 //! to a block that the trusted validators have signed.
 
-use super::messages::{Ask, Ends, Headers, Rows};
-use crate::snapshot::{BaseId, EARLIER_MAX, End, Note, RANGES_MAX, Row, Shelf, check_table, ends_digest};
+use super::messages::{EpochEnds, Headers, Rows, SnapshotRequest};
+use crate::snapshot::{
+    EARLIER_MAX, EpochBoundary, RANGES_MAX, Row, SnapshotCatalog, SnapshotHeaders, SnapshotId, check_table,
+    ends_digest,
+};
 use quorate_types::certificate::CertifiedHeader;
 use quorate_types::codec::decode;
-use quorate_types::mistakes::Mistake;
-use quorate_types::proof::{EpochEnd, LightClient, Pin};
+use quorate_types::injected_bugs::InjectedBug;
+use quorate_types::proof::{EpochEnd, LightClient, TrustedCheckpoint};
 use quorate_types::{Header, ValidatorSet};
 
 /// Maximum total size of the epochs' last headers and validator sets that one peer may send during state
@@ -18,32 +21,32 @@ use quorate_types::{Header, ValidatorSet};
 const ENDS_BYTES_MAX: usize = 256 * 1024 * 1024;
 
 /// The reason why a peer's response is rejected.
-type Refusal = Box<dyn std::error::Error>;
+type InvalidResponse = Box<dyn std::error::Error>;
 
 /// The state of a snapshot's verification, with the parts that are verified so far.
 #[derive(Clone, Debug)]
 pub(crate) struct SnapshotVerifier {
-    pub(super) id: BaseId,
+    pub(super) id: SnapshotId,
     light: LightClient,
-    pub(super) ends: Vec<End>,
+    pub(super) ends: Vec<EpochBoundary>,
     ends_bytes: usize,
-    pub(super) note: Option<Note>,
+    pub(super) note: Option<SnapshotHeaders>,
     /// The trusted checkpoint (an epoch and the hash of its validator set). It becomes `None` once the
     /// snapshot's header is linked to it.
-    trust: Option<Pin>,
+    trust: Option<TrustedCheckpoint>,
     /// The lowest header that has been linked to the trusted checkpoint so far.
     trusted: Option<Header>,
     pub(super) rows: Vec<Row>,
 }
 
-fn require(holds: bool, or: &str) -> Result<(), Refusal> {
+fn require(holds: bool, or: &str) -> Result<(), InvalidResponse> {
     if holds { Ok(()) } else { Err(or.into()) }
 }
 
 impl SnapshotVerifier {
-    pub(crate) fn new(shelf: &Shelf, id: BaseId, trust: Option<Pin>) -> Self {
-        let light = LightClient::new(shelf.chain(), shelf.first_validators.clone());
-        let trust = trust.filter(|_| !Mistake::RootBeforeSet.is_made());
+    pub(crate) fn new(catalog: &SnapshotCatalog, id: SnapshotId, trust: Option<TrustedCheckpoint>) -> Self {
+        let light = LightClient::new(catalog.chain(), catalog.first_validators.clone());
+        let trust = trust.filter(|_| !InjectedBug::RootBeforeSet.is_injected());
         Self {
             id,
             light,
@@ -57,44 +60,46 @@ impl SnapshotVerifier {
     }
 
     /// Returns the next request to send, or `None` once the state snapshot's table of chunks is verified.
-    pub(crate) fn wants(&self) -> Option<Ask> {
+    pub(crate) fn wants(&self) -> Option<SnapshotRequest> {
         let height = self.id.height;
         let rows = self.rows.len() as u32;
         match (&self.note, self.trust, &self.trusted) {
-            (None, ..) if self.light.epoch() < self.id.epoch => Some(Ask::Ends(self.light.epoch())),
-            (None, ..) => Some(Ask::Note(height)),
-            (_, Some(pin), None) => Some(Ask::Opening(pin.epoch)),
-            (_, Some(_), Some(lowest)) => Some(Ask::Headers(lowest.height.previous())),
-            _ => (rows < self.id.ranges.max(1)).then_some(Ask::Table(height, rows)),
+            (None, ..) if self.light.epoch() < self.id.epoch => {
+                Some(SnapshotRequest::Ends(self.light.epoch()))
+            }
+            (None, ..) => Some(SnapshotRequest::Note(height)),
+            (_, Some(pin), None) => Some(SnapshotRequest::Opening(pin.epoch)),
+            (_, Some(_), Some(lowest)) => Some(SnapshotRequest::Headers(lowest.height.previous())),
+            _ => (rows < self.id.ranges.max(1)).then_some(SnapshotRequest::Table(height, rows)),
         }
     }
 
     /// Returns the next request, and the later ones that depend on no response and can therefore be sent with it.
-    pub(super) fn known_requests(&self) -> [Option<Ask>; 3] {
-        let note = self.note.is_none().then_some(Ask::Note(self.id.height));
-        let table = self.rows.is_empty().then_some(Ask::Table(self.id.height, 0));
+    pub(super) fn known_requests(&self) -> [Option<SnapshotRequest>; 3] {
+        let note = self.note.is_none().then_some(SnapshotRequest::Note(self.id.height));
+        let table = self.rows.is_empty().then_some(SnapshotRequest::Table(self.id.height, 0));
         [self.wants(), note, table]
     }
 
     /// Verifies and applies the response to the request that [wants](Self::wants) returned.
-    pub(crate) fn take(mut self, answer: &[u8]) -> Result<Self, Refusal> {
+    pub(crate) fn take(mut self, answer: &[u8]) -> Result<Self, InvalidResponse> {
         match self.wants() {
-            Some(Ask::Ends(_)) => self.take_ends(answer)?,
-            Some(Ask::Note(_)) => self.take_note(decode(answer)?)?,
-            Some(Ask::Opening(_)) => self.take_opening(decode(answer)?)?,
-            Some(Ask::Headers(_)) => self.take_headers(decode(answer)?)?,
+            Some(SnapshotRequest::Ends(_)) => self.take_ends(answer)?,
+            Some(SnapshotRequest::Note(_)) => self.take_note(decode(answer)?)?,
+            Some(SnapshotRequest::Opening(_)) => self.take_opening(decode(answer)?)?,
+            Some(SnapshotRequest::Headers(_)) => self.take_headers(decode(answer)?)?,
             _ => self.take_rows(decode(answer)?)?,
         }
         Ok(self)
     }
 
-    fn take_ends(&mut self, answer: &[u8]) -> Result<(), Refusal> {
+    fn take_ends(&mut self, answer: &[u8]) -> Result<(), InvalidResponse> {
         self.ends_bytes += answer.len();
         require(
             self.ends_bytes <= ENDS_BYTES_MAX,
             "the validator set changes for the state snapshot exceed 256 MiB",
         )?;
-        for (last, validators) in decode::<Ends>(answer)?.into_inner() {
+        for (last, validators) in decode::<EpochEnds>(answer)?.into_inner() {
             if self.light.epoch() < self.id.epoch {
                 let end = EpochEnd { last, validators };
                 self.light.follow(&end)?;
@@ -104,7 +109,7 @@ impl SnapshotVerifier {
         Ok(())
     }
 
-    fn take_note(&mut self, note: Note) -> Result<(), Refusal> {
+    fn take_note(&mut self, note: SnapshotHeaders) -> Result<(), InvalidResponse> {
         let CertifiedHeader { header, result, .. } = &note.certified;
         if let Some(pin) = self.trust.take_if(|pin| pin.epoch <= header.epoch) {
             require(
@@ -129,7 +134,7 @@ impl SnapshotVerifier {
         Ok(())
     }
 
-    fn take_opening(&mut self, (first, set): (CertifiedHeader, ValidatorSet)) -> Result<(), Refusal> {
+    fn take_opening(&mut self, (first, set): (CertifiedHeader, ValidatorSet)) -> Result<(), InvalidResponse> {
         let pin = self
             .trust
             .filter(|pin| pin.set == set.hash())
@@ -138,7 +143,7 @@ impl SnapshotVerifier {
         self.descend(first.header)
     }
 
-    fn take_headers(&mut self, headers: Headers) -> Result<(), Refusal> {
+    fn take_headers(&mut self, headers: Headers) -> Result<(), InvalidResponse> {
         for header in headers.into_inner() {
             let Some(child) = self.trusted.take() else { break };
             require(child.parent == header.hash(), "the peer's block headers do not form a chain")?;
@@ -149,7 +154,7 @@ impl SnapshotVerifier {
 
     /// Accepts a header as part of the trusted chain. Once it reaches the snapshot's height, it checks that
     /// the snapshot's block is the header's parent.
-    fn descend(&mut self, header: Header) -> Result<(), Refusal> {
+    fn descend(&mut self, header: Header) -> Result<(), InvalidResponse> {
         if header.height > self.id.height.next() {
             self.trusted = Some(header);
             return Ok(());
@@ -162,7 +167,7 @@ impl SnapshotVerifier {
         require(is_child, "the state snapshot's block is not an ancestor of the blocks of the trusted epoch")
     }
 
-    fn take_rows(&mut self, rows: Rows) -> Result<(), Refusal> {
+    fn take_rows(&mut self, rows: Rows) -> Result<(), InvalidResponse> {
         require(self.id.ranges <= RANGES_MAX, "the state snapshot has more ranges than are allowed")?;
         self.rows.extend(rows.into_inner());
         match &self.note {
@@ -177,14 +182,14 @@ impl SnapshotVerifier {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::tests::shelf;
+    use crate::tests::snapshot_catalog;
     use quorate_types::state::tree::Prefix;
     use quorate_types::{Epoch, Height};
 
     #[test]
     fn a_source_may_send_so_many_ends_and_rows() {
         for more in [0, 1] {
-            let id = BaseId {
+            let id = SnapshotId {
                 height: Height(9),
                 epoch: Epoch(1),
                 bytes: 1,
@@ -194,7 +199,7 @@ mod tests {
             };
             let mut verifier = SnapshotVerifier {
                 ends_bytes: ENDS_BYTES_MAX - 1 + more as usize,
-                ..SnapshotVerifier::new(&shelf(), id, None)
+                ..SnapshotVerifier::new(&snapshot_catalog(), id, None)
             };
             assert_eq!(verifier.take_ends(&[0]).unwrap_err().to_string().contains("256 MiB"), more == 1);
             let row = Row { prefix: Prefix::ROOT, offset: 0, length: 1, digest: [0; 32] };

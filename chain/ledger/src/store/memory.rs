@@ -2,7 +2,7 @@
 //! checkpoint.
 
 use super::run_directory::RUNS;
-use super::{Applied, Manifest, Pair, RunDirectory, Store, StoreError, Table, TreeFile, open, seal};
+use super::{Manifest, Pair, RunDirectory, Store, StoreCheckpoint, StoreError, Table, TreeFile, open, seal};
 use crate::locks::{Guard, Mutex, Rank};
 use quorate_journal::{MemDisk, PowerLoss};
 use std::collections::{BTreeMap, BTreeSet};
@@ -19,7 +19,7 @@ thread_local! {
 #[derive(Debug, Default)]
 struct Image {
     tables: Tables,
-    applied: Option<Applied>,
+    applied: Option<StoreCheckpoint>,
     manifest: Manifest,
     /// The saved Merkle tree, encoded as a [`TreeFile`].
     tree: Option<Vec<u8>>,
@@ -161,7 +161,7 @@ impl Store for MemoryStore {
             .collect()
     }
 
-    fn checkpoint(&self, applied: Applied, manifest: &Manifest) -> Result<(), StoreError> {
+    fn checkpoint(&self, applied: StoreCheckpoint, manifest: &Manifest) -> Result<(), StoreError> {
         let mut state = self.state();
         state.durable = state.now.tables.clone();
         state.now.applied = Some(applied);
@@ -173,7 +173,7 @@ impl Store for MemoryStore {
         self.state().now.manifest.clone()
     }
 
-    fn applied(&self) -> Option<Applied> {
+    fn applied(&self) -> Option<StoreCheckpoint> {
         self.state().now.applied
     }
 

@@ -4,19 +4,19 @@
 //! There are two implementations: sled on disk, and memory for the simulator. Every value has a checksum over
 //! its table, key and bytes, which is verified on each read.
 
-mod beside_journal;
 mod entries;
+mod external_runs;
+mod first_shortage;
 mod injected_bugs;
 mod manifest;
 mod memory;
-mod refusal;
 mod run_directory;
 mod set_aside;
 mod sled_store;
 mod tree_file;
 
-pub(super) use beside_journal::with_run_directory;
 pub(super) use entries::{Entries, PAGE, behind};
+pub(super) use external_runs::with_run_directory;
 pub use injected_bugs::StoreBug;
 pub use manifest::{Index, Manifest, Run};
 #[cfg(test)]
@@ -24,8 +24,8 @@ pub(crate) use memory::BEFORE_RANGE;
 pub use memory::MemoryStore;
 pub use run_directory::RunDirectory;
 pub(super) use set_aside::make_room_for_store;
+pub(super) use sled_store::OpenError;
 pub use sled_store::SledStore;
-pub(super) use sled_store::Unopened;
 #[cfg(debug_assertions)]
 pub(super) use sled_store::decode_sled_files;
 pub use tree_file::TreeFile;
@@ -72,7 +72,7 @@ impl Table {
 
 /// A checkpoint of the store, which records up to which commit the store is durable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
-pub struct Applied {
+pub struct StoreCheckpoint {
     /// The last block whose changes are in the store.
     pub height: Height,
     /// The journal position at which replay starts. It precedes all later commits and all bodies that were
@@ -126,10 +126,10 @@ pub trait Store: Send + Sync {
     ///
     /// # Errors
     /// Fails if anything could not be synced. The caller must then not rely on the store after a crash.
-    fn checkpoint(&self, applied: Applied, manifest: &Manifest) -> Result<(), StoreError>;
+    fn checkpoint(&self, applied: StoreCheckpoint, manifest: &Manifest) -> Result<(), StoreError>;
 
     /// Returns the last checkpoint, or `None` if the store is new or its checkpoint record is invalid.
-    fn applied(&self) -> Option<Applied>;
+    fn applied(&self) -> Option<StoreCheckpoint>;
 
     /// Returns the list of index files as of the last checkpoint.
     fn manifest(&self) -> Manifest;

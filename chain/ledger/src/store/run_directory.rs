@@ -1,6 +1,6 @@
 //! The directory in which a store keeps its index runs, which are immutable files of sorted index entries.
 
-use super::refusal::Refusal;
+use super::first_shortage::FirstShortage;
 use super::{Manifest, Run, Store};
 use crate::error::{LedgerError, StoreError};
 use crate::sorted_runs::{NewFile, remove_unlisted};
@@ -21,7 +21,7 @@ pub(super) const RUNS: &str = "runs";
 pub struct RunDirectory {
     disk: Arc<dyn Disk>,
     path: PathBuf,
-    pub(super) refused: Refusal,
+    pub(super) refused: FirstShortage,
 }
 
 fn file_name(run: &Run) -> String {
@@ -32,7 +32,7 @@ impl RunDirectory {
     /// Names a directory on a disk. It need not exist yet.
     #[must_use]
     pub fn new(disk: Arc<dyn Disk>, path: PathBuf) -> Self {
-        Self { disk, path, refused: Refusal::default() }
+        Self { disk, path, refused: FirstShortage::default() }
     }
 
     /// Returns the disk that holds the directory.

@@ -38,7 +38,7 @@ pub(crate) fn make_room_for_store(
 
 /// Returns the height that a replay would reach. It reads the records, because their damage may not be known yet.
 fn restorable_height(directory: &Path, journal: &journal::Reader) -> Height {
-    let applied = SledStore::noted_in(directory);
+    let applied = SledStore::read_checkpoint(directory);
     let intact =
         journal.scan(applied.map_or(journal.first(), |applied| applied.scan_from)).map_while(Result::ok);
     let commits = intact.filter(|entry| is_commit(entry.kind));
@@ -62,7 +62,7 @@ fn delete_copies(
         copies.iter().filter(|(_, path)| path.starts_with(directory)).map(|(bytes, _)| bytes).sum();
     let needed = largest.saturating_sub(directory_bytes(directory)?.saturating_sub(inside)) + MARGIN_BYTES;
     let mut free = disk.free_bytes(largest_path).map_err(failed(largest_path))?;
-    let noted = copies.iter().filter_map(|(_, path)| Some((SledStore::noted_in(path)?.height, path)));
+    let noted = copies.iter().filter_map(|(_, path)| Some((SledStore::read_checkpoint(path)?.height, path)));
     let most_advanced = noted.max_by_key(|(height, _)| *height);
     let mut kept = copies.len();
     for (bytes, copy) in &copies {
@@ -90,7 +90,7 @@ mod tests {
     use super::*;
     use crate::journal_records::COMMIT;
     use crate::options::IndexLevel;
-    use crate::store::{Applied, Manifest, Store};
+    use crate::store::{Manifest, Store, StoreCheckpoint};
     use quorate_journal::{Journal, MemDisk, Options, Owner, Position};
     use quorate_types::ChainId;
     use quorate_types::codec::encode;
@@ -115,7 +115,7 @@ mod tests {
         let names = ["state.damaged-1", "state.damaged-2", "state.damaged-10", "state.damaged-2.mine"];
         let [current, others @ ..] = names.map(|name| data.path().join(name));
         let applied =
-            Applied { height: Height(2), scan_from: Position::start_of(1), index: IndexLevel::Full };
+            StoreCheckpoint { height: Height(2), scan_from: Position::start_of(1), index: IndexLevel::Full };
         SledStore::open(&current, 1 << 20).unwrap().checkpoint(applied, &Manifest::default()).unwrap();
         let bytes = 64 << 20;
         for copy in &others {

@@ -15,11 +15,12 @@
 //!   rebuilds it from the journal.
 //! - A thread that waits for a failed write may never be woken (`waker.rs`).
 //! - Some kinds of damage make a call loop forever (`stuck_calls.rs`).
-//! - The cache evicts late, which matters for large values (`touch.rs`).
+//! - The cache evicts late, which matters for large values (`cache_accounting.rs`).
 
 mod blobs;
 #[cfg(test)]
 mod blobs_tests;
+mod cache_accounting;
 mod discard;
 mod files;
 mod floor;
@@ -32,17 +33,18 @@ mod rewrite;
 mod rewrite_tests;
 mod state;
 mod stuck_calls;
-mod touch;
 mod waker;
 
-use super::{Applied, Manifest, Pair, RunDirectory, Store, StoreError, Table, TreeFile, guarded, open, seal};
+use super::{
+    Manifest, Pair, RunDirectory, Store, StoreCheckpoint, StoreError, Table, TreeFile, guarded, open, seal,
+};
 use crate::error::LedgerError;
 use crate::locks::{Mutex, RwLock};
-use files::{APPLIED, Layout, Note, found, replace};
+use files::{APPLIED, CheckpointFile, Layout, found, replace};
 use floor::Floor;
 #[cfg(debug_assertions)]
 pub(crate) use log_format::decode_sled_files;
-use quorate_journal::Lack;
+use quorate_journal::ResourceShortage;
 use sled::IVec;
 use state::{Buffer, Layer, Layers, StateWriter};
 use std::collections::BTreeMap;
@@ -50,7 +52,7 @@ use std::fs::{self, File};
 use std::io::{self, BufReader, BufWriter, Read};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use stuck_calls::Watch;
+use stuck_calls::Watchdog;
 use waker::Waker;
 
 /// The directory with sled's own files.
@@ -82,23 +84,23 @@ pub struct SledStore {
     buffer: RwLock<Buffer>,
     floor: Floor,
     /// The content of the checkpoint file.
-    noted: Mutex<Note>,
+    noted: Mutex<CheckpointFile>,
     /// The directory of the index files. It also remembers the store's first resource shortage.
     runs: RunDirectory,
-    watch: Arc<Watch>,
+    watch: Arc<Watchdog>,
     waker: Waker,
 }
 
 /// The reason why a store could not be opened.
 #[derive(Debug)]
-pub(crate) enum Unopened {
+pub(crate) enum OpenError {
     /// A resource shortage or a lock prevented the opening. The store may well be intact.
     Refused(io::Error),
     /// The store's files are damaged.
     Damaged(StoreError),
 }
 
-impl Unopened {
+impl OpenError {
     /// Returns the ledger's error for the store in `directory`. A held lock becomes `Locked`.
     pub(crate) fn into_error(self, directory: &Path) -> LedgerError {
         match self {
@@ -111,15 +113,16 @@ impl Unopened {
     }
 }
 
-impl From<io::Error> for Unopened {
+impl From<io::Error> for OpenError {
     fn from(error: io::Error) -> Self {
         let error = original(error);
-        let refused = Lack::of(&error).is_some() || error.kind() == io::ErrorKind::WouldBlock;
+        let refused =
+            ResourceShortage::from_io_error(&error).is_some() || error.kind() == io::ErrorKind::WouldBlock;
         if refused { Self::Refused(error) } else { Self::Damaged(failed(error)) }
     }
 }
 
-impl From<sled::Error> for Unopened {
+impl From<sled::Error> for OpenError {
     fn from(error: sled::Error) -> Self {
         if let sled::Error::Io(error) = error { error.into() } else { Self::Damaged(failed(error)) }
     }
@@ -174,7 +177,7 @@ impl SledStore {
     }
 
     /// Durably replaces the checkpoint file.
-    fn note(&self, note: Note) -> Result<(), StoreError> {
+    fn note(&self, note: CheckpointFile) -> Result<(), StoreError> {
         files::write_note(&self.directory, &note).map_err(|error| self.denied(error))?;
         *self.noted.lock() = note;
         self.raise_floor()
@@ -183,7 +186,9 @@ impl SledStore {
     /// Returns the resource shortage that this store or one of sled's threads has met, if any.
     fn refusal(&self) -> Option<io::Error> {
         self.runs.refused.get().or_else(|| match self.database.as_ref()?.context.global_error() {
-            Err(sled::Error::Io(error)) => Some(original(error)).filter(|error| Lack::of(error).is_some()),
+            Err(sled::Error::Io(error)) => {
+                Some(original(error)).filter(|error| ResourceShortage::from_io_error(error).is_some())
+            }
             _ => None,
         })
     }
@@ -191,9 +196,9 @@ impl SledStore {
     /// Converts an I/O error into a store error, and remembers it if it is a resource shortage.
     fn denied(&self, error: io::Error) -> StoreError {
         let error = original(error);
-        let told = failed(&error);
+        let converted = failed(&error);
         self.runs.refused.remember(error);
-        told
+        converted
     }
 
     /// Converts an error of sled into a store error, and remembers it if it is a resource shortage.
@@ -226,7 +231,7 @@ const fn name(layer: Layer) -> &'static str {
 
 impl Layers for SledStore {
     fn scan(&self, layer: Layer, from: &[u8]) -> impl Iterator<Item = Result<(IVec, IVec), StoreError>> {
-        let rows = self.tables.get(name(layer)).map(|tree| touch::scan(tree, from));
+        let rows = self.tables.get(name(layer)).map(|tree| cache_accounting::scan(tree, from));
         rows.into_iter().flatten().map(|row| row.map_err(|error| self.failed(error)))
     }
 
@@ -241,7 +246,7 @@ impl Layers for SledStore {
     fn put(&self, layer: Layer, key: &[u8], value: Option<Vec<u8>>) -> Result<bool, StoreError> {
         let layout = Layout::with(layer);
         if self.noted.lock().layout < layout {
-            let note = Note { layout, ..self.noted.lock().clone() };
+            let note = CheckpointFile { layout, ..self.noted.lock().clone() };
             // The floor is invalid while the checkpoint file is replaced, so nothing may lie above it.
             self.sync()?;
             self.note(note)?;
@@ -250,7 +255,7 @@ impl Layers for SledStore {
         let bytes = value.as_ref().map_or(0, Vec::len);
         let was_there = self.write(name(layer), key, value)?;
         drop(unread);
-        touch::written(self.table(name(layer))?, key, bytes);
+        cache_accounting::written(self.table(name(layer))?, key, bytes);
         self.keep_floor().map(|()| was_there)
     }
 
@@ -302,16 +307,20 @@ impl Store for SledStore {
         self.call(|| pairs().map(|pair| self.opened(table, pair)).collect())
     }
 
-    fn checkpoint(&self, applied: Applied, manifest: &Manifest) -> Result<(), StoreError> {
+    fn checkpoint(&self, applied: StoreCheckpoint, manifest: &Manifest) -> Result<(), StoreError> {
         // The lock keeps the layout as it is.
         let mut state_writer = self.state_writer.lock();
         self.call(|| state_writer.flush(self))?;
         let layout = self.noted.lock().layout;
         self.sync()?;
-        self.note(Note { checkpoint: Some((applied, manifest.clone())), layout, has_run_files: true })
+        self.note(CheckpointFile {
+            checkpoint: Some((applied, manifest.clone())),
+            layout,
+            has_run_files: true,
+        })
     }
 
-    fn applied(&self) -> Option<Applied> {
+    fn applied(&self) -> Option<StoreCheckpoint> {
         self.noted.lock().checkpoint.as_ref().map(|(applied, _)| *applied)
     }
 
@@ -354,7 +363,7 @@ impl Store for SledStore {
 
     fn clear(&self) -> Result<(), StoreError> {
         self.remove(APPLIED)?;
-        *self.noted.lock() = Note::default();
+        *self.noted.lock() = CheckpointFile::default();
         self.remove(TREE)?;
         // The floor's checksum covers the checkpoint file.
         self.sync()?;

@@ -1,7 +1,7 @@
 //! The file with the saved digests of the Merkle tree, which lets the ledger open without reading the whole
 //! state.
 
-use super::Applied;
+use super::StoreCheckpoint;
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_types::state::tree::Tree;
 use std::io::{self, ErrorKind, Read, Write};
@@ -15,7 +15,7 @@ const MAGIC: [u8; 8] = *b"QRTTREE1";
 #[derive(Clone, Debug)]
 pub struct TreeFile {
     /// The tree's height, and the journal position from which later commits are replayed.
-    pub applied: Applied,
+    pub applied: StoreCheckpoint,
     /// The tree after that height.
     pub tree: Tree,
 }
@@ -74,7 +74,7 @@ impl TreeFile {
         if magic != MAGIC {
             return Err(damaged());
         }
-        let applied = Applied::deserialize_reader(&mut from)?;
+        let applied = StoreCheckpoint::deserialize_reader(&mut from)?;
         let tree = Tree::load(&mut from)?;
         let sum = from.hasher.finalize();
         let mut found = [0; 32];

@@ -162,7 +162,7 @@ fn a_resumed_export_discards_only_blocks_that_the_ledger_can_replace() {
     }
     assert_eq!(resume(&source, &archive, Range::default()).0.unwrap().repaired_from, None);
 
-    source.reader.shelf().keep_from(Height(8)).unwrap();
+    source.reader.snapshot_catalog().keep_from(Height(8)).unwrap();
     for place in [100, archive.len() / 2] {
         let mut damaged = archive.clone();
         damaged[place] ^= 1;

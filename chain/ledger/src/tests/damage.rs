@@ -315,7 +315,7 @@ fn a_full_disk_under_the_index_files_is_no_damage() {
     store.disk.fail_writes_after(Some(0));
     opened.ledger.checkpoint().unwrap_err();
     drop(opened);
-    assert_eq!(memory(&disk, &store).unwrap_err().lack(), Some(Lack::Space));
+    assert_eq!(memory(&disk, &store).unwrap_err().resource_shortage(), Some(ResourceShortage::Space));
     store.disk.fail_writes_after(None);
     let opened = memory(&disk, &store).unwrap();
     assert_eq!((opened.report.rebuilt, opened.report.replayed), (None, 8));

@@ -2,9 +2,9 @@
 //! (R45, R46, R46b).
 
 use super::*;
-use quorate_types::decision::DecisionError;
+use quorate_types::decision::ProposalError;
 use quorate_types::execution::{BlockError, InvalidTransaction};
-use quorate_types::validator::SeatError;
+use quorate_types::validator::SetChangeError;
 use quorate_types::validator::fixture::consensus_key;
 
 fn in_epoch(epoch: u64, mut block: Block) -> Block {
@@ -56,12 +56,12 @@ fn r45_the_block_that_changes_the_set_is_the_last_of_its_epoch() {
     assert_eq!(next.result.next_set_hash, validator_set(5).hash(), "it stays until the next change");
     ledger.commit(new.hash(), List::default(), certify(&new, &next.result)).unwrap();
     assert!(!ledger.tip().ends_epoch);
-    let seated = StateKey::Seated(consensus_key(4).public());
-    assert_eq!(opened.reader.get(&seated).unwrap(), Some(StateValue::Seated(Epoch(1))));
+    let in_set = StateKey::Seated(consensus_key(4).public());
+    assert_eq!(opened.reader.get(&in_set).unwrap(), Some(StateValue::Seated(Epoch(1))));
 }
 
 /// Returns the reason why a block with this validator set change is rejected on the tip.
-fn refusal(ledger: &Ledger, leaves: Option<u16>, joins: Option<(u16, u16)>) -> Option<DecisionError> {
+fn refusal(ledger: &Ledger, leaves: Option<u16>, joins: Option<(u16, u16)>) -> Option<ProposalError> {
     let tip = ledger.tip();
     let parent = (tip.block, &tip.result);
     let block = in_epoch(tip.epoch.0, changing(ledger, tip.height.0 + 1, parent, leaves, joins));
@@ -78,10 +78,10 @@ fn r46b_a_change_that_fails_makes_its_block_invalid() {
     let refused = |leaves, joins| refusal(&opened.ledger, leaves, joins);
     assert_eq!(refused(None, Some((4, 4))), None);
     assert!(
-        matches!(refused(None, Some((3, 9))), Some(DecisionError::Seat(SeatError::Set(_)))),
+        matches!(refused(None, Some((3, 9))), Some(ProposalError::Seat(SetChangeError::Set(_)))),
         "a second seat"
     );
-    assert!(matches!(refused(Some(7), None), Some(DecisionError::Seat(SeatError::NoSeat(_)))));
+    assert!(matches!(refused(Some(7), None), Some(ProposalError::Seat(SetChangeError::NoSeat(_)))));
     let tip = opened.ledger.tip();
     let mut two = changing(&opened.ledger, 1, (tip.block, &tip.result), None, Some((4, 4)));
     two.transactions = List::new(vec![two.transactions[0].clone(), transfer(1, 0, 2)]).unwrap();
@@ -102,7 +102,8 @@ fn r46b_a_consensus_key_is_seated_once() {
     assert_eq!((opened.ledger.tip().epoch, &*opened.ledger.tip().validators), (Epoch(2), &validator_set(4)));
     drop(opened);
     let opened = memory(&disk, &store).unwrap();
-    let used = |number: u16| Some(DecisionError::Seat(SeatError::KeyUsed(consensus_key(number).public())));
+    let used =
+        |number: u16| Some(ProposalError::Seat(SetChangeError::KeyUsed(consensus_key(number).public())));
     assert_eq!(refusal(&opened.ledger, None, Some((4, 4))), used(4), "who left comes back with new keys");
     assert_eq!(refusal(&opened.ledger, None, Some((4, 5))), None);
     assert_eq!(refusal(&opened.ledger, Some(3), Some((6, 3))), used(3), "nor does one of genesis move");

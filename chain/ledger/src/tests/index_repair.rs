@@ -145,7 +145,7 @@ fn a_rebuild_needs_no_pruned_block() {
     damage_run(&store, Index::Transactions);
     assert!(refusals(&opened.reader, 1) > 0);
     assert!(opened.ledger.write_behind(50).unwrap());
-    opened.reader.shelf().keep_from(Height(90)).unwrap();
+    opened.reader.snapshot_catalog().keep_from(Height(90)).unwrap();
     settle(&opened.ledger);
     opened.ledger.checkpoint().unwrap();
     assert_eq!((refusals(&opened.reader, 90), damaged_files(&opened)), (0, 0));

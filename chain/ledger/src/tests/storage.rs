@@ -148,12 +148,22 @@ fn the_history_is_bounded_in_bytes() {
     let mut history = history::History::new(Arc::clone(&tip), tree.clone(), 1_000);
     for height in 2..200 {
         let tip = Arc::new(Tip { height: Height(height), ..(*tip).clone() });
-        history.push(history::Past::new(tip, tree.clone(), Vec::new(), history::HISTORY_BYTES_MAX / 20));
+        history.push(history::RetainedState::new(
+            tip,
+            tree.clone(),
+            Vec::new(),
+            history::HISTORY_BYTES_MAX / 20,
+        ));
         assert!(history.bytes() <= history::HISTORY_BYTES_MAX);
     }
     assert_eq!((history.first(), history.last()), (Height(180), Height(199)));
     let large = Tip { height: Height(200), ..(*tip).clone() };
-    history.push(history::Past::new(Arc::new(large), tree, Vec::new(), 2 * history::HISTORY_BYTES_MAX));
+    history.push(history::RetainedState::new(
+        Arc::new(large),
+        tree,
+        Vec::new(),
+        2 * history::HISTORY_BYTES_MAX,
+    ));
     assert_eq!(
         (history.first(), history.last()),
         (Height(199), Height(200)),
@@ -275,8 +285,8 @@ fn a_page_of_history_has_an_end() {
     let store = MemoryStore::default();
     let opened = memory(&disk, &store).unwrap();
     let last = Height(HISTORY_PAGE_MAX as u64 + 1);
-    let applied = Applied { height: last, ..opened.ledger.applied() };
-    let mut batch = tail::Batch::new(applied, opened.ledger.version.tree().clone(), 0);
+    let applied = StoreCheckpoint { height: last, ..opened.ledger.applied() };
+    let mut batch = unwritten_commits::Batch::new(applied, opened.ledger.version.tree().clone(), 0);
     for height in 1..=last.0 {
         let key = state_and_index_updates::history_key(id(1), Height(height), 0);
         batch.enter([(

@@ -7,7 +7,7 @@ use crate::error::LedgerError;
 use crate::reader::{CommittedBlock, Reader};
 use crate::tools::chain_checks::{Link, LinkError, Proof};
 use crate::tools::error::ToolError;
-use crate::tools::{Progress, Stage, tell};
+use crate::tools::{Progress, Stage, report_progress};
 use quorate_types::genesis::GenesisState;
 use quorate_types::ids::{BlockHash, Height};
 use quorate_types::state::StateError;
@@ -89,7 +89,7 @@ pub fn resume_export(
         let blocks = Blocks { reader, first, last, kept: 0 };
         return blocks.write(writer, genesis, progress, &mut |file| file.get_ref().sync_data());
     };
-    let Begun { first, blocks, last, has_bad_record, bytes, total, key } = begun;
+    let ResumePoint { first, blocks, last, has_bad_record, bytes, total, key } = begun;
     let next = Height(first.0 + blocks);
     if let Some(from) = range.from.filter(|from| *from != first) {
         return Err(ToolError::Heights { from, to: next.previous(), tip: reader.tip().height });
@@ -106,7 +106,7 @@ pub fn resume_export(
     blocks.last = blocks.last.max(next.previous()).max(tail.last);
     file.set_len(bytes).map_err(failed(bytes))?;
     file.seek(SeekFrom::Start(bytes)).map_err(failed(bytes))?;
-    let writer = ArchiveWriter::go_on(BufWriter::new(&*file), key, blocks.kept, bytes);
+    let writer = ArchiveWriter::resume(BufWriter::new(&*file), key, blocks.kept, bytes);
     let exported = blocks.write(writer, genesis, progress, &mut |file| file.get_ref().sync_data())?;
     Ok(Exported { repaired_from: is_damaged.then_some(bytes), ..exported })
 }
@@ -141,7 +141,7 @@ fn failed(offset: u64) -> impl Fn(io::Error) -> ToolError {
 }
 
 /// The valid prefix of an existing archive, from which an export resumes.
-struct Begun {
+struct ResumePoint {
     first: Height,
     blocks: u64,
     /// The height and the hash of the prefix's last block.
@@ -156,7 +156,11 @@ struct Begun {
 
 /// Reads an existing archive up to its end or its first incomplete or damaged record. Returns `None` if even
 /// the header is incomplete.
-fn begun(reader: &Reader, file: &mut File, progress: &mut dyn Progress) -> Result<Option<Begun>, ToolError> {
+fn begun(
+    reader: &Reader,
+    file: &mut File,
+    progress: &mut dyn Progress,
+) -> Result<Option<ResumePoint>, ToolError> {
     let total = file.metadata().map_err(failed(0))?.len();
     file.rewind().map_err(failed(0))?;
     let mut archive = match ArchiveReader::open(BufReader::new(&*file)) {
@@ -170,7 +174,7 @@ fn begun(reader: &Reader, file: &mut File, progress: &mut dyn Progress) -> Resul
     }
     let mut last: Option<(Height, BlockHash)> = None;
     let has_bad_record = loop {
-        tell(progress, Stage::Archive, archive.offset(), total)?;
+        report_progress(progress, Stage::Archive, archive.offset(), total)?;
         match archive.next_block() {
             Ok(Some(archived)) => last = Some((archived.block.header.height, archived.block.hash())),
             Ok(None) => break false,
@@ -184,7 +188,7 @@ fn begun(reader: &Reader, file: &mut File, progress: &mut dyn Progress) -> Resul
     let first = archive.first();
     let blocks = archive.blocks();
     let bytes = archive.offset();
-    Ok(Some(Begun { first, blocks, last, has_bad_record, bytes, total, key: *archive.key() }))
+    Ok(Some(ResumePoint { first, blocks, last, has_bad_record, bytes, total, key: *archive.key() }))
 }
 
 /// Fails unless the ledger's block at `height` has the hash `archived`.
@@ -220,8 +224,8 @@ impl Blocks<'_> {
         let mut written = 0;
         while written < total {
             let height = Height(next.0 + written);
-            let told = tell(progress, Stage::Export, written, total);
-            let block = told.and_then(|()| self.proven(&mut link, height));
+            let outcome = report_progress(progress, Stage::Export, written, total);
+            let block = outcome.and_then(|()| self.proven(&mut link, height));
             let block = match block {
                 Ok(block) => block,
                 Err(error) => {
@@ -268,7 +272,7 @@ impl Blocks<'_> {
         let next = Height(self.first.0 + self.kept);
         let mut link = self.link(genesis, next)?;
         for height in next.0..=tail.last.0 {
-            tell(progress, Stage::Archive, height, tail.last.0)?;
+            report_progress(progress, Stage::Archive, height, tail.last.0)?;
             self.proven(&mut link, Height(height))?;
         }
         Ok(())

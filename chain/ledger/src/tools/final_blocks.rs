@@ -4,7 +4,7 @@
 use super::error::ToolError;
 use super::history::PastBlock;
 use super::pages::Pages;
-use super::{Progress, Stage, tell};
+use super::{Progress, Stage, report_progress};
 use crate::error::LedgerError;
 use crate::state_and_index_updates::decoded;
 use crate::store::Table;
@@ -36,7 +36,7 @@ pub fn end<'a>(
     ledger.checkpoint()?;
     let mut stored: Vec<(StateKey, StateValue)> = Vec::new();
     for pair in Pages::new(ledger.shared.store.as_ref(), Table::State) {
-        tell(progress, Stage::Store, stored.len() as u64, 0)?;
+        report_progress(progress, Stage::Store, stored.len() as u64, 0)?;
         let entry =
             pair.and_then(|(hash, entry)| decoded::<(StateKey, StateValue)>(Some(entry), "state", &hash));
         stored.extend(entry.map_err(LedgerError::from)?);

@@ -7,7 +7,7 @@ use crate::error::LedgerError;
 use crate::tip::Tip;
 use crate::tools::chain_checks::{Link, Proof};
 use crate::tools::error::ToolError;
-use crate::tools::{Progress, Stage, tell};
+use crate::tools::{Progress, Stage, report_progress};
 use crate::writer::Ledger;
 use quorate_types::ids::{BlockHash, Height};
 use std::io::Read;
@@ -68,7 +68,7 @@ fn blocks<R: Read>(
     // comparing.
     let mut known: Option<(Height, BlockHash)> = None;
     loop {
-        tell(progress, Stage::Import, archive.offset(), total)?;
+        report_progress(progress, Stage::Import, archive.offset(), total)?;
         let next = match archive.next_block() {
             Ok(next) => next,
             Err(error) => {

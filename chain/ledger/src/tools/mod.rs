@@ -46,8 +46,8 @@ pub use verify::{DAMAGE_LISTED_MAX, Damage, Findings, Part, Remedy, StateVerdict
 use crate::data_directory::{self, journal_directory};
 use crate::error::LedgerError;
 use crate::fetched_blocks;
-use crate::store::Applied;
-use quorate_journal::{self as journal, Disk, FsDisk, Owner, Survey};
+use crate::store::StoreCheckpoint;
+use quorate_journal::{self as journal, DamageScan, Disk, FsDisk, Owner};
 use quorate_types::genesis::GenesisState;
 use quorate_types::ids::{ChainId, Height};
 use std::ops::ControlFlow;
@@ -60,7 +60,7 @@ const CACHE_BYTES: u64 = 64 * 1024 * 1024;
 /// Checks whether a running node or tool has the ledger in the directory `data` open.
 #[must_use]
 pub fn is_in_use(data: &Path, chain: ChainId) -> bool {
-    let journal = Survey::open(Arc::new(FsDisk), &journal_directory(data), Owner::Chain(chain));
+    let journal = DamageScan::open(Arc::new(FsDisk), &journal_directory(data), Owner::Chain(chain));
     matches!(journal, Err(journal::Error::Locked { .. }))
 }
 
@@ -116,7 +116,12 @@ impl<F: FnMut(Stage, u64, u64) -> ControlFlow<()>> Progress for F {
 }
 
 /// Reports progress, and returns `Interrupted` if the callback cancels the tool.
-fn tell(progress: &mut dyn Progress, stage: Stage, done: u64, total: u64) -> Result<(), ToolError> {
+fn report_progress(
+    progress: &mut dyn Progress,
+    stage: Stage,
+    done: u64,
+    total: u64,
+) -> Result<(), ToolError> {
     match progress.at(stage, done, total) {
         ControlFlow::Continue(()) => Ok(()),
         ControlFlow::Break(()) => Err(ToolError::Interrupted),
@@ -125,7 +130,7 @@ fn tell(progress: &mut dyn Progress, stage: Stage, done: u64, total: u64) -> Res
 
 /// Describes the loss of the journal's end, if the store's checkpoint is above the journal's `last` block. The store
 /// takes a block only when that is durable in the journal.
-fn missing_end(last: Height, checkpoint: Option<Applied>) -> Option<String> {
+fn missing_end(last: Height, checkpoint: Option<StoreCheckpoint>) -> Option<String> {
     let stored = checkpoint?.height;
     (stored > last).then(|| {
         format!(
@@ -141,7 +146,7 @@ fn store_directory(data: &Path) -> PathBuf {
 
 /// Locks the ledger in a data directory and opens its journal for a scan. Fails if there is no ledger of this
 /// chain.
-fn survey(data: &Path, genesis: &GenesisState) -> Result<Survey, ToolError> {
+fn survey(data: &Path, genesis: &GenesisState) -> Result<DamageScan, ToolError> {
     let chain = genesis.chain;
     let directory = journal_directory(data);
     if !data_directory::is_of(data, chain)? || !directory.is_dir() {
@@ -153,7 +158,7 @@ fn survey(data: &Path, genesis: &GenesisState) -> Result<Survey, ToolError> {
     survey
 }
 
-fn survey_on(disk: Arc<dyn Disk>, directory: &Path, chain: ChainId) -> Result<Survey, ToolError> {
-    Survey::open(disk, directory, Owner::Chain(chain))
+fn survey_on(disk: Arc<dyn Disk>, directory: &Path, chain: ChainId) -> Result<DamageScan, ToolError> {
+    DamageScan::open(disk, directory, Owner::Chain(chain))
         .map_err(|error: journal::Error| LedgerError::from(error).into())
 }

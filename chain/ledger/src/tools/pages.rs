@@ -27,7 +27,7 @@ impl<'a> Pages<'a> {
     }
 
     /// Loads the next page of table entries, which ends early at the end of the table or at a damaged entry.
-    fn turn(&mut self, from: &[u8]) -> Result<(), StoreError> {
+    fn load_page(&mut self, from: &[u8]) -> Result<(), StoreError> {
         let page = match self.range(from, &ABOVE) {
             Err(StoreError::Damaged { table, key }) => {
                 let damaged = StoreError::Damaged { table, key: key.clone() };
@@ -81,7 +81,7 @@ impl Iterator for Pages<'_> {
                 return Some(Err(damaged));
             }
             let from = self.from.take()?;
-            if let Err(error) = self.turn(&from) {
+            if let Err(error) = self.load_page(&from) {
                 self.from = None;
                 return Some(Err(error));
             }

@@ -1,14 +1,14 @@
 //! Rebuilds the state store from the journal.
 
 use super::error::ToolError;
-use super::{Progress, Stage, missing_end, store_directory, survey, tell};
+use super::{Progress, Stage, missing_end, report_progress, store_directory, survey};
 use crate::error::LedgerError;
 use crate::journal_records;
 use crate::options::LedgerOptions;
-use crate::snapshot::Shelf;
+use crate::snapshot::SnapshotCatalog;
 use crate::store::SledStore;
 use crate::writer::{OpenReport, open_watched};
-use quorate_journal::Found;
+use quorate_journal::ScanItem;
 use quorate_types::genesis::GenesisState;
 use quorate_types::ids::Height;
 use std::path::{Path, PathBuf};
@@ -41,37 +41,37 @@ pub fn repair_index(
     let mut first = None;
     let mut blocks = 0;
     while let Some(found) = survey.next() {
-        tell(progress, Stage::Journal, survey.done(), survey.bytes())?;
+        report_progress(progress, Stage::Journal, survey.done(), survey.bytes())?;
         match found {
-            Found::Damaged(error) => {
+            ScanItem::Damaged(error) => {
                 places += 1;
                 first.get_or_insert_with(|| error.to_string());
             }
-            Found::Record(entry) if journal_records::is_commit(entry.kind) => {
+            ScanItem::Record(entry) if journal_records::is_commit(entry.kind) => {
                 blocks = journal_records::front(&entry.payload, entry.position)?;
             }
-            Found::Record(_) | Found::Torn(_) => {}
+            ScanItem::Record(_) | ScanItem::Torn(_) => {}
         }
     }
     if let Some(first) = first {
         return Err(ToolError::JournalDamaged { places, first });
     }
-    let shelf = Shelf::open(data, genesis)?;
-    shelf.check(&mut || progress.at(Stage::Rebuild, 0, blocks)).map_err(ToolError::of_long_work)?;
-    if shelf.is_bare() {
-        return Err(shelf.no_snapshot().into());
+    let catalog = SnapshotCatalog::open(data, genesis)?;
+    catalog.check(&mut || progress.at(Stage::Rebuild, 0, blocks)).map_err(ToolError::of_long_work)?;
+    if catalog.cannot_rebuild_state() {
+        return Err(catalog.no_snapshot().into());
     }
     let directory = store_directory(data);
     // The scan cannot notice that segments are missing at either end.
-    let kept = shelf.first();
+    let kept = catalog.first();
     let lacks_start = journal_records::starts_above(&survey.reader(), kept)?
         || (kept == Height(1) && survey.reader().first().segment > 1);
     let missing_start = lacks_start.then(|| format!("its start is missing, from block {kept} on"));
     let last = Height(blocks).max(kept.previous());
-    if let Some(first) = missing_start.or_else(|| missing_end(last, SledStore::noted_in(&directory))) {
+    if let Some(first) = missing_start.or_else(|| missing_end(last, SledStore::read_checkpoint(&directory))) {
         return Err(ToolError::JournalDamaged { places: 1, first });
     }
-    tell(progress, Stage::Rebuild, 0, blocks)?;
+    report_progress(progress, Stage::Rebuild, 0, blocks)?;
     let move_aside = || SledStore::move_aside(&directory);
     let aside = directory.is_dir().then(move_aside).transpose();
     let aside = aside.map_err(|source| LedgerError::Io { path: directory.clone(), source })?;

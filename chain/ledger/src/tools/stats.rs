@@ -3,14 +3,14 @@
 use super::error::ToolError;
 use super::pages::Pages;
 use super::store_opening::open_store;
-use super::{Progress, Stage, store_directory, survey, tell};
+use super::{Progress, Stage, report_progress, store_directory, survey};
 use crate::data_directory::directory_bytes;
 use crate::index_runs::walk;
 use crate::journal_records::{self, CommitRecord, front, length, read_body};
-use crate::snapshot::Shelf;
+use crate::snapshot::SnapshotCatalog;
 use crate::state_and_index_updates::next_epoch;
 use crate::store::{SledStore, Store, Table, guarded};
-use quorate_journal::{Entry, Found, Size, Survey};
+use quorate_journal::{DamageScan, Entry, ScanItem, Size};
 use quorate_types::block::Header;
 use quorate_types::codec::decode;
 use quorate_types::genesis::GenesisState;
@@ -102,8 +102,8 @@ pub fn stats(data: &Path, genesis: &GenesisState, progress: &mut dyn Progress) -
     let mut survey = survey(data, genesis)?;
     let mut stats =
         Stats { segments: survey.segments(), journal: survey.reader().size(), ..Stats::default() };
-    let shelf = Shelf::open(data, genesis)?;
-    (stats.height, stats.epoch) = (shelf.first().previous(), shelf.validators_at(shelf.first())?.0);
+    let catalog = SnapshotCatalog::open(data, genesis)?;
+    (stats.height, stats.epoch) = (catalog.first().previous(), catalog.validators_at(catalog.first())?.0);
     journal(&mut stats, &mut survey, progress)?;
     let directory = store_directory(data);
     stats.store_bytes = directory_bytes(&directory)?;
@@ -115,20 +115,20 @@ pub fn stats(data: &Path, genesis: &GenesisState, progress: &mut dyn Progress) -
     Ok(stats)
 }
 
-fn journal(stats: &mut Stats, survey: &mut Survey, progress: &mut dyn Progress) -> Result<(), ToolError> {
+fn journal(stats: &mut Stats, survey: &mut DamageScan, progress: &mut dyn Progress) -> Result<(), ToolError> {
     let reader = survey.reader();
     // The transaction bytes of each body that no commit has named yet.
     let mut uncommitted = BTreeMap::new();
     let mut places = None;
     while let Some(found) = survey.next() {
-        tell(progress, Stage::Journal, survey.done(), survey.bytes())?;
+        report_progress(progress, Stage::Journal, survey.done(), survey.bytes())?;
         let entry = match found {
-            Found::Record(entry) => entry,
-            Found::Damaged(_) => {
+            ScanItem::Record(entry) => entry,
+            ScanItem::Damaged(_) => {
                 stats.damaged += 1;
                 continue;
             }
-            Found::Torn(_) => continue,
+            ScanItem::Torn(_) => continue,
         };
         let bytes = entry.payload.len() as u64;
         match entry.kind {
@@ -182,7 +182,7 @@ fn tables(stats: &mut Stats, store: &dyn Store, progress: &mut dyn Progress) -> 
         for pair in Pages::new(store, table) {
             done += 1;
             if done % PROGRESS_ENTRIES == 0 {
-                tell(progress, Stage::Store, done, 0)?;
+                report_progress(progress, Stage::Store, done, 0)?;
             }
             let Ok((key, value)) = pair else {
                 stats.damaged += 1;
@@ -203,7 +203,7 @@ fn tables(stats: &mut Stats, store: &dyn Store, progress: &mut dyn Progress) -> 
         }
     }
     for run in store.manifest().stored() {
-        tell(progress, Stage::Store, done, 0)?;
+        report_progress(progress, Stage::Store, done, 0)?;
         if guarded(|| walk(store, run, &mut |_, _| Ok(()))).is_err() {
             stats.damaged += 1;
             continue;
@@ -213,7 +213,7 @@ fn tables(stats: &mut Stats, store: &dyn Store, progress: &mut dyn Progress) -> 
         sum.bytes += run.live_bytes();
         done += run.entries;
     }
-    tell(progress, Stage::Store, done, done)
+    report_progress(progress, Stage::Store, done, done)
 }
 
 /// Returns the name of a state key's kind, which is its variant's name in lower case.

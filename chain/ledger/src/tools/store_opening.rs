@@ -2,8 +2,8 @@
 
 use super::CACHE_BYTES;
 use crate::error::{LedgerError, StoreError};
-use crate::store::{SledStore, Unopened};
-use quorate_journal::Lack;
+use crate::store::{OpenError, SledStore};
+use quorate_journal::ResourceShortage;
 use std::path::Path;
 
 /// Opens the store in `directory`. The inner error is damage, which includes an unreadable sector.
@@ -13,8 +13,10 @@ use std::path::Path;
 pub(super) fn open_store(directory: &Path) -> Result<Result<SledStore, StoreError>, LedgerError> {
     match SledStore::try_open(directory, CACHE_BYTES) {
         Ok(store) => Ok(Ok(store)),
-        Err(Unopened::Damaged(error)) => Ok(Err(error)),
-        Err(Unopened::Refused(error)) if Lack::of(&error) == Some(Lack::Disk) => {
+        Err(OpenError::Damaged(error)) => Ok(Err(error)),
+        Err(OpenError::Refused(error))
+            if ResourceShortage::from_io_error(&error) == Some(ResourceShortage::Disk) =>
+        {
             Ok(Err(StoreError::Failed(error.to_string())))
         }
         Err(refused) => Err(refused.into_error(directory)),

@@ -107,7 +107,7 @@ fn advance(
         return Ok(Step::Waits(cause, None));
     }
     let mut work = 0;
-    while let Some(height) = rebuild.wanted(shared.shelf.first()) {
+    while let Some(height) = rebuild.wanted(shared.catalog.first()) {
         if work > max {
             return Ok(Step::Advanced);
         }
@@ -117,11 +117,11 @@ fn advance(
                 let own = block.entries.iter().filter(|(key, _)| key.index == run.index);
                 rebuild.add_block(own.map(|(key, value)| (key.key.as_slice(), value.as_slice())));
             }
-            Ok(None) if height < shared.shelf.first() => {}
+            Ok(None) if height < shared.catalog.first() => {}
             unread => return Ok(Step::Waits(format!("block {height} cannot be read"), unread.err())),
         }
     }
-    let Some(built) = rebuild.work(max, shared.shelf.first())? else { return Ok(Step::Advanced) };
+    let Some(built) = rebuild.work(max, shared.catalog.first())? else { return Ok(Step::Advanced) };
     runs.finish_rebuild(run, built)?;
     Ok(Step::Finished)
 }

@@ -9,7 +9,7 @@ use quorate_types::block::Block;
 use quorate_types::execution::{BlockError, Parent};
 use quorate_types::ids::{BlockHash, ChainId, Height, TransactionId};
 use quorate_types::parameters::Parameters;
-use quorate_types::rules::Rules;
+use quorate_types::rules::ProtocolVersion;
 use quorate_types::state::{StateError, StateKey, StateReader, StateValue, Version};
 use quorate_types::validator::ValidatorSet;
 use std::sync::Arc;
@@ -68,8 +68,8 @@ impl BlockState {
     ///
     /// # Errors
     /// Returns [`StateError::Rules`] if this release does not support their protocol version.
-    pub fn rules(&self) -> Result<&'static Rules, StateError> {
-        Rules::known(self.context.rules)
+    pub fn rules(&self) -> Result<&'static ProtocolVersion, StateError> {
+        ProtocolVersion::known(self.context.rules)
     }
 
     /// Returns the services that the ledger's executor can run.

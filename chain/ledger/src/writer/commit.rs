@@ -7,13 +7,13 @@ use crate::journal_records::{CommitRef, length};
 use crate::reader::CommittedBlock;
 use crate::shared::Publication;
 use crate::state_and_index_updates::{Commit, run_entries};
-use crate::store::Applied;
+use crate::store::StoreCheckpoint;
 use quorate_journal::Position;
 use quorate_types::block::Header;
 use quorate_types::certificate::{CommitCertificate, PATH_HEADERS_MAX, check_path};
 use quorate_types::codec::List;
 use quorate_types::ids::{BlockHash, Height, ResultHash};
-use quorate_types::mistakes::Mistake;
+use quorate_types::injected_bugs::InjectedBug;
 use quorate_types::state::Version;
 use std::sync::Arc;
 
@@ -93,7 +93,7 @@ impl Ledger {
         let workers = self.workers.for_items(overlay.receipts.len());
         let level = self.shared.options.index;
         let index = || run_entries(hash, &overlay.block, &overlay.receipts, level);
-        let (runs, written) = workers.beside(index, || write(self));
+        let (runs, written) = workers.join(index, || write(self));
         let (body, (position, bytes)) = match written {
             Ok(written) => written,
             Err(error) => {
@@ -133,7 +133,7 @@ impl Ledger {
         };
         self.shared.publish(publication);
         self.last_commit_sync = Some(self.prepare_sync());
-        if self.tip.ends_epoch && !Mistake::EndNotDurable.is_made() {
+        if self.tip.ends_epoch && !InjectedBug::EndNotDurable.is_injected() {
             self.sync()?;
         }
         let Overlay { block, receipts, executed, .. } = overlay;
@@ -162,10 +162,10 @@ impl Ledger {
     }
 
     /// Returns the checkpoint from which opening can start once the store holds everything up to the tip.
-    pub(crate) fn applied(&self) -> Applied {
+    pub(crate) fn applied(&self) -> StoreCheckpoint {
         let end = self.journal.end();
         let scan_from = self.bodies.values().map(|(_, position)| *position).min().unwrap_or(end).min(end);
-        Applied { height: self.tip.height, scan_from, index: self.shared.options.index }
+        StoreCheckpoint { height: self.tip.height, scan_from, index: self.shared.options.index }
     }
 
     /// Checks that the certificate proves this child of the tip, and that the certified result equals this

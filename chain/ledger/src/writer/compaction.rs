@@ -7,8 +7,8 @@ use crate::error::LedgerError;
 use crate::journal_records::{self, BODY, CommitRef, find_references};
 use crate::scrub::pause;
 use crate::shared::Shared;
-use crate::snapshot::Pace;
-use quorate_journal::{Compressor, Lack, Position};
+use crate::snapshot::Throttle;
+use quorate_journal::{Compressor, Position, ResourceShortage};
 use quorate_types::block::Block;
 use std::ops::ControlFlow;
 use std::sync::Arc;
@@ -22,7 +22,7 @@ const IDLE_PAUSE: Duration = Duration::from_secs(1);
 const RETRY_PAUSE: Duration = Duration::from_mins(1);
 /// Sleep time per unit of working time for segments that were already closed when compression started. It
 /// limits the conversion of an existing journal to a tenth of one core.
-const BACKLOG_REST_FACTOR: u32 = 9;
+const BACKLOG_SLEEP_FACTOR: u32 = 9;
 /// The longest time for which a busy node leaves a segment alone after closing it.
 const STAGGER: Duration = Duration::from_secs(10);
 
@@ -53,7 +53,7 @@ struct Worker {
 }
 
 impl Worker {
-    fn compress(&self, segment: u64, pace: Pace<'_>) -> Result<(), LedgerError> {
+    fn compress(&self, segment: u64, pace: Throttle<'_>) -> Result<(), LedgerError> {
         let compressed = self.compressor.compress(segment, pace);
         if compressed.as_ref().is_err_and(quorate_journal::Error::is_corruption) {
             // If the damage is in the original and not only in the copy, this reports it and so starts its repair.
@@ -66,7 +66,7 @@ impl Worker {
     }
 
     /// Compresses a segment with pauses. It is behind if it has waited for another, or once the next one is closed too.
-    fn compress_gently(
+    fn compress_throttled(
         &self,
         segment: u64,
         is_old: bool,
@@ -86,13 +86,13 @@ impl Worker {
         self.compress(segment, &mut || {
             let worked = since.elapsed();
             let rest = if is_old {
-                worked * BACKLOG_REST_FACTOR
+                worked * BACKLOG_SLEEP_FACTOR
             } else {
                 rest(worked, urgency(), self.shared.is_idle())
             };
-            let goes_on = pause(stop, rest.min(IDLE_PAUSE));
+            let continues = pause(stop, rest.min(IDLE_PAUSE));
             since = Instant::now();
-            if goes_on { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+            if continues { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
         })
     }
 
@@ -105,7 +105,7 @@ impl Worker {
                 wait = IDLE_PAUSE;
                 continue;
             };
-            let result = self.compress_gently(segment, segment < first_new_segment, wait.is_zero(), stop);
+            let result = self.compress_throttled(segment, segment < first_new_segment, wait.is_zero(), stop);
             wait = result
                 .inspect_err(|error| log_failure(segment, error))
                 .map_or(RETRY_PAUSE, |()| Duration::ZERO);
@@ -115,7 +115,9 @@ impl Worker {
 
 /// Logs why a segment was not compressed.
 fn log_failure(segment: u64, error: &LedgerError) {
-    if matches!(error, LedgerError::Journal(_)) && !error.lack().is_some_and(Lack::passes) {
+    if matches!(error, LedgerError::Journal(_))
+        && !error.resource_shortage().is_some_and(ResourceShortage::is_temporary)
+    {
         tracing::warn!(
             segment,
             %error,
@@ -157,7 +159,7 @@ impl Ledger {
     ///
     /// # Errors
     /// Returns the errors of [`Compressor::compress`], none of which harms the ledger.
-    pub fn compress_journal(&self, pace: Pace<'_>) -> Result<bool, LedgerError> {
+    pub fn compress_journal(&self, pace: Throttle<'_>) -> Result<bool, LedgerError> {
         let Some(worker) = &self.compaction.worker else { return Ok(false) };
         let Some(segment) = worker.compressor.next_segment() else { return Ok(false) };
         worker.compress(segment, pace).map(|()| true)

@@ -21,9 +21,9 @@ impl Ledger {
         if self.shared.journal.damaged_segments().is_empty() {
             return Ok(());
         }
-        self.shared.shelf.restore_first()?;
+        self.shared.catalog.restore_first()?;
         let end = self.shared.repair.lock().epoch_end.clone();
-        end.map_or(Ok(()), |end| self.shared.shelf.restore_end(&end))
+        end.map_or(Ok(()), |end| self.shared.catalog.restore_end(&end))
     }
 
     /// Takes a checkpoint if the next opening would have to replay a segment that is damaged or was copied back.

@@ -44,7 +44,7 @@ use quorate_types::block::Block;
 use quorate_types::codec::encode;
 use quorate_types::ids::{BlockHash, ChainId, Height, StateRoot};
 use quorate_types::parameters::{Parameters, WINDOW_MAX};
-use quorate_types::rules::Rules;
+use quorate_types::rules::ProtocolVersion;
 use quorate_types::state::{StateError, Version};
 use speculative_execution::{Context, Overlays};
 use std::collections::BTreeMap;
@@ -121,11 +121,11 @@ impl Ledger {
     /// # Errors
     /// Returns [`StateError::Rules`] if this release does not support the protocol version, so the node must
     /// be upgraded. Also fails if the executor lacks the chain's service.
-    pub fn rules(&self) -> Result<&'static Rules, StateError> {
+    pub fn rules(&self) -> Result<&'static ProtocolVersion, StateError> {
         if self.context.rules >= 4 {
             self.reader.executor().services().of_chain(&self.reader)?;
         }
-        Rules::known(self.context.rules)
+        ProtocolVersion::known(self.context.rules)
     }
 
     /// Returns a reader that other threads can use.

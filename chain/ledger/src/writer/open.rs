@@ -13,12 +13,12 @@ use crate::index_runs::legacy;
 use crate::journal_records::{read_body, starts_above};
 use crate::options::{IndexLevel, LedgerOptions};
 use crate::reader::Reader;
-use crate::replay::{Replayed, Sources, Watch, catch_up, damaged, reindex};
+use crate::replay::{ReplayCallback, Replayed, Sources, catch_up, damaged, reindex};
 use crate::scrub::Scrub;
 use crate::shared::Shared;
-use crate::snapshot::Shelf;
+use crate::snapshot::SnapshotCatalog;
 use crate::store::{
-    SledStore, Store, Table, Unopened, cause, guarded, make_room_for_store, with_run_directory,
+    OpenError, SledStore, Store, Table, cause, guarded, make_room_for_store, with_run_directory,
 };
 use crate::tip::Tip;
 use crate::write_behind::WriteBehind;
@@ -124,14 +124,15 @@ impl WithExecutor<LedgerOptions> {
         let consumers =
             Registry::open(Arc::clone(&disk), directory.join(consumers::DIRECTORY), genesis.chain)?;
         let store = with_run_directory(store, &disk, directory);
-        let shelf = Shelf::open_with(disk, directory, genesis)?;
-        shelf.settle()?;
-        let remake = |store: Box<dyn Store>| {
+        let catalog = SnapshotCatalog::open_with(disk, directory, genesis)?;
+        catalog.settle()?;
+        let must_rebuild = |store: Box<dyn Store>| {
             store.clear()?;
             Ok(store)
         };
-        let from = (genesis, shelf, consumers);
-        let mut opened = start(journal, store, remake, from, None, self, &mut |_| ControlFlow::Continue(()))?;
+        let from = (genesis, catalog, consumers);
+        let mut opened =
+            start(journal, store, must_rebuild, from, None, self, &mut |_| ControlFlow::Continue(()))?;
         opened.report.torn_tail = recovered.torn_tail;
         Ok(opened)
     }
@@ -142,7 +143,7 @@ pub(crate) fn open_watched(
     data: &Path,
     genesis: &GenesisState,
     setup: &WithExecutor<LedgerOptions>,
-    watch: Watch<'_>,
+    watch: ReplayCallback<'_>,
 ) -> Result<Opened, LedgerError> {
     open_directory(data, genesis, setup, watch, OnDamage::Fail)
 }
@@ -158,7 +159,7 @@ pub(super) fn open_directory(
     data: &Path,
     genesis: &GenesisState,
     setup: &WithExecutor<LedgerOptions>,
-    watch: Watch<'_>,
+    watch: ReplayCallback<'_>,
     on_damage: OnDamage,
 ) -> Result<Opened, LedgerError> {
     let options = &setup.options;
@@ -180,23 +181,23 @@ pub(super) fn open_directory(
     let (journal, recovered) =
         open_journal(Arc::clone(&disk), &journal_directory(data), owner(genesis), options.segments)?;
     data_directory::claim(data, genesis.chain)?;
-    let shelf = Shelf::open(data, genesis)?;
-    shelf.settle()?;
-    if fetched_blocks::merge(&journal_directory(data), &journal.reader(), &shelf, options.segments)? {
+    let catalog = SnapshotCatalog::open(data, genesis)?;
+    catalog.settle()?;
+    if fetched_blocks::merge(&journal_directory(data), &journal.reader(), &catalog, options.segments)? {
         drop(journal);
         return open_directory(data, genesis, setup, watch, on_damage);
     }
-    expect_first_block(&journal, shelf.first());
+    expect_first_block(&journal, catalog.first());
     // The positions lie outside the journal's directory, so that they survive when the ledger is replaced.
     let consumers = Registry::open(disk, data.join(consumers::DIRECTORY), genesis.chain)?;
     // After a state transfer the old store is obsolete but not damaged, so delete it instead of moving it
     // aside.
-    if SledStore::noted_in(&directory).is_some_and(|applied| applied.height.next() < shelf.first()) {
+    if SledStore::read_checkpoint(&directory).is_some_and(|applied| applied.height.next() < catalog.first()) {
         SledStore::delete(&directory).map_err(|source| io(&directory, source))?;
     }
     let cache_bytes = options.store_cache_bytes();
     let records = journal.reader();
-    let first_block = shelf.first();
+    let first_block = catalog.first();
     let make_room = || make_room_for_store(&FsDisk, &directory, &records, first_block);
     make_room();
     let mut rebuilt = None;
@@ -205,23 +206,23 @@ pub(super) fn open_directory(
     let store = probed(&directory, options).and_then(|()| SledStore::try_open(&directory, cache_bytes));
     let store = match store.and_then(|store| store.migrated(cache_bytes, legacy::copy_to_files)) {
         Ok(store) => store,
-        Err(refused @ Unopened::Refused(_)) => return Err(refused.into_error(&directory)),
-        Err(Unopened::Damaged(error)) => {
+        Err(refused @ OpenError::Refused(_)) => return Err(refused.into_error(&directory)),
+        Err(OpenError::Damaged(error)) => {
             tracing::warn!(%error, "cannot open the state store, so it is being rebuilt");
             rebuilt = Some(error.to_string());
             new_store(&directory, cache_bytes, make_room)?
         }
     };
     // sled may be too damaged even to be emptied.
-    let remake = |store: Box<dyn Store>| -> Result<Box<dyn Store>, LedgerError> {
+    let must_rebuild = |store: Box<dyn Store>| -> Result<Box<dyn Store>, LedgerError> {
         let _ = guarded::<_, StoreError>(|| {
             drop(store);
             Ok(())
         });
         Ok(Box::new(new_store(&directory, cache_bytes, make_room)?))
     };
-    let from = (genesis, shelf, consumers);
-    let mut opened = start(journal, Box::new(store), remake, from, Some(&directory), setup, watch)?;
+    let from = (genesis, catalog, consumers);
+    let mut opened = start(journal, Box::new(store), must_rebuild, from, Some(&directory), setup, watch)?;
     opened.report.torn_tail = recovered.torn_tail;
     opened.report.rebuilt = rebuilt.or(opened.report.rebuilt);
     Ok(opened)
@@ -242,10 +243,10 @@ const fn owner(genesis: &GenesisState) -> Owner {
 
 /// Runs the configured probe (a trial opening, for example in a child process) on a store that was not closed
 /// cleanly, to check that opening it is safe.
-fn probed(directory: &Path, options: &LedgerOptions) -> Result<(), Unopened> {
+fn probed(directory: &Path, options: &LedgerOptions) -> Result<(), OpenError> {
     match &options.probe {
         Some(probe) if SledStore::was_left_open(directory) => {
-            probe(directory).map_err(|why| Unopened::Damaged(StoreError::Failed(why)))
+            probe(directory).map_err(|why| OpenError::Damaged(StoreError::Failed(why)))
         }
         _ => Ok(()),
     }
@@ -254,15 +255,15 @@ fn probed(directory: &Path, options: &LedgerOptions) -> Result<(), Unopened> {
 fn start(
     journal: Journal,
     store: Box<dyn Store>,
-    remake: impl FnOnce(Box<dyn Store>) -> Result<Box<dyn Store>, LedgerError>,
-    (genesis, shelf, consumers): (&GenesisState, Shelf, Registry),
+    must_rebuild: impl FnOnce(Box<dyn Store>) -> Result<Box<dyn Store>, LedgerError>,
+    (genesis, catalog, consumers): (&GenesisState, SnapshotCatalog, Registry),
     store_directory: Option<&Path>,
     WithExecutor { options, executor }: &WithExecutor<LedgerOptions>,
-    watch: Watch<'_>,
+    watch: ReplayCallback<'_>,
 ) -> Result<Opened, LedgerError> {
     let level = options.index;
-    let sources = Sources { genesis, shelf: &shelf, journal: &journal };
-    let (store, mut replayed, rebuilt) = bring_up(sources, store, remake, level, watch)?;
+    let sources = Sources { genesis, catalog: &catalog, journal: &journal };
+    let (store, mut replayed, rebuilt) = replay_or_rebuild(sources, store, must_rebuild, level, watch)?;
     let report = OpenReport {
         replayed: replayed.replayed,
         from_kept_tree: replayed.from_kept_tree,
@@ -279,7 +280,7 @@ fn start(
     let run_set = Arc::clone(runs.runs());
     let from = journal.reader();
     let shared =
-        Shared::new((shelf, consumers), store, run_set, from, tip.clone(), tree.clone(), options.clone());
+        Shared::new((catalog, consumers), store, run_set, from, tip.clone(), tree.clone(), options.clone());
     let shared = Arc::new(shared);
     let write_behind = Arc::new(WriteBehind::new(Arc::clone(&shared), runs));
     let scrub = Arc::new(Scrub::new(Arc::clone(&shared), store_directory));
@@ -347,38 +348,40 @@ fn raise_index(
 }
 
 /// An up-to-date store, the outcome of its replay, and the reason why it was rebuilt, if it was.
-type BroughtUp = (Box<dyn Store>, Replayed, Option<String>);
+type ReplayedStore = (Box<dyn Store>, Replayed, Option<String>);
 
 /// Brings the store up to the journal's last commit, and rebuilds it if it is damaged.
-fn bring_up(
+fn replay_or_rebuild(
     sources: Sources<'_>,
     mut store: Box<dyn Store>,
-    remake: impl FnOnce(Box<dyn Store>) -> Result<Box<dyn Store>, LedgerError>,
+    must_rebuild: impl FnOnce(Box<dyn Store>) -> Result<Box<dyn Store>, LedgerError>,
     level: IndexLevel,
-    watch: Watch<'_>,
-) -> Result<BroughtUp, LedgerError> {
+    watch: ReplayCallback<'_>,
+) -> Result<ReplayedStore, LedgerError> {
     let found = match store.damaged() {
         Some(what) => Err(StoreError::Failed(what).into()),
         None => guarded(|| {
-            check_noted(store.as_ref(), sources.shelf)?;
+            check_checkpoint_file(store.as_ref(), sources.catalog)?;
             legacy::migrate(store.as_ref())?;
             catch_up(sources, store.as_ref(), level, watch)
         }),
     };
     match found.map_err(|error| cause(store.as_ref(), error)) {
         // A rebuild would only move one more store aside. This error makes a node fetch a snapshot.
-        Err(error) if error.is_of_store() && store.applied().is_none() && sources.shelf.is_bare() => {
+        Err(error)
+            if error.is_of_store() && store.applied().is_none() && sources.catalog.cannot_rebuild_state() =>
+        {
             if !matches!(error, LedgerError::Damaged { .. }) {
                 tracing::warn!(%error, "the state store is damaged");
             }
-            Err(sources.shelf.no_snapshot())
+            Err(sources.catalog.no_snapshot())
         }
         Err(error) if error.is_of_store() => {
             tracing::warn!(
                 %error,
                 "the state store is damaged or does not match the journal, so it is being rebuilt"
             );
-            store = remake(store)?;
+            store = must_rebuild(store)?;
             let replayed = catch_up(sources, store.as_ref(), level, watch);
             let replayed = replayed.map_err(|error| cause(store.as_ref(), error))?;
             Ok((store, replayed, Some(error.to_string())))
@@ -389,11 +392,11 @@ fn bring_up(
 
 /// Reports a store that has lost its checkpoint file, which would otherwise be rebuilt silently. Before its
 /// first checkpoint, a store has no saved tree and no block above the snapshot from which it is built.
-fn check_noted(store: &dyn Store, shelf: &Shelf) -> Result<(), StoreError> {
+fn check_checkpoint_file(store: &dyn Store, catalog: &SnapshotCatalog) -> Result<(), StoreError> {
     if store.applied().is_some() {
         return Ok(());
     }
-    let snapshot = shelf.snapshots().pop().filter(|_| store.saved_tree().is_none());
+    let snapshot = catalog.snapshots().pop().filter(|_| store.saved_tree().is_none());
     let first = snapshot.map_or(Height::ZERO, |snapshot| snapshot.id.height.next());
     if store.range(Table::Blocks, &first.0.to_be_bytes(), &u64::MAX.to_be_bytes(), 1)?.is_empty() {
         return Ok(());

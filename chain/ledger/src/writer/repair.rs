@@ -28,7 +28,7 @@ impl WithExecutor<LedgerOptions> {
     /// Returns the same errors as [`LedgerOptions::open`].
     pub fn open_for_repair(&self, data: &Path, genesis: &GenesisState) -> Result<Opened, LedgerError> {
         let store = data.join("state");
-        let stored = SledStore::noted_in(&store);
+        let stored = SledStore::read_checkpoint(&store);
         let mut opened = self.open_damaged(data, genesis);
         // Bringing an old saved tree up to date reads blocks that nothing else needs.
         if first_unusable(&opened).is_some()

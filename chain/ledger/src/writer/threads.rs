@@ -4,7 +4,7 @@ use super::Ledger;
 use crate::error::LedgerError;
 use crate::options::LedgerOptions;
 use crate::scrub::Scrub;
-use crate::tail::Batch;
+use crate::unwritten_commits::Batch;
 use crate::write_behind::WriteBehind;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;

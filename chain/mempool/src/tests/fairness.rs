@@ -1,6 +1,6 @@
 //! Tests of which transactions a full mempool accepts, and which it evicts.
 
-use super::super::block_selection::{AGAIN_MAX, Chance, PASSED_MAX};
+use super::super::block_selection::{AGAIN_MAX, Eligibility, PASSED_MAX};
 use super::super::eviction_order::Amount;
 use super::super::round_robin::Place;
 use super::*;
@@ -52,70 +52,70 @@ fn ids(transactions: &[Transaction]) -> Vec<TransactionId> {
     transactions.iter().map(Transaction::id).collect()
 }
 
-fn chance(may: bool) -> Chance {
-    if may { Chance::Due } else { Chance::None }
+fn eligibility(may: bool) -> Eligibility {
+    if may { Eligibility::Due } else { Eligibility::None }
 }
 
-fn put(pool: &mut Mempool, from: u32, nonce: u64, bytes: usize) -> Result<Vec<Transaction>, Refused> {
-    pool.insert(sized(from, nonce, bytes), None, Nonce(0), NOW)
+fn put(mempool: &mut Mempool, from: u32, nonce: u64, bytes: usize) -> Result<Vec<Transaction>, Refused> {
+    mempool.insert(sized(from, nonce, bytes), None, Nonce(0), NOW)
 }
 
 #[test]
 fn bytes_behind_a_gap_are_bounded_and_who_has_most_of_them_gives_way() {
     let limits = Limits { bytes_max: 8 * 64 * 1024, ..Limits::default() };
     assert_eq!((limits.gapped_bytes_max(), limits.account_bytes_max()), (65_536, 65_536));
-    let mut pool = Mempool::new(limits);
+    let mut mempool = Mempool::new(limits);
     for nonce in [1, 2, 3] {
-        put(&mut pool, 1, nonce, 20_000).unwrap();
+        put(&mut mempool, 1, nonce, 20_000).unwrap();
     }
     let refused = Refused::Gapped { missing: Nonce(0), found: Nonce(4) };
-    assert_eq!(put(&mut pool, 1, 4, 20_000), Err(refused), "it has too much itself");
-    let left = put(&mut pool, 2, 1, 10_000).unwrap();
+    assert_eq!(put(&mut mempool, 1, 4, 20_000), Err(refused), "it has too much itself");
+    let left = put(&mut mempool, 2, 1, 10_000).unwrap();
     assert_eq!(ids(&left), [sized(1, 3, 20_000).id()], "the last of who has most");
     let refused = Refused::Gapped { missing: Nonce(0), found: Nonce(2) };
-    assert_eq!(put(&mut pool, 2, 2, 28_000), Err(refused), "then it would have most");
-    assert_eq!(pool.displaced(), 1);
+    assert_eq!(put(&mut mempool, 2, 2, 28_000), Err(refused), "then it would have most");
+    assert_eq!(mempool.displaced(), 1);
     // The missing nonce is accepted, however many transactions wait behind it.
-    put(&mut pool, 1, 3, 10_000).unwrap();
-    assert_eq!(put(&mut pool, 1, 0, 0), Ok(Vec::new()));
-    assert_eq!(pool.gapped(), 1);
+    put(&mut mempool, 1, 3, 10_000).unwrap();
+    assert_eq!(put(&mut mempool, 1, 0, 0), Ok(Vec::new()));
+    assert_eq!(mempool.gapped(), 1);
 }
 
 #[test]
 fn what_one_account_may_have_is_bounded_and_its_next_comes_in_all_the_same() {
     let limits = Limits { bytes_max: 8 * 64 * 1024, ..Limits::default() };
-    let mut pool = Mempool::new(limits);
+    let mut mempool = Mempool::new(limits);
     for nonce in [0, 1, 2] {
-        put(&mut pool, 1, nonce, 20_000).unwrap();
+        put(&mut mempool, 1, nonce, 20_000).unwrap();
     }
-    assert_eq!(put(&mut pool, 1, 3, 20_000), Err(Refused::Full));
-    put(&mut pool, 1, 3, 0).unwrap();
+    assert_eq!(put(&mut mempool, 1, 3, 20_000), Err(Refused::Full));
+    put(&mut mempool, 1, 3, 0).unwrap();
     for nonce in [1, 2, 3] {
-        put(&mut pool, 2, nonce, 20_000).unwrap();
+        put(&mut mempool, 2, nonce, 20_000).unwrap();
     }
-    assert_eq!(ids(&put(&mut pool, 2, 0, 20_000).unwrap()), [sized(2, 3, 20_000).id()], "its own last");
+    assert_eq!(ids(&put(&mut mempool, 2, 0, 20_000).unwrap()), [sized(2, 3, 20_000).id()], "its own last");
 }
 
 /// In a full mempool, an account's next transaction evicts those furthest from inclusion first, and never
 /// evicts another account's next transaction.
 #[test]
 fn what_is_furthest_from_a_block_goes_first() {
-    let mut pool = Mempool::new(Limits { transactions_max: 8, ..Limits::default() });
+    let mut mempool = Mempool::new(Limits { transactions_max: 8, ..Limits::default() });
     for (from, nonce) in [(1, 0), (1, 1), (1, 2), (2, 0), (2, 1), (3, 0), (4, 0), (5, 1)] {
-        put(&mut pool, from, nonce, 0).unwrap();
+        put(&mut mempool, from, nonce, 0).unwrap();
     }
-    pool.defer(&[account(3)]);
-    let went = |pool: &mut Mempool, from| ids(&put(pool, from, 0, 0).unwrap());
+    mempool.defer(&[account(3)]);
+    let went = |mempool: &mut Mempool, from| ids(&put(mempool, from, 0, 0).unwrap());
     let gone = [(5, 1), (3, 0), (1, 2)].map(|(from, nonce)| [sized(from, nonce, 0).id()]);
-    assert_eq!([6, 7, 8].map(|from| went(&mut pool, from)), gone);
+    assert_eq!([6, 7, 8].map(|from| went(&mut mempool, from)), gone);
     // A sender can only evict from an account that would still hold more than the sender.
-    assert_eq!(put(&mut pool, 6, 1, 0), Err(Refused::Full));
+    assert_eq!(put(&mut mempool, 6, 1, 0), Err(Refused::Full));
     let rest = [(1, 1), (2, 1)].map(|(from, nonce)| sized(from, nonce, 0).id());
-    let mut last = [went(&mut pool, 9), went(&mut pool, 10)].concat();
+    let mut last = [went(&mut mempool, 9), went(&mut mempool, 10)].concat();
     last.sort_by_key(|id| *id != rest[0]);
     assert_eq!(last, rest);
-    assert_eq!(put(&mut pool, 11, 0, 0), Err(Refused::Full), "all of it comes next");
-    let next = pool.batch(ANY, 9, 1 << 20, |_| Some(Nonce(0)), |_| true);
+    assert_eq!(put(&mut mempool, 11, 0, 0), Err(Refused::Full), "all of it comes next");
+    let next = mempool.batch(ANY, 9, 1 << 20, |_| Some(Nonce(0)), |_| true);
     assert_eq!(
         next.iter().map(|one| one.body().account).collect::<Vec<_>>(),
         [1, 2, 4, 6, 7, 8, 9, 10].map(account)
@@ -126,73 +126,73 @@ fn what_is_furthest_from_a_block_goes_first() {
 #[test]
 fn a_quarter_of_the_pool_is_for_short_ones() {
     const ALL: usize = 256 * 1024;
-    let mut pool = Mempool::new(Limits { bytes_max: ALL, ..Limits::default() });
-    let long = (0..20).take_while(|from| put(&mut pool, *from, 0, 28_000).is_ok()).count();
+    let mut mempool = Mempool::new(Limits { bytes_max: ALL, ..Limits::default() });
+    let long = (0..20).take_while(|from| put(&mut mempool, *from, 0, 28_000).is_ok()).count();
     assert_eq!(long, 9);
     let short = SHORT_BYTES_MAX - (sized(99, 0, 500).bytes().len() - 500);
     assert_eq!(sized(99, 0, short).bytes().len(), SHORT_BYTES_MAX);
     let mut others = 100..;
-    while pool.bytes() + SHORT_BYTES_MAX <= ALL {
-        put(&mut pool, others.next().unwrap(), 0, short).unwrap();
+    while mempool.bytes() + SHORT_BYTES_MAX <= ALL {
+        put(&mut mempool, others.next().unwrap(), 0, short).unwrap();
     }
-    assert_eq!(put(&mut pool, 99, 0, short + 1), Err(Refused::Full));
+    assert_eq!(put(&mut mempool, 99, 0, short + 1), Err(Refused::Full));
     let mut left = Vec::new();
-    while let Ok(some) = put(&mut pool, others.next().unwrap(), 0, short) {
+    while let Ok(some) = put(&mut mempool, others.next().unwrap(), 0, short) {
         left.extend(some.iter().map(|one| one.body().account));
     }
     assert_eq!(left, [8, 7, 6].map(account), "the last to come went first");
-    assert!(pool.turns.long_bytes() <= ALL / 4 * 3 && pool.bytes() + SHORT_BYTES_MAX > ALL);
-    let oldest = pool.upcoming(ANY, |_| Some(Nonce(0)), |_| Chance::Due).oldest;
+    assert!(mempool.round_robin.long_bytes() <= ALL / 4 * 3 && mempool.bytes() + SHORT_BYTES_MAX > ALL);
+    let oldest = mempool.upcoming(ANY, |_| Some(Nonce(0)), |_| Eligibility::Due).oldest;
     assert_eq!(oldest.unwrap().body().account, account(0));
 }
 
 #[test]
 fn who_can_t_be_in_a_block_now_stands_aside_and_is_looked_at_again() {
-    let mut pool = Mempool::new(Limits::default());
+    let mut mempool = Mempool::new(Limits::default());
     let count = AGAIN_MAX as u32 + 2;
     for from in 0..count {
-        put(&mut pool, from, 0, 0).unwrap();
+        put(&mut mempool, from, 0, 0).unwrap();
     }
-    let look = |pool: &mut Mempool, may: Option<u32>| {
+    let look = |mempool: &mut Mempool, may: Option<u32>| {
         let mut looks = 0;
-        let found = pool.upcoming(
+        let found = mempool.upcoming(
             ANY,
             |_| Some(Nonce(0)),
             |one| {
                 looks += 1;
-                chance(may.is_some_and(|from| one.body().account == account(from)))
+                eligibility(may.is_some_and(|from| one.body().account == account(from)))
             },
         );
         assert_eq!(found.any, found.oldest.is_some());
         (found.oldest.map(|one| one.body().account), looks)
     };
-    assert_eq!(look(&mut pool, None), (None, count as usize));
-    assert!(!pool.fills(1, 1), "nothing of it fills a block");
-    assert_eq!(look(&mut pool, Some(count - 1)), (None, AGAIN_MAX), "not its turn yet");
-    assert_eq!(look(&mut pool, Some(count - 1)), (Some(account(count - 1)), AGAIN_MAX + 1));
-    assert!(matches!(pool.accounts[&account(count - 1)].place, Some(Place::Line(_))));
-    put(&mut pool, 1_000, 0, 0).unwrap();
-    assert_eq!(look(&mut pool, Some(1_000)), (Some(account(1_000)), AGAIN_MAX + 2));
-    pool.committed(ANY, &[sized(1_000, 0, 0)], |_| None);
-    assert!(matches!(pool.accounts[&account(0)].place, Some(Place::Aside(_))));
+    assert_eq!(look(&mut mempool, None), (None, count as usize));
+    assert!(!mempool.fills(1, 1), "nothing of it fills a block");
+    assert_eq!(look(&mut mempool, Some(count - 1)), (None, AGAIN_MAX), "not its turn yet");
+    assert_eq!(look(&mut mempool, Some(count - 1)), (Some(account(count - 1)), AGAIN_MAX + 1));
+    assert!(matches!(mempool.accounts[&account(count - 1)].place, Some(Place::Line(_))));
+    put(&mut mempool, 1_000, 0, 0).unwrap();
+    assert_eq!(look(&mut mempool, Some(1_000)), (Some(account(1_000)), AGAIN_MAX + 2));
+    mempool.committed(ANY, &[sized(1_000, 0, 0)], |_| None);
+    assert!(matches!(mempool.accounts[&account(0)].place, Some(Place::Deferred(_))));
 }
 
 /// A transaction that is temporarily exempt from censorship detection delays no other account, and is not
 /// examined on every call.
 #[test]
 fn whose_next_one_is_excused_goes_to_the_end_of_the_line() {
-    let mut pool = Mempool::new(Limits::default());
+    let mut mempool = Mempool::new(Limits::default());
     let count = AGAIN_MAX as u32 + 2;
     for from in 0..=count {
-        put(&mut pool, from, 0, 0).unwrap();
+        put(&mut mempool, from, 0, 0).unwrap();
     }
     let mut look = || {
         let mut looks = 0;
         let excused = |one: &Transaction| {
             looks += 1;
-            if one.body().account == account(count) { Chance::Due } else { Chance::Excused }
+            if one.body().account == account(count) { Eligibility::Due } else { Eligibility::Excused }
         };
-        let found = pool.upcoming(ANY, |_| Some(Nonce(0)), excused);
+        let found = mempool.upcoming(ANY, |_| Some(Nonce(0)), excused);
         (found.any, found.oldest.map(|one| one.body().account), looks)
     };
     assert_eq!(look(), (true, None, AGAIN_MAX));
@@ -202,51 +202,51 @@ fn whose_next_one_is_excused_goes_to_the_end_of_the_line() {
 
 #[test]
 fn a_block_is_not_sought_in_all_of_the_pool() {
-    let mut pool = Mempool::new(Limits::default());
+    let mut mempool = Mempool::new(Limits::default());
     for from in 0..PASSED_MAX as u32 + 2 {
-        put(&mut pool, from, 0, 0).unwrap();
+        put(&mut mempool, from, 0, 0).unwrap();
     }
-    let batch = |pool: &Mempool, may: usize| {
+    let batch = |mempool: &Mempool, may: usize| {
         let may = account(may as u32);
-        pool.batch(ANY, 9, 1 << 20, |_| Some(Nonce(0)), |one| one.body().account == may).len()
+        mempool.batch(ANY, 9, 1 << 20, |_| Some(Nonce(0)), |one| one.body().account == may).len()
     };
-    assert_eq!([PASSED_MAX - 1, PASSED_MAX].map(|may| batch(&pool, may)), [1, 0]);
+    assert_eq!([PASSED_MAX - 1, PASSED_MAX].map(|may| batch(&mempool, may)), [1, 0]);
 }
 
 #[test]
 fn so_many_are_given_up_at_once() {
-    let mut pool = Mempool::new(Limits { age_max_ms: 10, ..Limits::default() });
+    let mut mempool = Mempool::new(Limits { age_max_ms: 10, ..Limits::default() });
     for nonce in 0..GIVEN_UP_MAX as u64 {
-        put(&mut pool, 1, nonce, 0).unwrap();
+        put(&mut mempool, 1, nonce, 0).unwrap();
     }
-    put(&mut pool, 2, 0, 0).unwrap();
+    put(&mut mempool, 2, 0, 0).unwrap();
     let later = TimestampMs(NOW.0 + 10);
-    assert_eq!([(); 3].map(|()| pool.expire(later).len()), [GIVEN_UP_MAX, 1, 0]);
+    assert_eq!([(); 3].map(|()| mempool.expire(later).len()), [GIVEN_UP_MAX, 1, 0]);
 }
 
 /// Each page of the mempool's listing equals the corresponding part of the whole list, wherever it starts.
 #[test]
 fn pages_are_those_of_the_whole_list() {
-    let mut pool = Mempool::new(Limits::default());
+    let mut mempool = Mempool::new(Limits::default());
     // Every third account has a nonce gap, and some transactions have left the mempool.
     for from in 0..1_500 {
         for nonce in 0..2 {
-            put(&mut pool, from, nonce + u64::from(from % 3 == 0), 0).unwrap();
+            put(&mut mempool, from, nonce + u64::from(from % 3 == 0), 0).unwrap();
         }
     }
     for from in (0..1_500).filter(|from| from % 7 == 1) {
-        pool.remove(sized(from, 0, 0).id());
+        mempool.remove(sized(from, 0, 0).id());
     }
-    let all: Vec<_> = pool.oldest().map(|(_, one)| one.id()).collect();
-    assert_eq!(all.len(), pool.len() - pool.gapped());
+    let all: Vec<_> = mempool.oldest().map(|(_, one)| one.id()).collect();
+    assert_eq!(all.len(), mempool.len() - mempool.gapped());
     for skip in (0..all.len() + 50).step_by(97).chain([all.len() - 1, all.len()]) {
-        let page: Vec<_> = pool.oldest().skip(skip).take(10).map(|(_, one)| one.id()).collect();
+        let page: Vec<_> = mempool.oldest().skip(skip).take(10).map(|(_, one)| one.id()).collect();
         assert_eq!(page[..], all[skip.min(all.len())..(skip + 10).min(all.len())]);
     }
-    let whole: Vec<_> = pool.page(0, usize::MAX).map(Transaction::id).collect();
-    assert_eq!((&whole[..all.len()], whole.len()), (&all[..], pool.len()));
+    let whole: Vec<_> = mempool.page(0, usize::MAX).map(Transaction::id).collect();
+    assert_eq!((&whole[..all.len()], whole.len()), (&all[..], mempool.len()));
     for skip in (0..whole.len() + 50).step_by(97).chain([all.len() - 5, all.len(), whole.len() - 1]) {
-        let page: Vec<_> = pool.page(skip, 10).map(Transaction::id).collect();
+        let page: Vec<_> = mempool.page(skip, 10).map(Transaction::id).collect();
         assert_eq!(page[..], whole[skip.min(whole.len())..(skip + 10).min(whole.len())]);
     }
 }
@@ -300,7 +300,7 @@ impl Model {
             let from = from(one.body().account);
             HONEST.contains(&from) || from % 4 >= stuck
         };
-        let found = self.pool.upcoming(ANY, nonce, |one| chance(may(one)));
+        let found = self.pool.upcoming(ANY, nonce, |one| eligibility(may(one)));
         let batch = self.pool.batch(ANY, 6, BLOCK_BYTES, nonce, may);
         assert_eq!(found.any, !batch.is_empty());
         assert!(found.oldest.is_none_or(|oldest| batch.contains(&oldest)), "who has waited longest is in it");
@@ -328,22 +328,22 @@ impl Model {
     }
 
     fn check(&mut self) {
-        let pool = &self.pool;
+        let mempool = &self.pool;
         let mut bytes = 0;
         let mut all = 0;
         let mut beside = Amount::default();
         let mut gapped = Amount::default();
-        for queue in pool.accounts.values() {
+        for queue in mempool.accounts.values() {
             assert!(!queue.is_empty() && queue.bytes() <= LIMITS.account_bytes_max());
             (bytes, beside, gapped) =
                 (bytes + queue.bytes(), beside + queue.share().all(), gapped + queue.share().gapped);
             all += queue.between(Nonce(0), Nonce(u64::MAX)).count();
         }
-        assert_eq!((bytes, all), (pool.bytes(), pool.len()));
-        assert_eq!((beside, gapped), (pool.shares.total().all(), pool.shares.total().gapped));
+        assert_eq!((bytes, all), (mempool.bytes(), mempool.len()));
+        assert_eq!((beside, gapped), (mempool.shares.total().all(), mempool.shares.total().gapped));
         assert!(bytes <= LIMITS.bytes_max && all <= LIMITS.transactions_max);
-        assert_eq!(pool.oldest().count(), all - gapped.transactions);
-        assert_eq!(pool.turns.line().count(), all - beside.transactions);
+        assert_eq!(mempool.oldest().count(), all - gapped.transactions);
+        assert_eq!(mempool.round_robin.order().count(), all - beside.transactions);
         let firsts = self.honest.map(|(waiting, blocks)| (waiting > 0, blocks));
         self.recount();
         for ((waited, blocks), (waiting, _)) in firsts.into_iter().zip(self.honest) {

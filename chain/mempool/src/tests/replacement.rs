@@ -24,35 +24,35 @@ fn payment(memo_bytes: usize, time_ms: Option<u64>) -> Transaction {
 /// Returns a mempool that has no byte to spare.
 fn filled_with(transactions: &[Transaction]) -> Mempool {
     let bytes_max = transactions.iter().map(|one| one.bytes().len()).sum();
-    let mut pool = Mempool::new(Limits { bytes_max, ..Limits::default() });
-    transactions.iter().for_each(|one| pool.add(one.clone(), Nonce(0), NOW).unwrap());
-    pool
+    let mut mempool = Mempool::new(Limits { bytes_max, ..Limits::default() });
+    transactions.iter().for_each(|one| mempool.add(one.clone(), Nonce(0), NOW).unwrap());
+    mempool
 }
 
 #[test]
 fn only_a_later_marker_replaces_a_native_transaction() {
-    let mut pool = small();
+    let mut mempool = small();
     let taken = Err(Refused::NonceTaken(Nonce(0)));
     let [first, second, third] = [None, Some(5), Some(6)].map(|time_ms| payment(0, time_ms));
-    pool.add(first.clone(), Nonce(0), NOW).unwrap();
-    assert_eq!(pool.add(payment(1, None), Nonce(0), NOW), taken);
-    assert_eq!([&first, &second].map(|one| pool.is_replacement(one)), [false, true]);
-    assert_eq!(pool.insert(second.clone(), None, Nonce(0), NOW), Ok(Vec::new()));
-    assert_eq!(pool.dropped(first.id()), Some(&first));
+    mempool.add(first.clone(), Nonce(0), NOW).unwrap();
+    assert_eq!(mempool.add(payment(1, None), Nonce(0), NOW), taken);
+    assert_eq!([&first, &second].map(|one| mempool.is_replacement(one)), [false, true]);
+    assert_eq!(mempool.insert(second.clone(), None, Nonce(0), NOW), Ok(Vec::new()));
+    assert_eq!(mempool.dropped(first.id()), Some(&first));
     for other in [first, payment(0, Some(4)), payment(1, Some(5))] {
-        assert_eq!(pool.add(other, Nonce(0), NOW), taken);
+        assert_eq!(mempool.add(other, Nonce(0), NOW), taken);
     }
-    pool.add(third.clone(), Nonce(0), NOW).unwrap();
-    assert_eq!(pool.add(second, Nonce(0), NOW), taken);
-    assert_eq!(pool.batch(Height(1), 9, 1 << 20, |_| Some(Nonce(0)), |_| true), [third]);
+    mempool.add(third.clone(), Nonce(0), NOW).unwrap();
+    assert_eq!(mempool.add(second, Nonce(0), NOW), taken);
+    assert_eq!(mempool.batch(Height(1), 9, 1 << 20, |_| Some(Nonce(0)), |_| true), [third]);
 }
 
 #[test]
 fn a_replacement_evicts_only_for_its_growth() {
     let [one, two, three] = [1, 2, 3].map(|nonce| transaction(2, nonce, 0));
-    let mut pool = filled_with(&[payment(200, None), one, two, three.clone()]);
+    let mut mempool = filled_with(&[payment(200, None), one, two, three.clone()]);
     // The whole replacement is longer than one of the others.
-    assert_eq!(pool.insert(payment(200, Some(1)), None, Nonce(0), NOW), Ok(vec![three]));
+    assert_eq!(mempool.insert(payment(200, Some(1)), None, Nonce(0), NOW), Ok(vec![three]));
 }
 
 #[test]
@@ -60,24 +60,24 @@ fn a_replacement_whose_rival_is_evicted_makes_room_for_its_whole_length() {
     let rival = payment(100, None);
     let other = transaction(2, 0, 0);
     let longer = payment(150, Some(1));
-    let mut pool = filled_with(&[rival.clone(), other.clone()]);
-    pool.defer(&[rival.body().account, other.body().account]);
-    assert_eq!(pool.insert(longer.clone(), None, Nonce(0), NOW), Ok(vec![rival, other]));
-    assert_eq!((pool.len(), pool.bytes()), (1, longer.bytes().len()));
+    let mut mempool = filled_with(&[rival.clone(), other.clone()]);
+    mempool.defer(&[rival.body().account, other.body().account]);
+    assert_eq!(mempool.insert(longer.clone(), None, Nonce(0), NOW), Ok(vec![rival, other]));
+    assert_eq!((mempool.len(), mempool.bytes()), (1, longer.bytes().len()));
 }
 
 #[test]
 fn a_committed_transaction_is_charged_although_its_replacement_has_left() {
-    let mut pool = small();
+    let mut mempool = small();
     let parameters = Parameters::default();
     let costly = payment(0, None);
     let replacement = payment(0, Some(1));
     let payer = Account::new(None, Roles::MEMBER);
     let whole_block = Claim::new(&costly, &payer, parameters.block_work_max, &parameters);
     for one in [transaction(2, 0, 0), costly.clone(), replacement.clone()] {
-        pool.add(one, Nonce(0), NOW).unwrap();
+        mempool.add(one, Nonce(0), NOW).unwrap();
     }
-    pool.remove(replacement.id());
-    pool.committed(Height(1), &[costly], |_| Some(whole_block));
-    assert!(!pool.fair.had_room);
+    mempool.remove(replacement.id());
+    mempool.committed(Height(1), &[costly], |_| Some(whole_block));
+    assert!(!mempool.fair.had_room);
 }

@@ -293,7 +293,7 @@ proptest! {
             match what {
                 0 => drop(primary.propose()),
                 1 => primary.pool.defer(&[account(from)]),
-                2 => drop(primary.pool.upcoming(Height(1), |id| primary.committed.get(&id).copied(), |_| Chance::Excused)),
+                2 => drop(primary.pool.upcoming(Height(1), |id| primary.committed.get(&id).copied(), |_| Eligibility::Excused)),
                 3 => drop(primary.send(from, Kind { is_freeze: true, ..kind })),
                 4 => drop(primary.send(from, Kind { sponsor: Some(99), ..kind })),
                 _ => drop(primary.send(from, kind)),

@@ -9,7 +9,7 @@ mod upgrades;
 use super::*;
 use ExecutionError as E;
 use quorate_types::codec::Text;
-use quorate_types::decision::{Approval, Decision, DecisionError};
+use quorate_types::decision::{Approval, GovernanceProposal, ProposalError};
 use quorate_types::state::{ADMINS_MAX, Asset, DataEntry, Holding};
 use quorate_types::validator::fixture::identity_key;
 
@@ -136,7 +136,13 @@ fn give(namespace: u8, to: u8) -> Instruction {
 
 const BOB: u8 = 50;
 
-fn approvals(decision: &Decision<'_>, seats: std::ops::Range<u16>, at: u64) -> List<Approval, 1, 128> {
-    let approve = |seat| decision.approve(CHAIN, ValidatorIndex(seat), TimestampMs(at), &identity_key(seat));
+fn approvals(
+    decision: &GovernanceProposal<'_>,
+    seats: std::ops::Range<u16>,
+    at: u64,
+) -> List<Approval, 1, 128> {
+    let approve = |validator| {
+        decision.approve(CHAIN, ValidatorIndex(validator), TimestampMs(at), &identity_key(validator))
+    };
     List::new(seats.map(approve).collect()).unwrap()
 }

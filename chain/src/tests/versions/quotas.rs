@@ -65,11 +65,11 @@ fn what_a_transaction_costs_follows_from_what_it_makes_nodes_do() {
     let chain = Chain::new(2);
     let cost = |steps: Vec<Step>, signers: &[u8]| {
         let transaction = chain.made(1, steps, signers);
-        Rules::after(&chain.state).unwrap().work(&transaction)
+        ProtocolVersion::after(&chain.state).unwrap().work(&transaction)
     };
     let plain = cost(vec![pay(2, 1).into()], &[1]);
     assert_eq!(plain, 5 + 15 + 16);
     assert_eq!(cost(vec![pay(1, 1).by(id(2))], &[1, 2]), plain + 15 + 7, "another acts");
     let transaction = chain.made(1, vec![pay(2, 1).into()], &[1]);
-    assert_eq!(Rules::of(1).unwrap().work(&transaction), 5 + 15 + 5);
+    assert_eq!(ProtocolVersion::of(1).unwrap().work(&transaction), 5 + 15 + 5);
 }

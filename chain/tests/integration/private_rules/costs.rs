@@ -10,7 +10,7 @@ use quorate_types::codec::{List, encode};
 use quorate_types::execution::InvalidTransaction;
 use quorate_types::private::Terms;
 use quorate_types::receipt::ExecutionError::StateQuota;
-use quorate_types::rules::{Rules, TRANSACTION_WORK_MAX, instruction_work};
+use quorate_types::rules::{ProtocolVersion, TRANSACTION_WORK_MAX, instruction_work};
 use quorate_types::state::{Account, AccountKey, StateError, StateKey, StateReader, StateValue};
 use quorate_types::{CollectionId, Instruction, PublicKey, Step};
 
@@ -97,7 +97,10 @@ fn a_transaction_carries_at_most_128_signatures_in_its_steps() {
     let steps: Vec<_> = (0..8).map(|digest| Put::new(id, digest).signed_by(&everybody)).collect();
     let error = chain.transaction([steps.clone(), vec![set_vaults(0, 2, &[]).into()]].concat()).unwrap_err();
     assert!(error.0.contains("129 signatures"), "{error}");
-    assert!(Rules::of(3).unwrap().work(&chain.transaction(steps.clone()).unwrap()) <= TRANSACTION_WORK_MAX);
+    assert!(
+        ProtocolVersion::of(3).unwrap().work(&chain.transaction(steps.clone()).unwrap())
+            <= TRANSACTION_WORK_MAX
+    );
     assert_eq!(chain.run_all(steps).unwrap().len(), 8);
 }
 

@@ -8,7 +8,7 @@ use quorate_types::codec::{List, Text};
 use quorate_types::crypto::{Domain, signed_bytes};
 use quorate_types::instruction::fixture::change_seat;
 use quorate_types::validator::fixture::{consensus_key, validator_set};
-use quorate_types::validator::{Card, SeatChange, Validator};
+use quorate_types::validator::{Card, Validator, ValidatorSetChange};
 use quorate_types::{
     CertifiedHeader, ChainId, CommitCertificate, Epoch, Header, Instruction, OrganisationId,
     PreparedCertificate, ResultHash, TimestampMs, ValidatorIndex, View,
@@ -181,12 +181,16 @@ fn cards() -> Vec<Value> {
         network: network.public(),
         recovering: false,
     };
-    let card =
+    let descriptor =
         Card::sign(validator, Text::new("bank.example:26601").unwrap(), &identity, &consensus, &network);
-    let moved = Card { address: Text::new("thief.example:1").unwrap(), ..card.clone() };
-    let swapped = Card { network_signature: card.consensus_signature, ..card.clone() };
-    let shown = |name: &str, card: &Card| json!({ "name": name, "fields": card, "bytes": bytes(card), "holds": card.verify().is_ok() });
-    vec![shown("a card", &card), shown("another address", &moved), shown("a key that did not sign", &swapped)]
+    let moved = Card { address: Text::new("thief.example:1").unwrap(), ..descriptor.clone() };
+    let swapped = Card { network_signature: descriptor.consensus_signature, ..descriptor.clone() };
+    let shown = |name: &str, descriptor: &Card| json!({ "name": name, "fields": descriptor, "bytes": bytes(descriptor), "holds": descriptor.verify().is_ok() });
+    vec![
+        shown("a card", &descriptor),
+        shown("another address", &moved),
+        shown("a key that did not sign", &swapped),
+    ]
 }
 
 /// Returns vectors of validator set changes, with their signers and whether a block at the given
@@ -200,7 +204,7 @@ fn seat_changes() -> Vec<Value> {
             unreachable!("one of a seat")
         };
         let payload = (leaves, card, at);
-        let next = SeatChange { leaves: *leaves, card: card.as_deref() }.apply(&present).unwrap();
+        let next = ValidatorSetChange { leaves: *leaves, card: card.as_deref() }.apply(&present).unwrap();
         json!({
             "name": name,
             "instruction": instruction,

@@ -8,8 +8,8 @@ use quorate_types::parameters::Parameters;
 use quorate_types::state::tree::{Pair, Tree};
 use quorate_types::state::{
     Account, AccountKey, AccountStatus, Asset, AssetRules, DataEntry, DataHead, Document, Holding,
-    HoldingNote, Organisation, Quota, Roles, RulesEntry, SeatEntry, Standing, StateKey, StateValue,
-    value_hash,
+    HoldingNote, MembershipFlags, Organisation, Quota, Roles, RulesEntry, StateKey, StateValue,
+    ValidatorEntry, value_hash,
 };
 use quorate_types::validator::fixture::{consensus_key, identity_key, validator_set};
 use quorate_types::{Amount, Digest, Epoch, Height, Nonce, StateRoot, TimestampMs};
@@ -29,7 +29,7 @@ every! {
         Document { 0: account(1), 1: Digest([0xd0; 32]) }
         Rules {}
         Admins {}
-        Standing { 0: account(5) }
+        MembershipFlags { 0: account(5) }
         HoldingNote { 0: account(2), 1: euro() }
         Seat { 0: identity_key(0).public() }
         DataValue { 0: account(1), 1: long_key() }
@@ -93,9 +93,9 @@ every! {
         } }
         Rules { 0: RulesEntry { version: 2, decided: TimestampMs(1_700_000_000_009) } }
         Admins { 0: List::new(vec![account(1), account(5)]).unwrap() }
-        Standing { 0: Standing { agreed: true, frozen_by_chain: false } }
+        MembershipFlags { 0: MembershipFlags { agreed: true, frozen_by_chain: false } }
         HoldingNote { 0: HoldingNote { payer: account(1), frozen: true } }
-        Seat { 0: SeatEntry {
+        Seat { 0: ValidatorEntry {
             address: Text::new("bank.example:26601").unwrap(),
             taken_ms: TimestampMs(1_700_000_000_010),
             changed_ms: TimestampMs(1_700_000_000_011),
@@ -216,13 +216,13 @@ fn shown_value(value: &StateValue) -> Value {
             json!({ "type": "rules", "version": version, "decided": decided })
         }
         StateValue::Admins(admins) => json!({ "type": "admins", "admins": admins }),
-        StateValue::Standing(Standing { agreed, frozen_by_chain }) => {
+        StateValue::Standing(MembershipFlags { agreed, frozen_by_chain }) => {
             json!({ "type": "standing", "agreed": agreed, "frozen_by_chain": frozen_by_chain })
         }
         StateValue::HoldingNote(HoldingNote { payer, frozen }) => {
             json!({ "type": "holding_note", "payer": payer, "frozen": frozen })
         }
-        StateValue::Seat(SeatEntry { address, taken_ms, changed_ms }) => {
+        StateValue::Seat(ValidatorEntry { address, taken_ms, changed_ms }) => {
             json!({ "type": "seat", "address": address, "taken_ms": taken_ms, "changed_ms": changed_ms })
         }
         StateValue::DataHead(DataHead { owner, payer, height, digest, length }) => json!({

@@ -92,13 +92,13 @@ fn blocks() -> [Vec<Transaction>; 5] {
 
 /// Returns a ledger with the test blocks committed and written to the store, and one more block
 /// that is stored but uncommitted.
-fn made(disk: &MemDisk, folder: &Path) -> Opened {
+fn made(disk: &MemDisk, directory: &Path) -> Opened {
     let options = LedgerOptions {
         background: false,
         segments: Options { segment_bytes: SEGMENT_BYTES, record_bytes_max: SEGMENT_BYTES - 1_024 },
         ..LedgerOptions::default()
     };
-    let store = Box::new(SledStore::open(folder, options.cache_bytes).unwrap());
+    let store = Box::new(SledStore::open(directory, options.cache_bytes).unwrap());
     let mut opened = options.open_with(Arc::new(disk.clone()), Path::new(FOLDER), store, &genesis()).unwrap();
     for transactions in blocks() {
         let ledger = &mut opened.ledger;

@@ -4,12 +4,12 @@ use crate::vectors::every::every;
 use crate::vectors::{CHAIN, OTHER_CHAIN, account, bytes, file, key};
 use quorate_types::codec::{Bytes, List, Text, encode};
 use quorate_types::crypto::SecretKey;
-use quorate_types::decision::{Approval, Decision};
+use quorate_types::decision::{Approval, GovernanceProposal};
 use quorate_types::parameters::Parameters;
 use quorate_types::state::{AccountKey, AccountStatus, AssetRules, Roles, asset_id};
 use quorate_types::transaction::{ChainTag, Transaction, TransactionBody};
 use quorate_types::validator::fixture::{card, consensus_key, identity_key};
-use quorate_types::validator::{Card, SeatChange};
+use quorate_types::validator::{Card, ValidatorSetChange};
 use quorate_types::{
     Amount, AssetId, ChainId, Digest, Height, Instruction, Nonce, OrganisationId, PublicKey, Step,
     TimestampMs, ValidatorIndex,
@@ -86,26 +86,31 @@ every! {
     RequirePrivate SetVaults SetCollection PutPrivate ErasePrivate
 }
 
-/// Returns the key rotation in which validator 2 takes the keys in the validator descriptor `card`.
-fn renewal(card: &Card) -> SeatChange<'_> {
-    SeatChange { leaves: Some(identity_key(2).public()), card: Some(card) }
+/// Returns the key rotation in which validator 2 takes the keys in the validator descriptor `descriptor`.
+fn renewal(descriptor: &Card) -> ValidatorSetChange<'_> {
+    ValidatorSetChange { leaves: Some(identity_key(2).public()), card: Some(descriptor) }
 }
 
 fn renewed() -> Approval {
-    Decision::Seat(renewal(&card(2, 7))).approve(CHAIN, ValidatorIndex(2), TIME, &identity_key(2))
+    GovernanceProposal::Seat(renewal(&card(2, 7))).approve(CHAIN, ValidatorIndex(2), TIME, &identity_key(2))
 }
 
 const TIME: TimestampMs = TimestampMs(1_700_000_000_000);
 
 /// Returns a validator's signed governance approval of the parameter change in [`instructions`].
-fn approval(seat: u16) -> Approval {
+fn approval(validator: u16) -> Approval {
     let parameters = Parameters { open: false, window: 4, ..Parameters::default() };
-    Decision::Parameters(&parameters, 2).approve(CHAIN, ValidatorIndex(seat), TIME, &identity_key(seat))
+    GovernanceProposal::Parameters(&parameters, 2).approve(
+        CHAIN,
+        ValidatorIndex(validator),
+        TIME,
+        &identity_key(validator),
+    )
 }
 
 /// Returns validator 1's signed governance approval of making account 5 a chain admin.
 fn admitted() -> Approval {
-    Decision::Admin(account(5)).approve(CHAIN, ValidatorIndex(1), TIME, &identity_key(1))
+    GovernanceProposal::Admin(account(5)).approve(CHAIN, ValidatorIndex(1), TIME, &identity_key(1))
 }
 
 /// Returns a transfer of `amount` units of the native asset to account 2.
@@ -176,9 +181,11 @@ fn approvals() -> Vec<Value> {
     let shown = |instruction: &Instruction| {
         let (decision, approvals) = instruction.decision()?;
         let (domain, payload) = match decision {
-            Decision::Parameters(parameters, rules) => ("Parameters", encode(&(parameters, rules))),
-            Decision::Admin(account) => ("Admin", encode(&account)),
-            Decision::Seat(SeatChange { leaves, card }) => ("Seat", encode(&(leaves, card))),
+            GovernanceProposal::Parameters(parameters, rules) => ("Parameters", encode(&(parameters, rules))),
+            GovernanceProposal::Admin(account) => ("Admin", encode(&account)),
+            GovernanceProposal::Seat(ValidatorSetChange { leaves, card }) => {
+                ("Seat", encode(&(leaves, card)))
+            }
             other => panic!("{other:?} belongs to protocol version 3"),
         };
         let one = |approval: &Approval| {

@@ -122,9 +122,9 @@ fn a_full_disk_leaves_the_block_to_be_committed_when_there_is_room() {
 
 #[test]
 fn every_tool_reads_them() {
-    let folder = tempfile::tempdir().unwrap();
+    let directory = tempfile::tempdir().unwrap();
     let other = tempfile::tempdir().unwrap();
-    let data = folder.path();
+    let data = directory.path();
     let genesis = genesis(ENTRIES);
     let mut opened = options().open(data, &genesis).unwrap();
     give(&mut opened, 0).unwrap();
@@ -153,8 +153,8 @@ fn every_tool_reads_them() {
 /// Verifying the ledger reports damage in the state changes of a commit that spans several records.
 #[test]
 fn changes_that_are_damaged_are_found() {
-    let folder = tempfile::tempdir().unwrap();
-    let data = folder.path();
+    let directory = tempfile::tempdir().unwrap();
+    let data = directory.path();
     let genesis = genesis(ENTRIES);
     let mut opened = options().open(data, &genesis).unwrap();
     opened.ledger.checkpoint().unwrap();

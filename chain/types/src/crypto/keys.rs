@@ -64,7 +64,7 @@ impl SecretKey {
     /// Signs as [`Self::sign`] does, but adds randomness, so that each call returns a different valid
     /// signature. Use it to give two otherwise identical transactions different ids.
     #[cfg(feature = "random")]
-    pub fn sign_anew<T: BorshSerialize + ?Sized>(
+    pub fn sign_randomized<T: BorshSerialize + ?Sized>(
         &self,
         domain: Domain,
         chain: ChainId,
@@ -141,7 +141,7 @@ mod tests {
         use crate::crypto::{SignedMessage, verify_strict, verify_zip215};
         let key = SecretKey::from_seed(&[1; 32]);
         let chain = ChainId([7; 32]);
-        let signatures = [0; 3].map(|_| key.sign_anew(Domain::Transaction, chain, "rent"));
+        let signatures = [0; 3].map(|_| key.sign_randomized(Domain::Transaction, chain, "rent"));
         let message = signed_bytes(Domain::Transaction, chain, "rent");
         for signature in signatures {
             assert!(verify_strict(key.public(), Domain::Transaction, chain, "rent", &signature));

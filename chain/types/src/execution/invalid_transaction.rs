@@ -1,6 +1,6 @@
 //! The reasons why a transaction cannot be included in a block.
 
-use crate::decision::DecisionError;
+use crate::decision::ProposalError;
 use crate::ids::{AccountId, Height, Nonce};
 use crate::state::StateError;
 
@@ -82,7 +82,7 @@ pub enum InvalidTransaction {
     },
     /// The transaction contains a governance proposal that is invalid or lacks approvals.
     #[error("{0}")]
-    Undecided(#[from] DecisionError),
+    Undecided(#[from] ProposalError),
     /// The node could not read its state. The transaction itself may be valid.
     #[error("{0}")]
     State(#[from] StateError),

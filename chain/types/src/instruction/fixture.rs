@@ -1,6 +1,6 @@
 //! Validator set changes for tests, based on the keys of [`crate::validator::fixture`].
 
-use super::{Decision, Instruction, List, SeatChange};
+use super::{GovernanceProposal, Instruction, List, ValidatorSetChange};
 use crate::crypto::SecretKey;
 use crate::ids::{ChainId, TimestampMs};
 use crate::validator::fixture::{card, consensus_key, identity_key};
@@ -22,11 +22,13 @@ pub fn change_seat(
     joins: Option<(u16, u16)>,
     at: TimestampMs,
 ) -> Instruction {
-    let card = joins.map(|(identity, keys)| card(identity, keys));
-    let change =
-        SeatChange { leaves: leaves.map(|number| identity_key(number).public()), card: card.as_ref() };
-    let identity = |seat: &Validator| {
-        let number = seat.name.strip_prefix("validator-").and_then(|number| number.parse().ok());
+    let descriptor = joins.map(|(identity, keys)| descriptor(identity, keys));
+    let change = ValidatorSetChange {
+        leaves: leaves.map(|number| identity_key(number).public()),
+        card: descriptor.as_ref(),
+    };
+    let identity = |validator: &Validator| {
+        let number = validator.name.strip_prefix("validator-").and_then(|number| number.parse().ok());
         identity_key(number.expect("a member of the fixture"))
     };
     agreed(chain, present, change, at, identity, joins.map(|(_, keys)| consensus_key(keys)).as_ref())
@@ -42,16 +44,17 @@ pub fn change_seat(
 pub fn agreed(
     chain: ChainId,
     present: &ValidatorSet,
-    change: SeatChange<'_>,
+    change: ValidatorSetChange<'_>,
     at: TimestampMs,
     identity: impl Fn(&Validator) -> SecretKey,
     consensus: Option<&SecretKey>,
 ) -> Instruction {
-    let decision = Decision::Seat(change);
+    let decision = GovernanceProposal::Seat(change);
     let own = decision.own_seat(present);
-    let approvers = present.seats().filter(|(index, _)| own.is_none_or(|own| own == *index));
+    let approvers = present.enumerate().filter(|(index, _)| own.is_none_or(|own| own == *index));
     let approvers = approvers.take(decision.approvers(present));
-    let approvals = approvers.map(|(index, seat)| decision.approve(chain, index, at, &identity(seat)));
+    let approvals =
+        approvers.map(|(index, validator)| decision.approve(chain, index, at, &identity(validator)));
     Instruction::ChangeSeat {
         leaves: change.leaves,
         card: change.card.cloned().map(Box::new),

@@ -54,11 +54,12 @@ impl Forked {
         let one = &one.commit;
         let other = &other.commit;
         let signers = one.signatures.iter().map(|signed| signed.validator);
-        let both = signers.filter(|seat| other.signatures.iter().any(|signed| signed.validator == *seat));
+        let both =
+            signers.filter(|validator| other.signatures.iter().any(|signed| signed.validator == *validator));
         Some(Self {
             epoch: one.epoch,
             conflict,
-            signed_both: both.filter_map(|seat| set.get(seat).cloned()).collect(),
+            signed_both: both.filter_map(|validator| set.get(validator).cloned()).collect(),
             equivocated: (one.view, one.height) == (other.view, other.height) && one.vote() != other.vote(),
         })
     }

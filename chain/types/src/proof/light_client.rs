@@ -4,7 +4,7 @@
 use super::ProofError;
 use super::epoch_end::EpochEnd;
 use super::fork::{Fork, Forked};
-use super::trusted_checkpoint::Pin;
+use super::trusted_checkpoint::TrustedCheckpoint;
 use crate::certificate::CertifiedHeader;
 use crate::crypto::{SignatureCheck, strict};
 use crate::ids::{ChainId, Epoch, Height};
@@ -35,7 +35,7 @@ pub struct LightClient {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     lasts: Vec<CertifiedHeader>,
     #[serde(skip)]
-    pin: Option<Pin>,
+    pin: Option<TrustedCheckpoint>,
 }
 
 fn is_genesis(epoch: &Epoch) -> bool {
@@ -70,7 +70,7 @@ impl LightClient {
     /// # Errors
     /// Returns [`ProofError::NotPinned`] if the client already knows a different validator set for that
     /// epoch.
-    pub fn pinned(mut self, pin: Pin) -> Result<Self, ProofError> {
+    pub fn pinned(mut self, pin: TrustedCheckpoint) -> Result<Self, ProofError> {
         self.pin = Some(pin);
         if let Ok(set) = self.validators(pin.epoch) {
             self.check_pin(pin.epoch, set)?;
@@ -99,13 +99,13 @@ impl LightClient {
     /// Returns the trusted checkpoint if the client has not reached its epoch yet. Do not save the client in
     /// that case, because the checkpoint has not confirmed what it has learnt.
     #[must_use]
-    pub fn pin_ahead(&self) -> Option<Pin> {
+    pub fn pin_ahead(&self) -> Option<TrustedCheckpoint> {
         self.pin.filter(|pin| pin.epoch > self.epoch())
     }
 
     /// Returns the epoch whose [`EpochEnd`] must be passed to [`Self::learn`] next.
     #[must_use]
-    pub fn lacks_end_of(&self) -> Epoch {
+    pub fn missing_epoch_end(&self) -> Epoch {
         self.skips_to().map_or(self.epoch(), Epoch::previous)
     }
 
@@ -242,7 +242,7 @@ impl LightClient {
     }
 
     /// Processes the end of an epoch. Pass the ends in ascending order, starting no later than
-    /// [`Self::lacks_end_of`].
+    /// [`Self::missing_epoch_end`].
     ///
     /// The client follows a new end, compares a known end with its own record, and ignores ends that the
     /// trusted checkpoint makes unnecessary.

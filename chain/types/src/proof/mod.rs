@@ -2,7 +2,7 @@
 //!
 //! A [`Proof`] links state entries, transactions or receipts to a block header and its commit certificate. A
 //! [`LightClient`] supplies the validator set that must have signed the certificate. It starts from the
-//! genesis document or a trusted checkpoint ([`Pin`]), and learns each later set from an [`EpochEnd`]. If it
+//! genesis document or a trusted checkpoint ([`TrustedCheckpoint`]), and learns each later set from an [`EpochEnd`]. If it
 //! finds two conflicting certified blocks, it returns [`Fork`] evidence.
 //!
 //! A proof shows what was true at one height, but not that this height is the latest. To check that, compare
@@ -19,7 +19,7 @@
 //! use quorate_types::{AccountId, Amount};
 //! # use quorate_types::certificate::{CommitVote, fixture::commit_certificate};
 //! # use quorate_types::codec::List;
-//! # use quorate_types::proof::{Content, EntryProof, Hexed, Proof};
+//! # use quorate_types::proof::{Content, EntryProof, HexEncoded, Proof};
 //! # use quorate_types::state::tree::{Error, LeafSource, Pair, Prefix, Tree};
 //! # use quorate_types::state::{Account, StateKey, StateValue, value_hash};
 //! # use quorate_types::{BlockResult, CertifiedHeader, ChainId, Epoch, Header, Height, StateRoot, View};
@@ -61,7 +61,7 @@
 //! #     result: result.hash(),
 //! # };
 //! # let commit = commit_certificate(chain, vote, &[0, 1, 2]);
-//! # let entry = EntryProof { key: Hexed(key), value: Some(Hexed(value)), path: Hexed(path) };
+//! # let entry = EntryProof { key: HexEncoded(key), value: Some(HexEncoded(value)), path: HexEncoded(path) };
 //! # let proof = Proof {
 //! #     block: CertifiedHeader { header, result, path: List::default(), commit },
 //! #     content: Content::State(List::new(vec![entry])?),
@@ -82,7 +82,7 @@
 mod attestation;
 mod epoch_end;
 mod fork;
-mod hexed;
+mod hex_encoded;
 mod light_client;
 mod state;
 mod trusted_checkpoint;
@@ -90,10 +90,10 @@ mod trusted_checkpoint;
 pub use attestation::{Attestation, SignedAttestation};
 pub use epoch_end::EpochEnd;
 pub use fork::{Fork, Forked};
-pub use hexed::Hexed;
+pub use hex_encoded::HexEncoded;
 pub use light_client::LightClient;
 pub use state::ProvenState;
-pub use trusted_checkpoint::{ParsePinError, Pin};
+pub use trusted_checkpoint::{ParseCheckpointError, TrustedCheckpoint};
 
 use crate::block::{BLOCK_TRANSACTIONS_MAX, transactions_root};
 use crate::certificate::{CertificateError, CertifiedHeader};
@@ -114,11 +114,11 @@ pub const ENTRIES_MAX: usize = 1_024;
 #[serde(deny_unknown_fields)]
 pub struct EntryProof {
     /// The entry's key, canonically encoded.
-    pub key: Hexed<StateKey>,
+    pub key: HexEncoded<StateKey>,
     /// The entry's value, canonically encoded, or null if the entry does not exist.
-    pub value: Option<Hexed<StateValue>>,
+    pub value: Option<HexEncoded<StateValue>>,
     /// The Merkle path from the entry to the state root, canonically encoded.
-    pub path: Hexed<tree::Proof>,
+    pub path: HexEncoded<tree::Proof>,
 }
 
 /// A Merkle proof that a block contains a transaction and its receipt.
@@ -127,9 +127,9 @@ pub struct EntryProof {
 #[serde(deny_unknown_fields)]
 pub struct TransactionProof {
     /// The transaction, canonically encoded.
-    pub transaction: Hexed<Transaction>,
+    pub transaction: HexEncoded<Transaction>,
     /// The transaction's receipt, canonically encoded.
-    pub receipt: Hexed<Receipt>,
+    pub receipt: HexEncoded<Receipt>,
     /// The Merkle path from the transaction's id to `transactions_root` in the block header.
     pub transaction_path: MerkleProof,
     /// The Merkle path from the receipt's hash to `receipts_root` in the execution result.
@@ -148,9 +148,9 @@ pub enum Content {
     /// One transaction of the block with its receipt and their Merkle proofs.
     Transaction(Box<TransactionProof>),
     /// All transactions of the block, in order.
-    Transactions(List<Hexed<Transaction>, 0, BLOCK_TRANSACTIONS_MAX>),
+    Transactions(List<HexEncoded<Transaction>, 0, BLOCK_TRANSACTIONS_MAX>),
     /// All receipts of the block, in order.
-    Receipts(List<Hexed<Receipt>, 0, BLOCK_TRANSACTIONS_MAX>),
+    Receipts(List<HexEncoded<Receipt>, 0, BLOCK_TRANSACTIONS_MAX>),
 }
 
 /// A proof of an answer, which anyone who knows the validator set of the block's epoch can verify.
@@ -202,7 +202,7 @@ pub enum ProofError {
          checkpoint with a member. If it is correct, this chain is forged", pin.epoch, pin.set)]
     NotPinned {
         /// The trusted checkpoint.
-        pin: Pin,
+        pin: TrustedCheckpoint,
         /// The hash of the validator set that was found.
         found: ValidatorSetHash,
     },

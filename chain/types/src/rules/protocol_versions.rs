@@ -4,11 +4,11 @@
 //! (R51). A version therefore never changes once a chain has used it, and blocks of old versions
 //! stay executable.
 //!
-//! Each difference in execution is a named switch in [`Rules`]. Execution code tests a switch and never compares version
+//! Each difference in execution is a named switch in [`ProtocolVersion`]. Execution code tests a switch and never compares version
 //! numbers. To change behaviour in a new version, add a switch that is off in every earlier one. The consensus core has the
 //! lower bound on a block's time (R6).
 
-use super::quota::{CARD_SIGNATURES, decision_work, second_instruction_work};
+use super::quota::{JOINING_SIGNATURES, decision_work, second_instruction_work};
 use crate::instruction::{INSTRUCTIONS_MAX, Instruction};
 use crate::limits::TRANSACTION_WORK_MAX;
 use crate::parameters::{ParameterError, Parameters};
@@ -20,7 +20,7 @@ pub const RULES_LATEST: u16 = 4;
 
 /// A protocol version, which determines how blocks are validated and executed.
 #[derive(Debug)]
-pub struct Rules {
+pub struct ProtocolVersion {
     /// The version number, as it appears in block headers.
     pub version: u16,
     /// The costs of transactions under this version.
@@ -109,7 +109,7 @@ pub struct Costs {
     pub instruction: fn(&Instruction) -> u64,
 }
 
-const FIRST: Rules = Rules {
+const FIRST: ProtocolVersion = ProtocolVersion {
     version: 1,
     costs: Costs {
         transaction: super::quota::TRANSACTION_WORK,
@@ -143,7 +143,7 @@ const FIRST: Rules = Rules {
     charge_for_code: false,
 };
 
-const SECOND: Rules = Rules {
+const SECOND: ProtocolVersion = ProtocolVersion {
     version: 2,
     costs: Costs { transaction: 5, witness: 15, kib: 1, actor: 7, instruction: second_instruction_work },
     rights_table: true,
@@ -164,7 +164,7 @@ const SECOND: Rules = Rules {
     ..FIRST
 };
 
-const THIRD: Rules = Rules {
+const THIRD: ProtocolVersion = ProtocolVersion {
     version: 3,
     key_names: true,
     contracts: true,
@@ -174,8 +174,13 @@ const THIRD: Rules = Rules {
     ..SECOND
 };
 
-const FOURTH: Rules =
-    Rules { version: 4, system_contracts: true, adopt_wallets: true, charge_for_code: true, ..THIRD };
+const FOURTH: ProtocolVersion = ProtocolVersion {
+    version: 4,
+    system_contracts: true,
+    adopt_wallets: true,
+    charge_for_code: true,
+    ..THIRD
+};
 
 // The worst case: the most expensive steps, each for another account, and keys in all remaining bytes.
 const _: () = assert!(
@@ -186,7 +191,7 @@ const _: () = assert!(
         <= TRANSACTION_WORK_MAX
 );
 const _: () = assert!(
-    5 + 15 * WITNESSES_MAX as u64 + 30 + decision_work(crate::validator::VALIDATORS_MAX + CARD_SIGNATURES)
+    5 + 15 * WITNESSES_MAX as u64 + 30 + decision_work(crate::validator::VALIDATORS_MAX + JOINING_SIGNATURES)
         <= TRANSACTION_WORK_MAX
 );
 // The worst case in version 3: the most expensive signatures and steps, and the maximum number of
@@ -214,14 +219,14 @@ pub fn check_parameters(rules: u16, parameters: &Parameters) -> Result<(), Param
     parameters.check()?;
     let value = parameters.block_work_max;
     let in_time = WORK_PER_MS * u64::from(parameters.timeout_max_ms);
-    let is_exempt = Rules::of(rules).is_some_and(|rules| !rules.block_work_fits_timeout);
+    let is_exempt = ProtocolVersion::of(rules).is_some_and(|rules| !rules.block_work_fits_timeout);
     if is_exempt || value <= in_time.max(TRANSACTION_WORK_MAX) {
         return Ok(());
     }
     Err(ParameterError { name: "block_work_max", value, allowed: "16000 to (250 times timeout_max_ms)" })
 }
 
-impl Rules {
+impl ProtocolVersion {
     /// Returns the protocol version with this number, or `None` if this release does not support it.
     #[must_use]
     pub const fn of(version: u16) -> Option<&'static Self> {

@@ -49,7 +49,7 @@ pub fn instruction_work(instruction: &Instruction) -> u64 {
         Instruction::SetParameters { approvals, .. } | Instruction::NameAdmin { approvals, .. } => {
             decision_work(approvals.len())
         }
-        Instruction::ChangeSeat { approvals, .. } => decision_work(approvals.len() + CARD_SIGNATURES),
+        Instruction::ChangeSeat { approvals, .. } => decision_work(approvals.len() + JOINING_SIGNATURES),
         // Version 1 rejects these instructions.
         Instruction::SetContracts { .. }
         | Instruction::RequireTimeBefore { .. }
@@ -88,7 +88,7 @@ pub(super) fn second_instruction_work(instruction: &Instruction) -> u64 {
         Instruction::SetParameters { approvals, .. } | Instruction::NameAdmin { approvals, .. } => {
             decision_work(approvals.len())
         }
-        Instruction::ChangeSeat { approvals, .. } => decision_work(approvals.len() + CARD_SIGNATURES),
+        Instruction::ChangeSeat { approvals, .. } => decision_work(approvals.len() + JOINING_SIGNATURES),
         Instruction::SetContracts { approvals, .. } => decision_work(approvals.len()),
         Instruction::RequireTimeBefore { .. } | Instruction::RequireTimeFrom { .. } => 2,
         Instruction::LinkAddress { .. } => 12,
@@ -105,7 +105,7 @@ pub(super) fn second_instruction_work(instruction: &Instruction) -> u64 {
 
 /// The number of signatures from a joining validator: three on its descriptor (one by each of its keys), and
 /// one on the validator set change.
-pub(super) const CARD_SIGNATURES: usize = 4;
+pub(super) const JOINING_SIGNATURES: usize = 4;
 
 /// Returns the cost in work units of a governance instruction with this number of approvals.
 pub(super) const fn decision_work(approvals: usize) -> u64 {

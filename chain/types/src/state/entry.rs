@@ -43,7 +43,7 @@ pub enum StateKey {
     Organisation(OrganisationId) = 16,
     /// The key of an account.
     Account(AccountId) = 17,
-    /// The key of an account's [`Standing`], the flags that limit its organisation's power over it. The entry
+    /// The key of an account's [`MembershipFlags`], the flags that limit its organisation's power over it. The entry
     /// is absent if it has the default value.
     Standing(AccountId) = 18,
     /// The key of the number of transactions that debited an account and that another account sent, counted
@@ -106,7 +106,7 @@ pub enum StateValue {
     Seated(Epoch) = 3,
     /// A validator's network address and the times of its admission and last key change, stored under
     /// [`StateKey::Seat`].
-    Seat(SeatEntry) = 4,
+    Seat(ValidatorEntry) = 4,
     /// The protocol version, stored under [`StateKey::Rules`].
     Rules(RulesEntry) = 5,
     /// The known chain admins, stored under [`StateKey::Admins`].
@@ -119,7 +119,7 @@ pub enum StateValue {
     Account(Account) = 17,
     /// The flags that limit an organisation's power over one of its accounts, stored under
     /// [`StateKey::Standing`].
-    Standing(Standing) = 18,
+    Standing(MembershipFlags) = 18,
     /// The number of transactions from other senders that debited an account, stored under
     /// [`StateKey::DebitsByOthers`].
     DebitsByOthers(u64) = 19,
@@ -209,7 +209,7 @@ pub struct RulesEntry {
 
 /// The information about a validator that is not part of the validator set.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
-pub struct SeatEntry {
+pub struct ValidatorEntry {
     /// The address at which the validator's node accepts peers, as `host:port`.
     pub address: Text<ADDRESS_BYTES_MAX>,
     /// The time of the block that added the validator, or 0 for a genesis validator.
@@ -220,7 +220,7 @@ pub struct SeatEntry {
 
 /// The flags that limit an organisation's power over one of its accounts.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
-pub struct Standing {
+pub struct MembershipFlags {
     /// Whether the account agreed to be managed by its organisation before it sent its first transaction.
     pub agreed: bool,
     /// Whether a chain admin froze the account, in which case the organisation's admins cannot unfreeze it.
@@ -269,9 +269,9 @@ mod tests {
         assert_eq!(encode(&StateValue::Seated(Epoch(5))), [&[3][..], &5u64.to_le_bytes()].concat());
         let taken_ms = TimestampMs(6);
         let changed_ms = TimestampMs(7);
-        let seat = SeatEntry { address: Text::new("a:1").unwrap(), taken_ms, changed_ms };
+        let entry = ValidatorEntry { address: Text::new("a:1").unwrap(), taken_ms, changed_ms };
         let expected = [&[4, 3, 0, 0, 0][..], b"a:1", &6u64.to_le_bytes(), &7u64.to_le_bytes()].concat();
-        assert_eq!(encode(&StateValue::Seat(seat)), expected);
+        assert_eq!(encode(&StateValue::Seat(entry)), expected);
         let holding = Holding { amount: Amount(7), frozen: true };
         assert_eq!(encode(&StateValue::Balance(holding)), [&[32][..], &7u128.to_le_bytes(), &[1]].concat());
         let document = Document {

@@ -33,8 +33,8 @@ pub use code::{code_entries, code_exceeds};
 pub use contract_reads::ContractReader;
 pub use controls::{Controls, Grant, Power, Powers};
 pub use entry::{
-    ADMINS_MAX, DataEntry, DataHead, Document, HoldingNote, RulesEntry, SeatEntry, Standing, StateKey,
-    StateValue, value_hash,
+    ADMINS_MAX, DataEntry, DataHead, Document, HoldingNote, MembershipFlags, RulesEntry, StateKey,
+    StateValue, ValidatorEntry, value_hash,
 };
 pub use evm_accounts::{EvmAccount, evm_account};
 pub use holdings::{BALANCES_MAX, Holdings, balances};

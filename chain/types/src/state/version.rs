@@ -2,7 +2,7 @@
 
 use super::account::{Account, Organisation};
 use super::changes::{Changes, Entry, Indexed};
-use super::entry::{DataEntry, RulesEntry, SeatEntry, StateKey, StateValue, value_hash};
+use super::entry::{DataEntry, RulesEntry, StateKey, StateValue, ValidatorEntry, value_hash};
 use super::tree::{KeyHash, LeafSource, Tree};
 use crate::codec::Bytes;
 use crate::ids::{AccountId, ChainId, Epoch, Height, OrganisationId, PublicKey, StateRoot, TimestampMs};
@@ -88,9 +88,9 @@ pub trait StateReader {
     ///
     /// # Errors
     /// Fails if the state cannot be read.
-    fn seat_entry(&self, identity: PublicKey) -> Result<Option<SeatEntry>, StateError> {
+    fn validator_entry(&self, identity: PublicKey) -> Result<Option<ValidatorEntry>, StateError> {
         match self.get(&StateKey::Seat(identity))? {
-            Some(StateValue::Seat(seat)) => Ok(Some(seat)),
+            Some(StateValue::Seat(entry)) => Ok(Some(entry)),
             _ => Ok(None),
         }
     }

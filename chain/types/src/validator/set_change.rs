@@ -3,7 +3,7 @@
 use super::{Card, Validator, ValidatorError, ValidatorSet};
 use crate::crypto::{Domain, SecretKey, verify_strict};
 use crate::ids::{ChainId, PublicKey, Signature, TimestampMs};
-use crate::mistakes::Mistake;
+use crate::injected_bugs::InjectedBug;
 use borsh::{BorshDeserialize, BorshSerialize};
 use serde::{Deserialize, Serialize};
 
@@ -17,7 +17,7 @@ pub const KEYS_KEPT_MS: u64 = 600_000;
 
 /// A validator set change, which adds, removes or replaces one validator, or rotates its keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct SeatChange<'a> {
+pub struct ValidatorSetChange<'a> {
     /// The identity key of the validator to remove or replace, if any.
     pub leaves: Option<PublicKey>,
     /// The signed descriptor (name, address and public keys) of the validator to add, if any. In a key
@@ -40,7 +40,7 @@ pub struct Presence {
 
 /// The reason why a validator set change is invalid.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum SeatError {
+pub enum SetChangeError {
     /// The change neither adds nor removes a validator.
     #[error("the validator set change neither adds nor removes a validator")]
     Nothing,
@@ -65,23 +65,23 @@ pub enum SeatError {
     Absent,
 }
 
-impl SeatChange<'_> {
+impl ValidatorSetChange<'_> {
     /// Returns whether the change is a key rotation, in which the validator keeps its identity key, name and
     /// organisation. Only that validator approves such a change.
     // Protocol rule R52.
     #[must_use]
-    pub fn is_renewal(&self, present: &ValidatorSet) -> bool {
-        let seat = self.leaves.and_then(|identity| present.seat_of(identity));
-        seat.zip(self.card).is_some_and(|((_, now), card)| {
-            let new = &card.validator;
+    pub fn is_key_rotation(&self, present: &ValidatorSet) -> bool {
+        let validator = self.leaves.and_then(|identity| present.find_by_identity(identity));
+        validator.zip(self.card).is_some_and(|((_, now), descriptor)| {
+            let new = &descriptor.validator;
             (new.identity, &new.name, new.organisation) == (now.identity, &now.name, now.organisation)
         })
     }
 
     /// Returns whether the removed and the added validator have the same identity key.
     #[must_use]
-    pub fn keeps_seat(&self) -> bool {
-        self.leaves.is_some() && self.leaves == self.card.map(|card| card.validator.identity)
+    pub fn keeps_identity(&self) -> bool {
+        self.leaves.is_some() && self.leaves == self.card.map(|descriptor| descriptor.validator.identity)
     }
 
     /// Returns the validator set after the change. A new validator takes the position of the one that it
@@ -90,15 +90,15 @@ impl SeatChange<'_> {
     /// # Errors
     /// Fails if the change is empty, if the validator to remove is not in the set, or if the new set is
     /// empty, too large or has a repeated key.
-    pub fn apply(&self, present: &ValidatorSet) -> Result<ValidatorSet, SeatError> {
-        let place = |identity| present.seat_of(identity).ok_or(SeatError::NoSeat(identity));
+    pub fn apply(&self, present: &ValidatorSet) -> Result<ValidatorSet, SetChangeError> {
+        let place = |identity| present.find_by_identity(identity).ok_or(SetChangeError::NoSeat(identity));
         let place = self.leaves.map(place).transpose()?.map(|(index, _)| usize::from(index.0));
         let mut seats: Vec<Validator> = present.validators().to_vec();
-        match (place, self.card.map(|card| card.validator.clone())) {
+        match (place, self.card.map(|descriptor| descriptor.validator.clone())) {
             (Some(place), Some(new)) => seats[place] = new,
             (Some(place), None) => drop(seats.remove(place)),
             (None, Some(new)) => seats.push(new),
-            (None, None) => return Err(SeatError::Nothing),
+            (None, None) => return Err(SetChangeError::Nothing),
         }
         Ok(ValidatorSet::distinct(seats)?)
     }
@@ -124,28 +124,34 @@ impl SeatChange<'_> {
     ///
     /// # Errors
     /// Fails if the descriptor is invalid, or if `presence` is missing, unexpected, invalid or not recent.
-    pub fn check_card(
+    pub fn check_descriptor(
         &self,
         presence: Option<&Presence>,
         chain: ChainId,
         at: TimestampMs,
-    ) -> Result<(), SeatError> {
-        let Some(card) = self.card else {
-            return if presence.is_none() { Ok(()) } else { Err(SeatError::Absent) };
+    ) -> Result<(), SetChangeError> {
+        let Some(descriptor) = self.card else {
+            return if presence.is_none() { Ok(()) } else { Err(SetChangeError::Absent) };
         };
-        if card.validator.recovering {
-            return Err(SeatError::Marked(card.validator.name.to_string()));
+        if descriptor.validator.recovering {
+            return Err(SetChangeError::Marked(descriptor.validator.name.to_string()));
         }
-        if Mistake::NoPresence.is_made() {
-            return Ok(card.verify()?);
+        if InjectedBug::NoPresence.is_injected() {
+            return Ok(descriptor.verify()?);
         }
         let recent = presence.filter(|presence| presence.time_ms.0.abs_diff(at.0) <= PRESENCE_MS);
-        let Presence { time_ms, signature } = recent.ok_or(SeatError::Absent)?;
-        card.verify()?;
-        if verify_strict(card.validator.consensus, Domain::Seat, chain, &self.payload(*time_ms), signature) {
+        let Presence { time_ms, signature } = recent.ok_or(SetChangeError::Absent)?;
+        descriptor.verify()?;
+        if verify_strict(
+            descriptor.validator.consensus,
+            Domain::Seat,
+            chain,
+            &self.payload(*time_ms),
+            signature,
+        ) {
             Ok(())
         } else {
-            Err(SeatError::Absent)
+            Err(SetChangeError::Absent)
         }
     }
 }
@@ -162,7 +168,7 @@ mod tests {
     }
 
     fn names(set: &ValidatorSet) -> Vec<String> {
-        set.validators().iter().map(|seat| seat.name.to_string()).collect()
+        set.validators().iter().map(|validator| validator.name.to_string()).collect()
     }
 
     #[test]
@@ -170,70 +176,80 @@ mod tests {
         let present = validator_set(4);
         let new = card(7, 7);
         let own = card(1, 9);
-        let apply = |leaves, card| SeatChange { leaves, card }.apply(&present);
+        let apply = |leaves, card| ValidatorSetChange { leaves, card }.apply(&present);
         let after = |leaves, card| names(&apply(leaves, card).unwrap()).join(" ").replace("validator-", "");
         assert_eq!(after(None, Some(&new)), "0 1 2 3 7");
         assert_eq!(after(identity(1), None), "0 2 3");
         assert_eq!(after(identity(1), Some(&new)), "0 7 2 3");
         assert_eq!(after(identity(1), Some(&own)), "0 1 2 3");
-        assert_eq!(apply(None, None), Err(SeatError::Nothing));
-        assert_eq!(apply(identity(4), None), Err(SeatError::NoSeat(identity(4).unwrap())));
-        assert!(matches!(apply(None, Some(&own)), Err(SeatError::Set(ValidatorError::Repeated(_)))));
-        assert!(matches!(apply(identity(2), Some(&own)), Err(SeatError::Set(_))), "a second seat");
-        let last = SeatChange { leaves: identity(0), card: None }.apply(&validator_set(1));
-        assert!(matches!(last, Err(SeatError::Set(ValidatorError::Size(_)))), "nobody would be left");
+        assert_eq!(apply(None, None), Err(SetChangeError::Nothing));
+        assert_eq!(apply(identity(4), None), Err(SetChangeError::NoSeat(identity(4).unwrap())));
+        assert!(matches!(apply(None, Some(&own)), Err(SetChangeError::Set(ValidatorError::Repeated(_)))));
+        assert!(matches!(apply(identity(2), Some(&own)), Err(SetChangeError::Set(_))), "a second seat");
+        let last = ValidatorSetChange { leaves: identity(0), card: None }.apply(&validator_set(1));
+        assert!(matches!(last, Err(SetChangeError::Set(ValidatorError::Size(_)))), "nobody would be left");
     }
 
     #[test]
     fn r52_a_renewal_changes_keys_and_nothing_else() {
         let present = validator_set(4);
-        let own = card(1, 9);
-        let is_renewal =
-            |card: &Card| SeatChange { leaves: identity(1), card: Some(card) }.is_renewal(&present);
-        assert!(is_renewal(&own) && !is_renewal(&card(5, 5)));
+        let own = descriptor(1, 9);
+        let is_renewal = |descriptor: &Card| {
+            ValidatorSetChange { leaves: identity(1), card: Some(descriptor) }.is_key_rotation(&present)
+        };
+        assert!(is_key_rotation(&own) && !is_key_rotation(&descriptor(5, 5)));
         let mut renamed = own.clone();
         renamed.validator.name = present.validators()[0].name.clone();
-        assert!(!is_renewal(&renamed), "nobody takes another's name by itself");
+        assert!(!is_key_rotation(&renamed), "nobody takes another's name by itself");
         let mut moved = own;
         moved.validator.organisation = present.validators()[0].organisation;
-        assert!(!is_renewal(&moved));
+        assert!(!is_key_rotation(&moved));
     }
 
     #[test]
     fn r46b_the_new_key_signs_the_change_within_a_minute_of_the_block() {
         let new = card(7, 7);
         let at = TimestampMs(9 * PRESENCE_MS);
-        let change = SeatChange { leaves: None, card: Some(&new) };
-        let check = |presence: Option<&Presence>| change.check_card(presence, CHAIN, at);
+        let change = ValidatorSetChange { leaves: None, card: Some(&new) };
+        let check = |presence: Option<&Presence>| change.check_descriptor(presence, CHAIN, at);
         let signed = |time_ms| change.attend(CHAIN, TimestampMs(time_ms), &consensus_key(7));
         for apart in [PRESENCE_MS, 0] {
             assert_eq!(check(Some(&signed(at.0 - apart))), Ok(()));
             assert_eq!(check(Some(&signed(at.0 + apart))), Ok(()));
         }
         for wrong in [at.0 - PRESENCE_MS - 1, at.0 + PRESENCE_MS + 1] {
-            assert_eq!(check(Some(&signed(wrong))), Err(SeatError::Absent));
+            assert_eq!(check(Some(&signed(wrong))), Err(SetChangeError::Absent));
         }
-        assert_eq!(check(None), Err(SeatError::Absent));
+        assert_eq!(check(None), Err(SetChangeError::Absent));
         let by_identity = change.attend(CHAIN, at, &identity_key(7));
-        assert_eq!(check(Some(&by_identity)), Err(SeatError::Absent), "another key");
-        let other = SeatChange { leaves: identity(2), card: Some(&new) };
+        assert_eq!(check(Some(&by_identity)), Err(SetChangeError::Absent), "another key");
+        let other = ValidatorSetChange { leaves: identity(2), card: Some(&new) };
         assert_eq!(
-            other.check_card(Some(&signed(at.0)), CHAIN, at),
-            Err(SeatError::Absent),
+            other.check_descriptor(Some(&signed(at.0)), CHAIN, at),
+            Err(SetChangeError::Absent),
             "another change"
         );
-        assert_eq!(change.check_card(Some(&signed(at.0)), ChainId([8; 32]), at), Err(SeatError::Absent));
-        let removal = SeatChange { leaves: identity(2), card: None };
-        assert_eq!(removal.check_card(None, CHAIN, at), Ok(()));
-        assert!(removal.check_card(Some(&signed(at.0)), CHAIN, at).is_err(), "one encoding of each change");
+        assert_eq!(
+            change.check_descriptor(Some(&signed(at.0)), ChainId([8; 32]), at),
+            Err(SetChangeError::Absent)
+        );
+        let removal = ValidatorSetChange { leaves: identity(2), card: None };
+        assert_eq!(removal.check_descriptor(None, CHAIN, at), Ok(()));
+        assert!(
+            removal.check_descriptor(Some(&signed(at.0)), CHAIN, at).is_err(),
+            "one encoding of each change"
+        );
         let mut forged = new.clone();
         forged.address = crate::codec::Text::new("thief.example:1").unwrap();
-        let change = SeatChange { leaves: None, card: Some(&forged) };
+        let change = ValidatorSetChange { leaves: None, card: Some(&forged) };
         let presence = change.attend(CHAIN, at, &consensus_key(7));
-        assert!(matches!(change.check_card(Some(&presence), CHAIN, at), Err(SeatError::Set(_))));
+        assert!(matches!(change.check_descriptor(Some(&presence), CHAIN, at), Err(SetChangeError::Set(_))));
         let mut marked = new;
         marked.validator.recovering = true;
-        let change = SeatChange { leaves: None, card: Some(&marked) };
-        assert!(matches!(change.check_card(Some(&presence), CHAIN, at), Err(SeatError::Marked(_))));
+        let change = ValidatorSetChange { leaves: None, card: Some(&marked) };
+        assert!(matches!(
+            change.check_descriptor(Some(&presence), CHAIN, at),
+            Err(SetChangeError::Marked(_))
+        ));
     }
 }

@@ -117,7 +117,7 @@ fn r14_r45_a_record_ahead_of_the_ledger_waits_for_its_epoch() {
     ahead.apply(Record::Prepare(vote));
     let (mut rig, effects) = Rig::new(1, 4).boot_again(ahead, BTreeMap::new());
     assert_eq!(effects, [persist(1, Record::Start(5))], "it says nothing in an epoch that it has left");
-    assert_eq!(rig.replica.seat(), None);
+    assert_eq!(rig.replica.own_index(), None);
     rig.certified(&last, &c(0, &last));
     rig.step(ending(&last));
     let certificate = c(0, &last);
@@ -125,7 +125,7 @@ fn r14_r45_a_record_ahead_of_the_ledger_waits_for_its_epoch() {
     rig.hear(certificate_message(&certificate));
     rig.step(started(next_context(&last)));
     rig.persisted(100);
-    assert_eq!(rig.replica.seat(), Some(ValidatorIndex(1)));
+    assert_eq!(rig.replica.own_index(), Some(ValidatorIndex(1)));
     assert_eq!(rig.replica.view.own_prepares[&Height(2)].vote, vote);
     let recorded = rig.durable.prepares.get(&Height(2));
     assert_eq!((rig.durable.epoch, rig.durable.view, recorded), (Epoch(1), View(0), Some(&vote)));
@@ -142,7 +142,7 @@ fn r46_in_the_epoch_before_its_record_it_goes_on_by_what_it_kept() {
     durable.apply(Record::Prepare(vote));
     let (mut rig, _) = Rig::new(1, 4).boot_again(durable, BTreeMap::new());
     rig.settle_recall();
-    assert_eq!(rig.replica.seat(), Some(ValidatorIndex(1)), "the old key is needed until q have left");
+    assert_eq!(rig.replica.own_index(), Some(ValidatorIndex(1)), "the old key is needed until q have left");
     rig.say(0, proposal(0, &first(0, 9)));
     assert_eq!(rig.valid(&first(0, 9)), [], "it has voted for another block");
     rig.certified(&last, &c(0, &last));
@@ -275,7 +275,7 @@ fn r47_a_new_key_has_a_record_of_its_own() {
     };
     let effects = rig.step(key_changed(&last, DurableState::default()));
     assert!(!rig.replica.has_lost_record(), "the loss was the old key's");
-    assert_eq!(rig.replica.seat(), Some(ValidatorIndex(1)));
+    assert_eq!(rig.replica.own_index(), Some(ValidatorIndex(1)));
     let records: Vec<_> = effects
         .iter()
         .filter_map(|effect| match effect {
@@ -298,7 +298,7 @@ fn r47_a_new_key_has_a_record_of_its_own() {
     let (mut rig, last) = at_the_end();
     let record = DurableState { epoch: Epoch(1), lost: true, ..DurableState::default() };
     rig.step(key_changed(&last, record));
-    assert_eq!((rig.replica.seat(), rig.replica.has_lost_record()), (None, true));
+    assert_eq!((rig.replica.own_index(), rig.replica.has_lost_record()), (None, true));
 }
 
 /// A replica that has lost its ledger and passes through epoch 1 again, with a vote log of epoch 2, must keep
@@ -315,7 +315,7 @@ fn r46_what_is_kept_of_the_epoch_it_goes_through_again_is_not_released() {
     all.extend(rig.certified(&block, &certificate_of_next_epoch(&block)));
     all.extend(rig.executed(&block));
     assert_eq!(released(&all), [Effect::ReleaseOldEpoch(OldEpoch::Key)]);
-    assert_eq!(rig.replica.seat(), Some(ValidatorIndex(1)), "it votes in epoch 1");
+    assert_eq!(rig.replica.own_index(), Some(ValidatorIndex(1)), "it votes in epoch 1");
     assert!(!all.iter().any(|e| matches!(e, Effect::Persist(_, Record::Released))), "{all:?}");
 }
 
@@ -327,5 +327,5 @@ fn r47_a_loss_found_in_the_epoch_before_the_records_is_kept() {
     let mut durable = DurableState { previous: Some(Box::new(of(0))), ..of(1) };
     durable.apply(Record::Lost);
     let (rig, _) = Rig::new(1, 4).boot_again(durable, BTreeMap::new());
-    assert_eq!((rig.replica.seat(), rig.replica.has_lost_record()), (None, true));
+    assert_eq!((rig.replica.own_index(), rig.replica.has_lost_record()), (None, true));
 }

@@ -4,7 +4,7 @@
 use super::fixture::*;
 use super::view_change::record;
 use crate::Evidence;
-use crate::message::{Highest, KeyCertificate, Message, NewView, verify};
+use crate::message::{HighestCertificates, KeyCertificate, Message, NewView, verify};
 use crate::replica::{Effect, Halt, Input, Phase};
 use crate::vote_log::Record;
 use crate::{Outgoing, SealedBlock, Unsigned, Verified};
@@ -133,12 +133,12 @@ fn r19_the_anchor_is_the_highest_key_with_the_highest_certificate_as_floor() {
                 claims(2, committed.as_ref(), prepared.as_ref())
             })
             .collect();
-        let anchor = Highest::of(&claims).unwrap().anchor();
+        let anchor = HighestCertificates::of(&claims).unwrap().anchor();
         let prepared = anchor.kind == crate::message::AnchorKind::Prepared;
         let key = anchor.view.map(|view| (view.0, anchor.height.0));
         assert_eq!((prepared, key, anchor.height.0), expected, "{claimed:?}");
     }
-    assert_eq!(Highest::of([]), None);
+    assert_eq!(HighestCertificates::of([]), None);
 }
 
 /// Returns replica 2 with block 1 committed, and a NewView for view 1 that starts from block 3, prepared in

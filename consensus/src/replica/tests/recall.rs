@@ -103,7 +103,7 @@ fn r47_who_lost_its_record_follows_and_never_signs_again() {
     let block = first(0, 1);
     let prepared = seen(&[Unsigned::Prepare(prepare_vote(0, &block))]);
     let (mut rig, _) = after(DurableState::default(), prepared);
-    assert_eq!((rig.replica.seat(), rig.replica.has_lost_record()), (None, true));
+    assert_eq!((rig.replica.own_index(), rig.replica.has_lost_record()), (None, true));
     assert_eq!(rig.say(0, proposal(0, &block)), []);
     let effects = rig.certified(&block, &c(0, &block));
     let effects = rig.settle(effects);
@@ -114,7 +114,7 @@ fn r47_who_lost_its_record_follows_and_never_signs_again() {
     let tip = rig.replica.tip().height;
     let (rig, effects) = rig.boot_again(durable, BTreeMap::new());
     assert_eq!(effects, [persist(1, Record::Start(2))], "nor after the next start; it asks nobody");
-    assert_eq!((rig.replica.seat(), tip), (None, Height(1)));
+    assert_eq!((rig.replica.own_index(), tip), (None, Height(1)));
 }
 
 #[test]

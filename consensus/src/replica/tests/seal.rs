@@ -2,12 +2,14 @@
 //! last block that they select, and how many are needed.
 
 use super::fixture::*;
+use crate::disaster_recovery::{
+    FinalMessage, FinalStatement, FinalStatementError, NO_INDEX, SEAL_BLOCKS_MAX, SEAL_KEYS_MAX, Survivors,
+};
 use crate::message::{EpochContext, Message};
-use crate::seal::{LastWord, NO_SEAT, SEAL_BLOCKS_MAX, SEAL_KEYS_MAX, Seal, SealError, Survivors};
 use crate::{CommittedTip, DurableState, SealedBlock};
 use quorate_types::codec::{List, encode};
 use quorate_types::crypto::{Domain, strict};
-use quorate_types::validator::SeatChange;
+use quorate_types::validator::ValidatorSetChange;
 use quorate_types::validator::fixture::{card, consensus_key, identity_key};
 use quorate_types::{ChainId, CommitCertificate, Epoch, Height, PreparedCertificate};
 
@@ -16,9 +18,11 @@ fn last_word(
     tip: Option<&CommitCertificate>,
     record: &DurableState,
     key: u16,
-) -> Result<LastWord, SealError> {
+) -> Result<FinalMessage, FinalStatementError> {
     let key = consensus_key(key);
-    LastWord::sign(context, tip, record, key.public(), |claims| key.sign(Domain::ViewChange, CHAIN, claims))
+    FinalMessage::sign(context, tip, record, key.public(), |claims| {
+        key.sign(Domain::ViewChange, CHAIN, claims)
+    })
 }
 
 fn seal_in(
@@ -27,10 +31,14 @@ fn seal_in(
     tip: Option<CommitCertificate>,
     highest_prepared: Option<PreparedCertificate>,
     blocks: &[SealedBlock],
-) -> Seal {
+) -> FinalStatement {
     let record = DurableState { highest_prepared, ..DurableState::default() };
     let word = last_word(context, tip.as_ref(), &record, key).unwrap();
-    Seal { chain: CHAIN, words: List::new(vec![word]).unwrap(), blocks: List::new(blocks.to_vec()).unwrap() }
+    FinalStatement {
+        chain: CHAIN,
+        words: List::new(vec![word]).unwrap(),
+        blocks: List::new(blocks.to_vec()).unwrap(),
+    }
 }
 
 fn seal(
@@ -38,7 +46,7 @@ fn seal(
     tip: Option<CommitCertificate>,
     p: Option<PreparedCertificate>,
     blocks: &[SealedBlock],
-) -> Seal {
+) -> FinalStatement {
     seal_in(&context(4), key, tip, p, blocks)
 }
 
@@ -51,9 +59,9 @@ fn tip(view: u64, block: &SealedBlock) -> CommittedTip {
     }
 }
 
-fn of(tip: &CommittedTip, seals: &[Seal]) -> Survivors {
+fn of(tip: &CommittedTip, statements: &[FinalStatement]) -> Survivors {
     let mut survivors = Survivors::new(context(4), tip);
-    seals.iter().for_each(|seal| survivors.add(seal, strict).unwrap());
+    statements.iter().for_each(|statement| survivors.add(statement, strict).unwrap());
     survivors
 }
 
@@ -63,7 +71,7 @@ fn r49_the_chain_ends_with_the_highest_key_whoever_has_the_bodies() {
     let dropped = first(1, 9);
     let prepared = seal(0, Some(c(0, &chain[0])), Some(p(0, &chain[2])), &chain[1..]);
     let alone = of(&genesis_tip(), std::slice::from_ref(&prepared)).ending();
-    assert_eq!(alone, Err(SealError::Missing { height: Height(1), block: chain[0].hash() }));
+    assert_eq!(alone, Err(FinalStatementError::Missing { height: Height(1), block: chain[0].hash() }));
     let both = of(&genesis_tip(), &[prepared, seal(1, None, None, &[dropped.clone(), chain[0].clone()])]);
     let ending = both.ending().unwrap();
     assert_eq!((&ending.blocks, ending.certified), (&chain, (Height(1), result(1))));
@@ -76,7 +84,7 @@ fn r49_the_chain_ends_with_the_highest_key_whoever_has_the_bodies() {
         "the view goes before the height"
     );
     let forked = of(&tip(0, &dropped), &[seal(0, Some(c(0, &chain[1])), None, &chain)]);
-    assert_eq!(forked.ending(), Err(SealError::Fork(Height(1))));
+    assert_eq!(forked.ending(), Err(FinalStatementError::Fork(Height(1))));
 }
 
 #[test]
@@ -96,7 +104,7 @@ fn r49_seals_must_meet_every_quorum_and_a_key_counts_once() {
 #[test]
 fn r49_the_next_set_is_counted_by_its_keys() {
     let renewed = card(1, 9);
-    let change = SeatChange { leaves: Some(identity_key(1).public()), card: Some(&renewed) };
+    let change = ValidatorSetChange { leaves: Some(identity_key(1).public()), card: Some(&renewed) };
     let next = change.apply(&context(4).set).unwrap();
     let mut survivors = of(&genesis_tip(), &[seal(0, None, None, &[]), seal(1, None, None, &[])]);
     let enough = |of: &Survivors| of.counts(Some(&next), 0).iter().map(|c| c.is_enough()).collect::<Vec<_>>();
@@ -109,7 +117,7 @@ fn r49_the_next_set_is_counted_by_its_keys() {
 fn r49_a_seal_of_an_earlier_epoch_counts_and_claims_nothing() {
     let chain = blocks(2);
     let later = seal_in(&next_context(&chain[0]), 1, Some(c(0, &chain[0])), Some(p(0, &chain[0])), &[]);
-    let ahead = SealError::Ahead { found: Epoch(1), ledger: EPOCH };
+    let ahead = FinalStatementError::Ahead { found: Epoch(1), ledger: EPOCH };
     assert_eq!(of(&genesis_tip(), &[]).add(&later, strict), Err(ahead));
     let mut survivors = Survivors::new(next_context(&chain[0]), &tip(0, &chain[0]));
     survivors.add(&later, strict).unwrap();
@@ -134,34 +142,37 @@ fn r49_too_few_seals_save_what_they_voted_for() {
 #[test]
 fn r47_r49_a_record_that_could_hide_a_vote_seals_nothing() {
     let sign = |record| last_word(&context(4), None, &record, 0);
-    assert_eq!(sign(DurableState { lost: true, ..DurableState::default() }), Err(SealError::Lost));
-    let ahead = SealError::Ahead { found: Epoch(1), ledger: EPOCH };
+    assert_eq!(sign(DurableState { lost: true, ..DurableState::default() }), Err(FinalStatementError::Lost));
+    let ahead = FinalStatementError::Ahead { found: Epoch(1), ledger: EPOCH };
     assert_eq!(sign(DurableState::default().next_epoch(Epoch(1))), Err(ahead));
 }
 
 #[test]
 fn r49_a_seal_that_was_changed_is_refused() {
     let block = first(0, 1);
-    let good = seal(0, Some(c(0, &block)), Some(p(0, &block)), &[]);
-    let add = |seal: &Seal| of(&genesis_tip(), &[]).add(seal, strict);
-    let with = |change: &dyn Fn(&mut LastWord)| {
+    let good = statement(0, Some(c(0, &block)), Some(p(0, &block)), &[]);
+    let add = |statement: &FinalStatement| of(&genesis_tip(), &[]).add(statement, strict);
+    let with = |change: &dyn Fn(&mut FinalMessage)| {
         let mut word = good.words[0].clone();
         change(&mut word);
-        add(&Seal { words: List::new(vec![word]).unwrap(), ..good.clone() })
+        add(&FinalStatement { words: List::new(vec![word]).unwrap(), ..good.clone() })
     };
-    let unsigned = Err(SealError::Signature(consensus_key(0).public()));
-    assert_eq!(with(&|word| word.view_change.claims.signer = NO_SEAT), unsigned);
+    let unsigned = Err(FinalStatementError::Signature(consensus_key(0).public()));
+    assert_eq!(with(&|word| word.view_change.claims.signer = NO_INDEX), unsigned);
     let Message::ViewChange(ordinary) = signed(0, view_change(1, None, None)) else { panic!() };
     assert_eq!(with(&|word| word.view_change = (*ordinary).clone()), unsigned);
-    assert!(matches!(with(&|word| word.view_change.prepared = None), Err(SealError::Invalid(_))));
+    assert!(matches!(with(&|word| word.view_change.prepared = None), Err(FinalStatementError::Invalid(_))));
     let other = ChainId([8; 32]);
-    assert_eq!(add(&Seal { chain: other, ..good.clone() }), Err(SealError::Chain(other)));
+    assert_eq!(add(&FinalStatement { chain: other, ..good.clone() }), Err(FinalStatementError::Chain(other)));
     let bytes = good.to_bytes();
     for at in 0..bytes.len() {
         let mut changed = bytes.clone();
         changed[at] ^= 1;
-        assert!(Seal::from_bytes(&changed).and_then(|seal| add(&seal)).is_err(), "byte {at}");
-        assert!(Seal::from_bytes(&bytes[..at]).is_err(), "{at} bytes");
+        assert!(
+            FinalStatement::from_bytes(&changed).and_then(|statement| add(&statement)).is_err(),
+            "byte {at}"
+        );
+        assert!(FinalStatement::from_bytes(&bytes[..at]).is_err(), "{at} bytes");
     }
 }
 
@@ -169,7 +180,7 @@ fn r49_a_seal_that_was_changed_is_refused() {
 fn a_seal_has_these_bytes_and_so_many_keys_and_blocks() {
     let block = first(0, 1);
     let one = seal(0, None, Some(p(0, &block)), std::slice::from_ref(&block));
-    let LastWord { key, view_change } = &one.words[0];
+    let FinalMessage { key, view_change } = &one.words[0];
     assert_eq!(view_change.claims.payload.target.0, 0x4000_0000_0000_0000);
     let bytes = |keys: usize, blocks: usize| {
         let list = |count: usize, item: Vec<u8>| [encode(&(count as u32)), item.repeat(count)].concat();
@@ -177,9 +188,12 @@ fn a_seal_has_these_bytes_and_so_many_keys_and_blocks() {
         [&b"QUORSEAL\x01\x00"[..], &[7; 32], &list(keys, word), &list(blocks, encode(&block))].concat()
     };
     assert_eq!(one.to_bytes(), bytes(1, 1));
-    assert_eq!(Seal::from_bytes(&bytes(1, 1)).as_ref(), Ok(&one));
-    assert!(Seal::from_bytes(&bytes(SEAL_KEYS_MAX, SEAL_BLOCKS_MAX)).is_ok());
+    assert_eq!(FinalStatement::from_bytes(&bytes(1, 1)).as_ref(), Ok(&one));
+    assert!(FinalStatement::from_bytes(&bytes(SEAL_KEYS_MAX, SEAL_BLOCKS_MAX)).is_ok());
     for (keys, blocks) in [(0, 0), (SEAL_KEYS_MAX + 1, 0), (1, SEAL_BLOCKS_MAX + 1)] {
-        assert!(matches!(Seal::from_bytes(&bytes(keys, blocks)), Err(SealError::Damaged(_))));
+        assert!(matches!(
+            FinalStatement::from_bytes(&bytes(keys, blocks)),
+            Err(FinalStatementError::Damaged(_))
+        ));
     }
 }

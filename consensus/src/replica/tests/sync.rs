@@ -2,7 +2,7 @@
 
 use super::fixture::*;
 use crate::Unsigned;
-use crate::replica::retransmission::Help;
+use crate::replica::retransmission::ResponseKind;
 use crate::replica::{Effect, Input};
 use crate::vote_log::Record;
 use crate::{Outgoing, message::Message};
@@ -158,7 +158,7 @@ fn r30_help_comes_again_after_a_while_however_often_it_is_wanted() {
     let mut rig = Rig::new(1, 1);
     let helps = [(); 5].map(|()| {
         rig.wait(STATUS_MS / 2);
-        rig.replica.may_help(ValidatorIndex(2), Help::Newest)
+        rig.replica.may_respond(ValidatorIndex(2), ResponseKind::Newest)
     });
     assert_eq!(helps, [true, false, true, false, true]);
 }

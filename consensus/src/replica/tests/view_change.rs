@@ -3,7 +3,7 @@
 use super::fixture::*;
 use crate::Evidence;
 use crate::message::{AskCounter, Message};
-use crate::replica::view_change_requests::Asks;
+use crate::replica::view_change_requests::ViewChangeRequests;
 use crate::replica::{Effect, Input, Phase};
 use crate::vote_log::{Record, ViewChangeRecord};
 use crate::{Outgoing, Unsigned};
@@ -165,7 +165,7 @@ fn r26_a_block_that_the_view_dropped_is_not_waited_for() {
 
 #[test]
 fn r27_the_view_asked_for_is_the_f_plus_first_highest_of_the_latest_asks() {
-    let mut asks = Asks::default();
+    let mut asks = ViewChangeRequests::default();
     let counter = |start, sequence| AskCounter { start, sequence };
     let mut ask = |from, target, counter| {
         let ask = crate::message::Ask { epoch: EPOCH, target: View(target), counter };

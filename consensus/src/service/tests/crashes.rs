@@ -8,39 +8,39 @@ use quorate_types::codec::decode;
 
 /// Runs a network in which one host loses power during its write number `put`, and then restarts.
 /// The bit mask `kept` selects the entries of that write that survive.
-fn survive(seat: u16, put: usize, kept: u64) -> bool {
+fn survive(validator: u16, put: usize, kept: u64) -> bool {
     let mut net = Net::new(4);
-    let disk = &mut net.host(seat).storage;
+    let disk = &mut net.host(validator).storage;
     disk.fails = Some((disk.puts + put, kept));
     for count in 0..6u8 {
-        let at = (seat + 1 + u16::from(count) % 3) % 4;
+        let at = (validator + 1 + u16::from(count) % 3) % 4;
         let ticket = net.submit(at, &[count]).unwrap();
         net.run_until(|net| net.replies.contains_key(&(at, ticket)));
     }
     let now = net.now();
-    let stopped = matches!(net.host(seat).tick(now), Err(Error::Stopped));
+    let stopped = matches!(net.host(validator).tick(now), Err(Error::Stopped));
     if stopped {
-        assert!(matches!(net.host(seat).submit(now, b"x"), Err(Error::Stopped)));
-        assert_eq!(net.host(seat).deadline(), None);
-        net.crash(seat);
-        net.start(seat).unwrap();
+        assert!(matches!(net.host(validator).submit(now, b"x"), Err(Error::Stopped)));
+        assert_eq!(net.host(validator).deadline(), None);
+        net.crash(validator);
+        net.start(validator).unwrap();
     }
-    net.host(seat).storage.fails = None;
-    net.submit(seat, b"last").unwrap();
+    net.host(validator).storage.fails = None;
+    net.submit(validator, b"last").unwrap();
     net.run_until_all_have(7);
-    assert_eq!(net.operations(seat), net.operations((seat + 1) % 4));
+    assert_eq!(net.operations(validator), net.operations((validator + 1) % 4));
     assert_eq!(net.alarms, []);
     stopped
 }
 
 #[test]
 fn power_may_fail_at_every_put_with_any_part_done() {
-    for seat in [0, 3] {
-        let puts = (1..).take_while(|put| survive(seat, *put, 0)).count();
+    for validator in [0, 3] {
+        let puts = (1..).take_while(|put| survive(validator, *put, 0)).count();
         assert!(puts > 10, "{puts}");
         for put in 1..=puts {
             for kept in [0b1, 0b10, 0b101, u64::MAX] {
-                assert!(survive(seat, put, kept), "put {put}");
+                assert!(survive(validator, put, kept), "put {put}");
             }
         }
     }
@@ -65,7 +65,7 @@ fn a_host_with_an_old_backup_notices_and_only_follows() {
     net.disks[3] = backup;
     net.start(3).unwrap();
     net.run_until(|net| {
-        net.alarms.iter().any(|(seat, alarm)| matches!((seat, alarm), (3, Alarm::RecordLost(_))))
+        net.alarms.iter().any(|(validator, alarm)| matches!((validator, alarm), (3, Alarm::RecordLost(_))))
     });
     assert!(matches!(net.submit(3, b"x"), Err(Error::RecordLost)));
     net.submit(1, b"d").unwrap();

@@ -80,10 +80,13 @@ fn no_bytes_do_harm() {
 fn strangers_other_networks_and_forged_operations_are_refused() {
     let mut net = eventful();
     let now = net.now();
-    for seat in [3, 4, u16::MAX] {
-        let refused =
-            net.host(3).receive(now, ValidatorIndex(seat), &Wire::WantBlocks(Default::default()).to_bytes());
-        assert!(matches!(refused, Err(Error::Stranger(_))), "{seat}");
+    for validator in [3, 4, u16::MAX] {
+        let refused = net.host(3).receive(
+            now,
+            ValidatorIndex(validator),
+            &Wire::WantBlocks(Default::default()).to_bytes(),
+        );
+        assert!(matches!(refused, Err(Error::Stranger(_))), "{validator}");
     }
     let second_hand = ["Status", "Ask", "Recall", "Newest"].map(|kind| examples(&mut net)[kind].clone());
     for (from, bytes) in second_hand {
@@ -146,10 +149,10 @@ fn a_service_unlike_the_others_stops_voting_and_says_so() {
     net.start_as(2, Log { quirk: 1, ..Log::default() }).unwrap();
     net.submit(0, b"a").unwrap();
     net.run_until(|net| {
-        net.alarms.iter().any(|(seat, alarm)| matches!((seat, alarm), (2, Alarm::Halted(_))))
+        net.alarms.iter().any(|(validator, alarm)| matches!((validator, alarm), (2, Alarm::Halted(_))))
     });
     net.submit(0, b"b").unwrap();
-    net.run_until(|net| [0, 1, 3].iter().all(|seat| net.operations(*seat).len() == 2));
+    net.run_until(|net| [0, 1, 3].iter().all(|validator| net.operations(*validator).len() == 2));
 }
 
 #[test]

@@ -13,22 +13,22 @@ fn operations_of_all_hosts_execute_once_and_in_one_order_on_all() {
     for n in [1, 2, 4, 5] {
         let mut net = Net::new(n);
         for round in 0..5u8 {
-            for seat in 0..n {
-                net.submit(seat, &[round, seat as u8]).unwrap();
+            for validator in 0..n {
+                net.submit(validator, &[round, validator as u8]).unwrap();
             }
         }
         let total = 5 * usize::from(n);
         net.run_until_all_have(total);
         let order = net.operations(0).to_vec();
         assert_eq!(order.len(), total);
-        for seat in 0..n {
-            assert_eq!(net.operations(seat), order);
-            let own: Vec<_> = order.iter().filter(|o| o[1] == seat as u8).map(|o| o[0]).collect();
+        for validator in 0..n {
+            assert_eq!(net.operations(validator), order);
+            let own: Vec<_> = order.iter().filter(|o| o[1] == validator as u8).map(|o| o[0]).collect();
             assert_eq!(own, [0, 1, 2, 3, 4], "in the order of submission");
         }
-        for ((seat, Ticket(ticket)), reply) in &net.replies {
+        for ((validator, Ticket(ticket)), reply) in &net.replies {
             let place: u64 = decode(&reply.bytes).unwrap();
-            assert_eq!(order[place as usize], [*ticket as u8, *seat as u8]);
+            assert_eq!(order[place as usize], [*ticket as u8, *validator as u8]);
             assert_eq!(reply.proof.operation(), order[place as usize]);
         }
         assert_eq!(net.replies.len(), total);
@@ -93,8 +93,8 @@ fn all_hosts_stopped_at_once_go_on() {
     for round in 0..5u8 {
         net.submit(u16::from(round) % 4, &[round]).unwrap();
         net.run_until_all_have(usize::from(round) + 1);
-        (0..4).for_each(|seat| net.crash(seat));
-        (0..4).for_each(|seat| net.start(seat).unwrap());
+        (0..4).for_each(|validator| net.crash(validator));
+        (0..4).for_each(|validator| net.start(validator).unwrap());
     }
     assert_eq!(net.operations(2), [[0], [1], [2], [3], [4]]);
 }
@@ -122,8 +122,8 @@ fn an_operation_on_its_way_at_a_crash_displaces_none_and_runs_once() {
 #[test]
 fn only_the_own_whole_storage_will_do() {
     let settings = Net::new(4).settings;
-    let start = |disk: Disk, seat: u16, service: Log| {
-        Host::start(Now::default(), settings.clone(), consensus_key(seat), disk, service).map(|_| ())
+    let start = |disk: Disk, validator: u16, service: Log| {
+        Host::start(Now::default(), settings.clone(), consensus_key(validator), disk, service).map(|_| ())
     };
     let mut disk = Disk::default();
     assert!(matches!(start(disk.clone(), 0, Log::default()), Err(Error::NoRecord)), "R47");

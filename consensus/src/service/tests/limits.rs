@@ -44,9 +44,9 @@ fn so_many_heights_are_in_flight_and_the_next_waits_for_a_commit() {
     let mut net = Net::new(4);
     net.settings.window = 2 * WINDOW_MAX;
     net.settings.timeout_base_ms = 1_000_000;
-    for seat in 0..4 {
-        net.crash(seat);
-        net.start(seat).unwrap();
+    for validator in 0..4 {
+        net.crash(validator);
+        net.start(validator).unwrap();
     }
     // Before a first commit in the view only one height is in flight (R7).
     let primary = net.host(0).primary().0;
@@ -76,10 +76,11 @@ fn long_operations_fill_blocks_relays_and_answers_within_their_bytes() {
     net.weather = |_, to, _| to != 3;
     let mut submitted = 0;
     for round in 0..8u8 {
-        for seat in 0..3 {
+        for validator in 0..3 {
             for count in 0..12u8 {
-                let operation = [vec![round, seat as u8, count], vec![7; OPERATION_BYTES_MAX - 3]].concat();
-                net.submit(seat, &operation).unwrap();
+                let operation =
+                    [vec![round, validator as u8, count], vec![7; OPERATION_BYTES_MAX - 3]].concat();
+                net.submit(validator, &operation).unwrap();
                 submitted += 1;
             }
         }
@@ -143,12 +144,13 @@ fn an_answer_has_so_many_blocks_and_a_block_so_many_operations() {
 
     let mut net = Net::new(4);
     net.weather = |_, _, _| false;
-    for seat in [1, 2, 3] {
+    for validator in [1, 2, 3] {
         for count in 0..WAITING_MAX as u64 {
-            let operation = sign(&count.to_le_bytes(), Nonce(count), CHAIN, &consensus_key(seat)).unwrap();
+            let operation =
+                sign(&count.to_le_bytes(), Nonce(count), CHAIN, &consensus_key(validator)).unwrap();
             let wire = Wire::Operations(List::new(vec![operation]).unwrap()).to_bytes();
             let now = net.now();
-            net.host(0).receive(now, ValidatorIndex(seat), &wire).unwrap();
+            net.host(0).receive(now, ValidatorIndex(validator), &wire).unwrap();
         }
     }
     net.weather = |_, _, _| true;

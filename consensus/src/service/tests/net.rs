@@ -112,11 +112,11 @@ impl Net {
             signed: BTreeMap::new(),
             seen: Vec::new(),
         };
-        for seat in 0..n {
+        for validator in 0..n {
             let mut disk = Disk::default();
-            initialise(&mut disk, CHAIN, &consensus_key(seat)).unwrap();
-            net.disks[usize::from(seat)] = Some(disk);
-            net.start(seat).unwrap();
+            initialise(&mut disk, CHAIN, &consensus_key(validator)).unwrap();
+            net.disks[usize::from(validator)] = Some(disk);
+            net.start(validator).unwrap();
         }
         net
     }
@@ -125,35 +125,35 @@ impl Net {
         Now { time: Time(self.now_ms), clock: TimestampMs(self.now_ms) }
     }
 
-    pub(super) fn host(&mut self, seat: u16) -> &mut TestHost {
-        self.hosts[usize::from(seat)].as_mut().unwrap()
+    pub(super) fn host(&mut self, validator: u16) -> &mut TestHost {
+        self.hosts[usize::from(validator)].as_mut().unwrap()
     }
 
-    pub(super) fn start(&mut self, seat: u16) -> Result<(), Error> {
-        self.start_as(seat, Log::default())
+    pub(super) fn start(&mut self, validator: u16) -> Result<(), Error> {
+        self.start_as(validator, Log::default())
     }
 
-    pub(super) fn start_as(&mut self, seat: u16, service: Log) -> Result<(), Error> {
-        let disk = self.disks[usize::from(seat)].take().unwrap();
-        let host = Host::start(self.now(), self.settings.clone(), consensus_key(seat), disk, service)?;
-        self.hosts[usize::from(seat)] = Some(host);
+    pub(super) fn start_as(&mut self, validator: u16, service: Log) -> Result<(), Error> {
+        let disk = self.disks[usize::from(validator)].take().unwrap();
+        let host = Host::start(self.now(), self.settings.clone(), consensus_key(validator), disk, service)?;
+        self.hosts[usize::from(validator)] = Some(host);
         // Tickets are valid only until the host restarts.
-        self.replies.retain(|(of, _), _| *of != seat);
-        self.collect(seat);
+        self.replies.retain(|(of, _), _| *of != validator);
+        self.collect(validator);
         Ok(())
     }
 
     /// Crashes a host, which loses the messages that it has not sent yet.
-    pub(super) fn crash(&mut self, seat: u16) {
-        let mut disk = self.hosts[usize::from(seat)].take().unwrap().into_storage();
+    pub(super) fn crash(&mut self, validator: u16) {
+        let mut disk = self.hosts[usize::from(validator)].take().unwrap().into_storage();
         disk.fails = None;
-        self.disks[usize::from(seat)] = Some(disk);
+        self.disks[usize::from(validator)] = Some(disk);
     }
 
-    pub(super) fn submit(&mut self, seat: u16, operation: &[u8]) -> Result<Ticket, Error> {
+    pub(super) fn submit(&mut self, validator: u16, operation: &[u8]) -> Result<Ticket, Error> {
         let now = self.now();
-        let ticket = self.host(seat).submit(now, operation);
-        self.collect(seat);
+        let ticket = self.host(validator).submit(now, operation);
+        self.collect(validator);
         ticket
     }
 
@@ -173,13 +173,14 @@ impl Net {
                 }
                 continue;
             }
-            let up = (0u16..).zip(&self.hosts).filter_map(|(seat, host)| Some((seat, host.as_ref()?)));
-            let due = up.filter_map(|(seat, host)| Some((host.deadline()?.0, seat))).min();
-            let (due_ms, seat) = due.expect("a host that is up has a deadline");
+            let up =
+                (0u16..).zip(&self.hosts).filter_map(|(validator, host)| Some((validator, host.as_ref()?)));
+            let due = up.filter_map(|(validator, host)| Some((host.deadline()?.0, validator))).min();
+            let (due_ms, validator) = due.expect("a host that is up has a deadline");
             self.now_ms = self.now_ms.max(due_ms);
             let now = self.now();
-            let _ = self.host(seat).tick(now);
-            self.collect(seat);
+            let _ = self.host(validator).tick(now);
+            self.collect(validator);
         }
     }
 
@@ -200,8 +201,8 @@ impl Net {
         });
     }
 
-    pub(super) fn operations(&self, seat: u16) -> &[Vec<u8>] {
-        &self.hosts[usize::from(seat)].as_ref().unwrap().service().operations
+    pub(super) fn operations(&self, validator: u16) -> &[Vec<u8>] {
+        &self.hosts[usize::from(validator)].as_ref().unwrap().service().operations
     }
 
     /// Checks a host's outputs, and puts its messages in transit.
@@ -281,8 +282,8 @@ impl Net {
     }
 
     /// Returns whether a host has stored a matching vote log record, either alone or within a snapshot.
-    fn is_recorded(&self, seat: u16, is_it: impl Fn(&Record) -> bool) -> bool {
-        let disk = &self.hosts[usize::from(seat)].as_ref().unwrap().storage;
+    fn is_recorded(&self, validator: u16, is_it: impl Fn(&Record) -> bool) -> bool {
+        let disk = &self.hosts[usize::from(validator)].as_ref().unwrap().storage;
         let records = disk.keys().unwrap().into_iter().rev().filter(|key| matches!(key, Key::Record(_)));
         records.map(|key| decode::<Record>(&disk.get(key).unwrap().unwrap()).unwrap()).any(|r| match &r {
             Record::Snapshot(state) => {

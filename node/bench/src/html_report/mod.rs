@@ -3,8 +3,8 @@
 mod plot;
 
 use crate::options::Options;
-use crate::results::Figures;
-use crate::results::Step;
+use crate::results::RunResults;
+use crate::results::TrialResult;
 use crate::target_network::Network;
 use maud::{DOCTYPE, Html, html};
 use plot::Plot;
@@ -15,7 +15,7 @@ const PERCENTILES: [f64; 13] =
     [0.0, 10.0, 25.0, 50.0, 75.0, 90.0, 95.0, 99.0, 99.5, 99.9, 99.95, 99.99, 100.0];
 
 /// Renders the HTML report.
-pub(crate) fn page(options: &Options, network: &Network, best: &Figures, steps: &[Step]) -> String {
+pub(crate) fn page(options: &Options, network: &Network, best: &RunResults, steps: &[TrialResult]) -> String {
     let mix: Vec<_> = options.mix.iter().map(|kind| kind.name()).collect();
     let about = format!(
         "Chain {}, {} nodes, {} sending accounts, transaction types: {}, payload: {} bytes",
@@ -33,7 +33,7 @@ pub(crate) fn is_one(text: &str) -> bool {
     text.contains("<title>quorate bench</title>")
 }
 
-fn render(about: &str, best: &Figures, steps: &[Step]) -> String {
+fn render(about: &str, best: &RunResults, steps: &[TrialResult]) -> String {
     let plots = [throughput(best), latencies(best), percentiles(best)];
     let markup = html! {
         (DOCTYPE)
@@ -60,13 +60,13 @@ fn by_second(values: impl Iterator<Item = f64>) -> Vec<(f64, f64)> {
     (1..).map(f64::from).zip(values).collect()
 }
 
-fn throughput(figures: &Figures) -> Plot {
+fn throughput(figures: &RunResults) -> Plot {
     let submitted = by_second(figures.submitted.iter().map(|count| *count as f64));
     let committed = by_second(figures.timeline.seconds.iter().map(|second| second.committed as f64));
     Plot::new("Throughput", "second", "tx/s").with("submitted", submitted).with("committed", committed)
 }
 
-fn latencies(figures: &Figures) -> Plot {
+fn latencies(figures: &RunResults) -> Plot {
     let seconds = &figures.timeline.seconds;
     let p50 = by_second(seconds.iter().map(|second| second.p50_ms));
     let p99 = by_second(seconds.iter().map(|second| second.p99_ms));
@@ -74,7 +74,7 @@ fn latencies(figures: &Figures) -> Plot {
 }
 
 /// Plots latency by percentile. On the axis, each further nine (90, 99, 99.9) gets the same width.
-fn percentiles(figures: &Figures) -> Plot {
+fn percentiles(figures: &RunResults) -> Plot {
     let nines = |percent: f64| -((100.0 - percent).max(0.001) / 100.0).log10();
     let points = PERCENTILES.map(|percent| (nines(percent), figures.timeline.all.percentile_ms(percent)));
     let plot = Plot::new("Latency by percentile", "percentile", "ms").with("latency", points.to_vec());
@@ -83,7 +83,7 @@ fn percentiles(figures: &Figures) -> Plot {
     )
 }
 
-fn processors(figures: &Figures) -> Plot {
+fn processors(figures: &RunResults) -> Plot {
     let plot = Plot::new("CPU usage", "second", "% of a core");
     figures
         .usages
@@ -91,7 +91,7 @@ fn processors(figures: &Figures) -> Plot {
         .fold(plot, |plot, (name, usage)| plot.with(name, by_second(usage.cpu_percent.iter().copied())))
 }
 
-fn memory(figures: &Figures) -> Plot {
+fn memory(figures: &RunResults) -> Plot {
     let plot = Plot::new("Resident memory", "second", "MiB");
     figures
         .usages
@@ -99,7 +99,7 @@ fn memory(figures: &Figures) -> Plot {
         .fold(plot, |plot, (name, usage)| plot.with(name, by_second(usage.rss_mib.iter().copied())))
 }
 
-fn rates(steps: &[Step]) -> Plot {
+fn rates(steps: &[TrialResult]) -> Plot {
     let mut points: Vec<_> = steps.iter().map(|step| (f64::from(step.rate), step.committed_per_s)).collect();
     points.sort_by(|a, b| a.0.total_cmp(&b.0));
     let offered = points.iter().map(|(rate, _)| (*rate, *rate)).collect();
@@ -111,13 +111,13 @@ fn rates(steps: &[Step]) -> Plot {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::results::judge;
+    use crate::results::evaluate;
     use crate::results::tests::figures;
 
     #[test]
     fn a_page_needs_nothing_else_and_shows_everything() {
         let figures = figures();
-        let page = render("chain <x>", &figures, &[judge(&figures)]);
+        let page = render("chain <x>", &figures, &[evaluate(&figures)]);
         for part in
             ["Throughput", "Latency by percentile", "CPU usage", "Resident memory", "Committed throughput"]
         {

@@ -18,7 +18,7 @@ const EVERY: Duration = Duration::from_millis(100);
 pub(crate) const READERS_MAX: usize = 1_024;
 /// The largest page size, and the span of offsets whose pages share one mempool job. A job therefore returns
 /// fewer than twice as many transactions. The mempool runs its other jobs in between.
-const TOGETHER: usize = 1_000;
+const PAGE_SIZE_MAX: usize = 1_000;
 
 /// A request for one page of the mempool, as an offset and a count. Transactions are ordered oldest first.
 #[derive(Debug)]
@@ -54,7 +54,7 @@ pub(crate) async fn run(mut asked: mpsc::Receiver<Page>, mempool: Mailbox<Mempoo
 async fn answer(pages: Vec<Page>, mempool: &Mailbox<MempoolJob>) -> Option<()> {
     let mut near = BTreeMap::<usize, Vec<Page>>::new();
     for page in pages {
-        near.entry(page.skip / TOGETHER).or_default().push(page);
+        near.entry(page.skip / PAGE_SIZE_MAX).or_default().push(page);
     }
     for pages in near.into_values() {
         let first = pages.iter().map(|page| page.skip).min()?;
@@ -89,13 +89,13 @@ mod tests {
         }
         let waiting = all.clone();
         // Records the queries that the mempool receives.
-        let looks = std::thread::spawn(move || {
-            let look = |job| {
+        let replica_requests = std::thread::spawn(move || {
+            let request = |job| {
                 let MempoolJob::Page(skip, take, answer) = job else { panic!("another job") };
                 answer.send(waiting.iter().skip(skip).take(take).cloned().collect()).unwrap();
                 (skip, take)
             };
-            jobs.iter().map(look).collect::<Vec<_>>()
+            jobs.iter().map(request).collect::<Vec<_>>()
         });
         let answering = tokio::spawn(run(asked, mempool));
         for (skip, page) in readers {
@@ -103,6 +103,6 @@ mod tests {
         }
         drop(ask);
         answering.await.unwrap();
-        assert_eq!(looks.join().unwrap(), [(0, 46), (70_000, 7)]);
+        assert_eq!(replica_requests.join().unwrap(), [(0, 46), (70_000, 7)]);
     }
 }

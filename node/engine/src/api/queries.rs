@@ -4,9 +4,9 @@
 use super::mempool_pages;
 use super::mempool_pages::{Page, READERS_MAX};
 use crate::consensus::evidence_store;
-use crate::consensus::vote_log_writer::Votes;
+use crate::consensus::vote_log_writer::VoteLogHandle;
 use crate::messages::MempoolJob;
-use crate::messages::{CoreStatus, Look};
+use crate::messages::{CoreStatus, ReplicaRequest};
 use crate::options::SetLog;
 use crate::runtime::failure::Fatal;
 use crate::runtime::mailbox::Mailbox;
@@ -35,10 +35,10 @@ pub(crate) struct QueryServer {
     pub(crate) reader: Reader,
     /// The handle to the signer, which signs attestations (this validator's statements of its current
     /// position, for light clients).
-    pub(crate) votes: Votes,
+    pub(crate) votes: VoteLogHandle,
     pub(crate) status: watch::Receiver<CoreStatus>,
     pub(crate) mempool: Mailbox<MempoolJob>,
-    pub(crate) looks: mpsc::Sender<Look>,
+    pub(crate) replica_requests: mpsc::Sender<ReplicaRequest>,
     /// The directory that holds evidence of double signing.
     pub(crate) evidence: PathBuf,
     pub(crate) set_log: SetLog,
@@ -72,37 +72,40 @@ impl QueryServer {
                 }
                 Question::Evidence { bytes, answer } => {
                     let reader = self.reader.clone();
-                    let folder = self.evidence.clone();
+                    let directory = self.evidence.clone();
                     tokio::spawn(async move {
-                        let judged = tokio::task::spawn_blocking(move || judge(&reader, &bytes)).await;
-                        let judged = judged.unwrap_or_else(|_| {
+                        let verified =
+                            tokio::task::spawn_blocking(move || verify_evidence(&reader, &bytes)).await;
+                        let verified = verified.unwrap_or_else(|_| {
                             Err("an internal error interrupted the verification of the evidence".to_owned())
                         });
-                        let _ = answer.send(judged.map(|(evidence, view)| {
+                        let _ = answer.send(verified.map(|(evidence, view)| {
                             tracing::warn!(
                                 validator = view.validator.0,
                                 kind = view.kind,
                                 "a client submitted valid evidence that a validator signed two conflicting \
                                  messages (equivocation)"
                             );
-                            evidence_store::keep(folder, evidence);
+                            evidence_store::keep(directory, evidence);
                             view
                         }));
                     });
                 }
                 Question::Convictions { answer } => {
-                    let folder = self.evidence.clone();
-                    tokio::task::spawn_blocking(move || answer.send(evidence_store::kept(&folder)));
+                    let directory = self.evidence.clone();
+                    tokio::task::spawn_blocking(move || answer.send(evidence_store::kept(&directory)));
                 }
                 // The core answers between two of its steps.
                 Question::InFlight { answer } => {
                     let (seen, in_flight) = oneshot::channel();
-                    let _ = self.looks.send(Look::InFlight(seen)).await;
+                    let _ = self.replica_requests.send(ReplicaRequest::InFlight(seen)).await;
                     let _ = in_flight.await.map(|(tip, seen)| {
                         answer.send(self.unstored(&tip).into_iter().chain(seen).map(view).collect())
                     });
                 }
-                Question::Dump { answer } => drop(self.looks.send(Look::Summary(answer)).await),
+                Question::Dump { answer } => {
+                    drop(self.replica_requests.send(ReplicaRequest::Summary(answer)).await)
+                }
                 Question::Log { filter, answer } => {
                     let _ = answer.send((self.set_log)(&filter));
                 }
@@ -165,7 +168,7 @@ fn view(seen: InFlight) -> InFlightView {
 }
 
 /// Decodes and verifies evidence of double signing, and identifies the validator that it accuses.
-fn judge(reader: &Reader, bytes: &[u8]) -> Result<(Evidence, EvidenceView), String> {
+fn verify_evidence(reader: &Reader, bytes: &[u8]) -> Result<(Evidence, EvidenceView), String> {
     let evidence: Evidence = decode(bytes).map_err(|error| error.to_string())?;
     let epoch = evidence.epoch();
     let set = reader
@@ -207,10 +210,10 @@ mod tests {
         let thread = VoteThread { signer, core: mpsc::unbounded_channel().0, metrics: Metrics::new() };
         let queries = QueryServer {
             reader: chain.reader.clone(),
-            votes: Votes::start(thread, CHAIN, None, &fatal).unwrap(),
+            votes: VoteLogHandle::start(thread, CHAIN, None, &fatal).unwrap(),
             status: watch::channel(primary(NetworkKey([1; 32]))).1,
             mempool: Mailbox::channel().0,
-            looks: mpsc::channel(1).0,
+            replica_requests: mpsc::channel(1).0,
             evidence: PathBuf::new(),
             set_log: Arc::new(|_| Ok(())),
         };

@@ -11,7 +11,7 @@ use tokio::sync::watch;
 use tokio::time::timeout;
 
 /// The interval at which `tokens.toml` is polled. A change takes effect at the second poll that sees it.
-const LOOK_EVERY: Duration = Duration::from_millis(250);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// The interval at which the node checks whether a use of a token is worth a write.
 const RECORD_EVERY: Duration = Duration::from_secs(1);
 
@@ -30,7 +30,7 @@ pub(super) fn start(
     let audit = config.audit.clone();
     let mut before = watcher.entries().to_vec();
     let mut records = RequirementRecords::new(config);
-    let mut look = move || {
+    let mut reload = move || {
         vault.poll();
         if let Some(new) = watcher.poll() {
             tokens.replace(new);
@@ -39,11 +39,11 @@ pub(super) fn start(
         }
         records.write(tokens.are_wanted());
     };
-    look();
-    look();
+    reload();
+    reload();
     async move {
-        while timeout(LOOK_EVERY, stopped.changed()).await.is_err() {
-            look();
+        while timeout(POLL_INTERVAL, stopped.changed()).await.is_err() {
+            reload();
         }
     }
 }

@@ -1,7 +1,7 @@
 //! The thread that owns the node's webhook delivery and applies changes of `webhooks.toml`.
 
 use crate::error::EngineError;
-use crate::runtime::cpu_throttle::Rest;
+use crate::runtime::cpu_throttle::CpuThrottle;
 use crate::runtime::failure::Fatal;
 use quorate_config::NodeConfig;
 use quorate_ledger::Reader;
@@ -12,7 +12,7 @@ use std::thread::JoinHandle;
 use std::time::Duration;
 
 /// The interval at which `webhooks.toml` is polled. A change takes effect at the second poll that sees it.
-const LOOK_EVERY: Duration = Duration::from_millis(250);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
 /// The running webhook delivery thread. It also ends when this is dropped.
 pub(crate) struct WebhookThread {
@@ -33,10 +33,10 @@ impl WebhookThread {
         // The file may have changed while the ledger was being opened.
         let targets = watcher.poll().or_else(|| watcher.poll()).unwrap_or_else(|| config.webhooks.clone());
         let mut webhooks = Webhooks::start(&config.home, reader, targets, monitor);
-        let (stop, mut rest) = Rest::new();
+        let (stop, mut rest) = CpuThrottle::new();
         let audit = config.audit.clone();
         let thread = fatal.thread("webhooks", move || {
-            while rest.sleep(LOOK_EVERY).is_continue() {
+            while rest.sleep(POLL_INTERVAL).is_continue() {
                 if let Some(targets) = watcher.poll() {
                     let names: Vec<_> = targets.iter().map(Target::name).collect();
                     audit.note(Event::new("webhooks_reloaded").with("webhooks", names));

@@ -11,14 +11,14 @@
 //! retransmits proposals (R33, R34). Those are compact too.
 
 use super::core_queue::hand_over;
-use crate::mempool::transaction_cache::{Named, Verdict, VerifiedTransactions};
-use crate::messages::PeerNews;
+use crate::mempool::transaction_cache::{LookupResult, Verdict, VerifiedTransactions};
+use crate::messages::PeerEvent;
 use crate::network::link_limits::grace;
-use crate::network::wire_format::{Found, Frame, Places, Request};
+use crate::network::wire_format::{Frame, Positions, Request, TransactionsResponse};
 use crate::runtime::claims::{Claim, Claims};
 use crate::sync::block_sync;
 use crate::telemetry::commit_latency::CommitLatency;
-use crate::telemetry::metrics::{Arrived, Metrics};
+use crate::telemetry::metrics::{Metrics, Reconstruction};
 use bytes::Bytes;
 use quorate_consensus::message::{CompactProposal, Proposal};
 use quorate_consensus::replica::AHEAD_MAX;
@@ -38,7 +38,7 @@ use tokio::sync::{Semaphore, mpsc};
 const WHOLE_BYTES_MAX: usize = 2_048;
 /// Replaces `WHOLE_BYTES_MAX` while transactions are sent only to the primary and not gossiped, because every
 /// backup would have to request them.
-const UNTOLD_BYTES_MAX: usize = 256 * 1024;
+const UNGOSSIPED_BYTES_MAX: usize = 256 * 1024;
 /// The maximum number of one peer's proposals that are reconstructed in the background. Further ones are
 /// dropped, even honest ones if `window` is larger.
 const ASKED_MAX: usize = 16;
@@ -53,18 +53,18 @@ const VERIFIED_HERE_MAX: usize = 256;
 const GIVEN_UP_FOR: Duration = Duration::from_secs(1);
 /// The time that an earlier sender of a compact proposal gets to supply its missing transactions, before a
 /// validator that has relayed it is asked.
-const RELAY_PATIENCE: Duration = Duration::from_secs(1);
+const RELAY_TIMEOUT: Duration = Duration::from_secs(1);
 /// The interval at which a compact proposal's missing transactions are looked up again while they are
 /// probably on their way.
-const LOOK_EVERY: Duration = Duration::from_millis(2);
+const POLL_INTERVAL: Duration = Duration::from_millis(2);
 /// The reason for banning a peer that proposes transactions with invalid signatures, which no honest primary
 /// does.
 const FORGED: &str = "it sent a block proposal that contains transactions with invalid signatures";
 
 /// Returns the frame to broadcast when one of this node's consensus messages is sent for the first time.
-pub(crate) fn first(message: Message, known: &VerifiedTransactions, tempo: &CommitLatency) -> Frame {
+pub(crate) fn first(message: Message, known: &VerifiedTransactions, commit_latency: &CommitLatency) -> Frame {
     if let Message::Proposal(proposal) = &message
-        && let Some(compact) = compact_of(proposal, known.has_untold(tempo.untold_for()))
+        && let Some(compact) = compact_of(proposal, known.has_ungossiped(commit_latency.gossip_delay_max()))
     {
         known.proposed(proposal.block.hash(), proposal.block.block());
         return Frame::Proposal(compact);
@@ -81,9 +81,9 @@ pub(crate) fn again(proposal: &Proposal, known: &VerifiedTransactions) -> Option
 }
 
 /// Returns the compact form of a proposal, or `None` if it is small enough to be sent in full.
-fn compact_of(proposal: &Proposal, has_untold: bool) -> Option<CompactProposal> {
+fn compact_of(proposal: &Proposal, has_ungossiped: bool) -> Option<CompactProposal> {
     let bytes: usize = proposal.block.block().transactions.iter().map(|one| one.bytes().len()).sum();
-    let whole_max = if has_untold { UNTOLD_BYTES_MAX } else { WHOLE_BYTES_MAX };
+    let whole_max = if has_ungossiped { UNGOSSIPED_BYTES_MAX } else { WHOLE_BYTES_MAX };
     (bytes > whole_max).then(|| CompactProposal::of(proposal)).flatten()
 }
 
@@ -91,10 +91,10 @@ fn compact_of(proposal: &Proposal, has_untold: bool) -> Option<CompactProposal> 
 pub(crate) struct ProposalAssembler {
     runtime: Handle,
     sources: Sources,
-    tempo: CommitLatency,
-    core: mpsc::Sender<PeerNews>,
+    commit_latency: CommitLatency,
+    core: mpsc::Sender<PeerEvent>,
     /// The resource limits of each peer. The map is small because only allowlisted peers can connect.
-    shares: HashMap<NetworkKey, Share>,
+    shares: HashMap<NetworkKey, PeerLimits>,
     /// The blocks that are being reconstructed from compact proposals, tracked by hash and by sender and
     /// hash.
     claims: (Claims<BlockHash>, Claims<(NetworkKey, BlockHash)>),
@@ -102,13 +102,13 @@ pub(crate) struct ProposalAssembler {
 
 /// The limits on the resources that one peer's proposals may use.
 #[derive(Clone)]
-struct Share {
+struct PeerLimits {
     asked: Arc<Semaphore>,
     /// Allows only one of the peer's proposals to be verified at a time.
     verified: Arc<Semaphore>,
 }
 
-impl Default for Share {
+impl Default for PeerLimits {
     fn default() -> Self {
         Self { asked: Semaphore::new(ASKED_MAX).into(), verified: Semaphore::new(1).into() }
     }
@@ -116,7 +116,7 @@ impl Default for Share {
 
 /// The reason why a list of transactions does not complete a compact proposal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Lacking {
+enum Incomplete {
     /// The proposal's header commits to different transactions than those that were found.
     Others,
     /// A transaction has an invalid signature, which no honest primary proposes.
@@ -128,12 +128,12 @@ impl ProposalAssembler {
     /// that will request missing transactions from peers.
     pub(crate) fn new(
         sources: Sources,
-        tempo: CommitLatency,
-        core: mpsc::Sender<PeerNews>,
+        commit_latency: CommitLatency,
+        core: mpsc::Sender<PeerEvent>,
         blocks: Claims<BlockHash>,
     ) -> Self {
         let claims = (blocks, Claims::default());
-        Self { runtime: Handle::current(), sources, tempo, core, shares: HashMap::new(), claims }
+        Self { runtime: Handle::current(), sources, commit_latency, core, shares: HashMap::new(), claims }
     }
 
     pub(crate) const fn network(&self) -> &Network {
@@ -151,51 +151,51 @@ impl ProposalAssembler {
         let Sources { known, metrics, .. } = &self.sources;
         // A node that is catching up would needlessly fetch and verify every new proposal. It learns how far
         // behind it is from the votes.
-        if proposal.get().header.height.0.saturating_sub(self.tempo.tip().0) > REACH {
+        if proposal.get().header.height.0.saturating_sub(self.commit_latency.tip().0) > REACH {
             return None;
         }
-        let Named { transactions: found, unverified } = known.find(&proposal.get().transactions);
+        let LookupResult { transactions: found, unverified } = known.find(&proposal.get().transactions);
         let missing = found.iter().filter(|transaction| transaction.is_none()).count();
         if missing == 0 && unverified <= VERIFIED_HERE_MAX {
             match self.sources.whole(from, &proposal, found.iter().flatten().cloned().collect()) {
                 Ok(message) => {
-                    metrics.proposal(Arrived::Filled);
+                    metrics.proposal(Reconstruction::Filled);
                     return Some(message);
                 }
-                Err(Lacking::Signatures) => {
+                Err(Incomplete::Signatures) => {
                     self.sources.network.refuse(from, FORGED);
                     return None;
                 }
-                Err(Lacking::Others) => {}
+                Err(Incomplete::Others) => {}
             }
         }
         let block = proposal.get().header.hash();
         let height = proposal.get().header.height;
-        if height <= self.tempo.tip() || self.claims.1.is_claimed((from, block)) {
+        if height <= self.commit_latency.tip() || self.claims.1.is_claimed((from, block)) {
             return None;
         }
         let share = self.shares.entry(from).or_default().clone();
         let Ok(place) = share.asked.try_acquire_owned() else {
-            metrics.proposal(Arrived::Dropped);
+            metrics.proposal(Reconstruction::Dropped);
             return None;
         };
         let claims = (self.claims.0.claim(vec![block]), self.claims.1.claim(vec![(from, block)]));
         let sources = self.sources.clone();
         let core = self.core.clone();
-        let tempo = self.tempo.clone();
+        let commit_latency = self.commit_latency.clone();
         self.runtime.spawn(async move {
             let found = sources.wait(from, proposal.get(), found, is_relayed.then_some(&claims.0)).await;
             let missing = found.iter().filter(|transaction| transaction.is_none()).count();
-            if missing > 0 && height <= tempo.tip() {
+            if missing > 0 && height <= commit_latency.tip() {
                 return;
             }
             sources.metrics.missing.inc_by(missing as u64);
             let whole = sources.complete(from, Arc::new(proposal), found, &share.verified, is_relayed).await;
             drop(claims);
-            let outcome = if missing == 0 { Arrived::Filled } else { Arrived::Fetched };
-            sources.metrics.proposal(if whole.is_some() { outcome } else { Arrived::Dropped });
+            let outcome = if missing == 0 { Reconstruction::Filled } else { Reconstruction::Fetched };
+            sources.metrics.proposal(if whole.is_some() { outcome } else { Reconstruction::Dropped });
             if let Some(message) = whole {
-                let _ = hand_over(&core, PeerNews::Message(message)).await;
+                let _ = hand_over(&core, PeerEvent::Message(message)).await;
             } else {
                 tracing::debug!(
                     %from,
@@ -227,11 +227,11 @@ impl Sources {
         from: NetworkKey,
         proposal: &Verified<CompactProposal>,
         transactions: Vec<Transaction>,
-    ) -> Result<Verified<Message>, Lacking> {
-        let whole = proposal.whole(transactions.clone()).ok_or(Lacking::Others)?;
-        let brought: Vec<_> = transactions.iter().map(|transaction| (transaction, Some(from))).collect();
-        let verdicts = self.known.verify_brought(self.chain, &brought, &self.metrics);
-        if verdicts.contains(&Verdict::Forged) { Err(Lacking::Signatures) } else { Ok(whole) }
+    ) -> Result<Verified<Message>, Incomplete> {
+        let whole = proposal.whole(transactions.clone()).ok_or(Incomplete::Others)?;
+        let with_origins: Vec<_> = transactions.iter().map(|transaction| (transaction, Some(from))).collect();
+        let verdicts = self.known.verify_with_origins(self.chain, &with_origins, &self.metrics);
+        if verdicts.contains(&Verdict::Forged) { Err(Incomplete::Signatures) } else { Ok(whole) }
     }
 
     /// Waits for missing transactions that are probably on their way: by gossip, or from an earlier sender of a relayed proposal.
@@ -244,7 +244,7 @@ impl Sources {
     ) -> Vec<Option<Transaction>> {
         let deadline = tokio::time::Instant::now() + grace(&self.network, from);
         if let Some(claim) = relayed {
-            claim.turn(RELAY_PATIENCE).await;
+            claim.turn(RELAY_TIMEOUT).await;
         }
         loop {
             let gaps = proposal.transactions.iter().zip(&mut found).filter(|(_, found)| found.is_none());
@@ -253,7 +253,7 @@ impl Sources {
             if found.iter().all(Option::is_some) || tokio::time::Instant::now() >= deadline {
                 return found;
             }
-            tokio::time::sleep(LOOK_EVERY * (1 + ids.len() as u32 / 1_024)).await;
+            tokio::time::sleep(POLL_INTERVAL * (1 + ids.len() as u32 / 1_024)).await;
         }
     }
 
@@ -269,9 +269,9 @@ impl Sources {
         let block = proposal.get().header.hash();
         let missing =
             (0..).zip(&found).filter(|(_, transaction)| transaction.is_none()).map(|(place, _)| place);
-        let answer = match Places::new(missing.collect()) {
+        let answer = match Positions::new(missing.collect()) {
             Ok(places) => self.ask(from, block, places).await,
-            Err(_) => Some(encode(&Found::None).into()),
+            Err(_) => Some(encode(&TransactionsResponse::None).into()),
         };
         if let Some(answer) = answer {
             let _turn = verified.acquire().await.ok()?;
@@ -281,11 +281,11 @@ impl Sources {
             let whole = tokio::task::spawn_blocking(move || this.with_answer(from, &of, found, &answer));
             match whole.await.ok()? {
                 Ok(message) => return Some(message),
-                Err(Lacking::Signatures) => {
+                Err(Incomplete::Signatures) => {
                     self.network.refuse(from, FORGED);
                     return None;
                 }
-                Err(Lacking::Others) => {}
+                Err(Incomplete::Others) => {}
             }
         }
         // The primary has not signed the ids, so a relaying validator could make this node download every block again.
@@ -303,8 +303,8 @@ impl Sources {
         proposal: &Verified<CompactProposal>,
         found: Vec<Option<Transaction>>,
         answer: &[u8],
-    ) -> Result<Verified<Message>, Lacking> {
-        let answer = decode::<Found>(answer).inspect_err(|error| {
+    ) -> Result<Verified<Message>, Incomplete> {
+        let answer = decode::<TransactionsResponse>(answer).inspect_err(|error| {
             tracing::debug!(
                 peer = %from,
                 %error,
@@ -313,11 +313,11 @@ impl Sources {
         });
         let mut rest = answer.ok().flatten().map(List::into_inner).unwrap_or_default().into_iter();
         let transactions: Option<_> = found.into_iter().map(|one| one.or_else(|| rest.next())).collect();
-        self.whole(from, proposal, transactions.ok_or(Lacking::Others)?)
+        self.whole(from, proposal, transactions.ok_or(Incomplete::Others)?)
     }
 
     /// Requests the transactions at the given positions in a block from the proposal's sender.
-    async fn ask(&self, from: NetworkKey, block: BlockHash, places: Places) -> Option<Bytes> {
+    async fn ask(&self, from: NetworkKey, block: BlockHash, places: Positions) -> Option<Bytes> {
         let request = encode(&Request::Transactions(block, places)).into();
         let answer = self.network.request(from, request).await.inspect_err(|error| {
             tracing::debug!(

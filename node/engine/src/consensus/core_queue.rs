@@ -1,6 +1,6 @@
 //! The bounds of the queue that carries peers' messages to the consensus driver.
 
-use crate::messages::PeerNews;
+use crate::messages::PeerEvent;
 use tokio::sync::mpsc;
 use tokio::sync::mpsc::error::SendError;
 
@@ -12,7 +12,10 @@ pub(crate) const LONG_WAITING_MAX: usize = 16;
 
 /// Queues a message that may be as large as a block for the consensus core. Waits until the queue is nearly
 /// empty first, to bound memory while the core is paused.
-pub(crate) async fn hand_over(core: &mpsc::Sender<PeerNews>, message: PeerNews) -> Result<(), SendError<()>> {
+pub(crate) async fn hand_over(
+    core: &mpsc::Sender<PeerEvent>,
+    message: PeerEvent,
+) -> Result<(), SendError<()>> {
     let free = (core.max_capacity() + 1).saturating_sub(LONG_WAITING_MAX).max(1);
     let place = core.reserve_many(free).await?.next();
     if let Some(place) = place {

@@ -11,13 +11,13 @@ mod start_gate;
 
 pub(crate) use start_gate::StartGate;
 
-use super::message_verifier::Judge;
-use super::vote_log_writer::Votes;
+use super::message_verifier::MessageVerifier;
+use super::vote_log_writer::VoteLogHandle;
 use super::vote_tracker::VoteTracker;
 use super::{compact_proposals, evidence_store};
 use crate::mempool::transaction_cache::VerifiedTransactions;
 use crate::messages::{
-    BatchRequest, CoreStatus, DiskLow, Job, Look, MempoolJob, PeerNews, Probe, Progress, SyncJob,
+    BatchRequest, CoreStatus, DiskLow, Job, MempoolJob, PeerEvent, Probe, Progress, ReplicaRequest, SyncJob,
     ValidatorKeys,
 };
 use crate::network::transaction_broadcast::TransactionSender;
@@ -37,7 +37,7 @@ use quorate_governance::check_trust;
 use quorate_ledger::Reader;
 use quorate_p2p::NetworkKey;
 use quorate_types::codec::encode;
-use quorate_types::proof::Pin;
+use quorate_types::proof::TrustedCheckpoint;
 use quorate_types::{Epoch, TransactionId, ValidatorIndex};
 use std::collections::VecDeque;
 use std::path::PathBuf;
@@ -51,7 +51,7 @@ const HALTED: &str = "this node has stopped voting because its own chain or exec
     certificate. Keep its directory for analysis, and see docs/operating/troubleshooting.md";
 
 impl CoreStatus {
-    pub(crate) fn of(replica: &Replica, seats: ValidatorKeys, disk_low: DiskLow) -> Self {
+    pub(crate) fn of(replica: &Replica, validators: ValidatorKeys, disk_low: DiskLow) -> Self {
         let halted = replica.halted().map(|halt| halt.to_string()).or(disk_low);
         let record_lost = replica.has_lost_record().then(|| {
             "other nodes hold signatures of this validator that are missing from its vote log, so it probably runs \
@@ -60,11 +60,11 @@ impl CoreStatus {
         });
         Self {
             epoch: replica.epoch(),
-            seats,
-            me: replica.seat(),
+            validators,
+            me: replica.own_index(),
             view: replica.view(),
             primary: replica.primary(),
-            voting: replica.seat().is_some() && replica.phase() == Phase::Normal && halted.is_none(),
+            voting: replica.own_index().is_some() && replica.phase() == Phase::Normal && halted.is_none(),
             cannot_sign: false,
             is_confirmed: !replica.is_checking_vote_log(),
             halted,
@@ -87,7 +87,7 @@ impl Clock {
     }
 
     pub(crate) fn now(&self) -> Now {
-        let elapsed = self.contract_time.rest_since(self.origin);
+        let elapsed = self.contract_time.elapsed_outside_contracts(self.origin);
         let time = Time(u64::try_from(elapsed.as_millis()).unwrap_or(u64::MAX));
         Now { time, clock: clock::now() }
     }
@@ -96,8 +96,8 @@ impl Clock {
     /// too early and sets the same deadline again.
     fn instant(&self, time: Time) -> tokio::time::Instant {
         // One millisecond on top: the timer's own resolution must not wake the core too early.
-        let left =
-            Duration::from_millis(time.0 + 1).saturating_sub(self.contract_time.rest_since(self.origin));
+        let left = Duration::from_millis(time.0 + 1)
+            .saturating_sub(self.contract_time.elapsed_outside_contracts(self.origin));
         clock::real_instant(clock::monotonic() + left).into()
     }
 }
@@ -107,28 +107,28 @@ pub(crate) struct Core {
     pub(crate) replica: Replica,
     pub(crate) clock: Clock,
     /// The trusted checkpoint: an epoch, and the hash that the chain's validator set must have in that epoch.
-    pub(crate) trust: Option<Pin>,
+    pub(crate) trust: Option<TrustedCheckpoint>,
     pub(crate) fatal: Fatal,
-    pub(crate) seats: ValidatorKeys,
+    pub(crate) validators: ValidatorKeys,
     /// Publishes the current epoch to the tasks that verify messages.
     pub(crate) context: watch::Sender<Arc<EpochContext>>,
     /// The peers that have sent a message of another epoch, indexed by the number that identifies them to the
     /// core. The list is short because only allowlisted peers can connect.
     pub(crate) peers: Vec<NetworkKey>,
-    pub(crate) judge: Judge,
-    pub(crate) tempo: CommitLatency,
+    pub(crate) message_verifier: MessageVerifier,
+    pub(crate) commit_latency: CommitLatency,
     pub(crate) reader: Reader,
     /// The directory that holds evidence of double signing.
     pub(crate) evidence: PathBuf,
-    pub(crate) outlet: TransactionSender,
+    pub(crate) broadcaster: TransactionSender,
     pub(crate) known: VerifiedTransactions,
-    pub(crate) votes: Votes,
+    pub(crate) votes: VoteLogHandle,
     pub(crate) executor: std::sync::mpsc::Sender<Job>,
     pub(crate) mempool: Mailbox<MempoolJob>,
     pub(crate) sync: mpsc::Sender<SyncJob>,
     pub(crate) status: watch::Sender<CoreStatus>,
     /// Queries and requests from other tasks to the replica.
-    pub(crate) looks: mpsc::Receiver<Look>,
+    pub(crate) replica_requests: mpsc::Receiver<ReplicaRequest>,
     pub(crate) probes: mpsc::Receiver<Probe>,
     pub(crate) mempool_status: watch::Receiver<Progress>,
     /// When the consensus core was last given measurements of the network links to other validators.
@@ -144,7 +144,7 @@ pub(crate) struct Core {
     pub(crate) disk_low: watch::Receiver<DiskLow>,
 }
 
-impl Look {
+impl ReplicaRequest {
     fn answer(self, replica: &Replica) {
         match self {
             Self::Summary(answer) => drop(answer.send(replica.summary())),
@@ -160,8 +160,8 @@ pub(crate) struct RunningCore {
     /// The consensus core's current epoch.
     pub(crate) context: watch::Receiver<Arc<EpochContext>>,
     pub(crate) status: watch::Receiver<CoreStatus>,
-    pub(crate) looks: mpsc::Sender<Look>,
-    pub(crate) votes: Votes,
+    pub(crate) replica_requests: mpsc::Sender<ReplicaRequest>,
+    pub(crate) votes: VoteLogHandle,
     stop: oneshot::Sender<()>,
     task: tokio::task::JoinHandle<()>,
 }
@@ -181,8 +181,8 @@ impl Core {
         self,
         first: Vec<Effect>,
         answers: mpsc::UnboundedReceiver<Input>,
-        messages: mpsc::Receiver<PeerNews>,
-        looks: mpsc::Sender<Look>,
+        messages: mpsc::Receiver<PeerEvent>,
+        replica_requests: mpsc::Sender<ReplicaRequest>,
     ) -> RunningCore {
         let context = self.context.subscribe();
         let status = self.status.subscribe();
@@ -190,14 +190,14 @@ impl Core {
         let fatal = self.fatal.clone();
         let (stop, stopped) = oneshot::channel();
         let task = tokio::spawn(fatal.task("core", self.run(first, answers, messages, stopped)));
-        RunningCore { context, status, looks, votes, stop, task }
+        RunningCore { context, status, replica_requests, votes, stop, task }
     }
 
     async fn run(
         mut self,
         first: Vec<Effect>,
         mut answers: mpsc::UnboundedReceiver<Input>,
-        mut messages: mpsc::Receiver<PeerNews>,
+        mut messages: mpsc::Receiver<PeerEvent>,
         stop: oneshot::Receiver<()>,
     ) {
         self.carry_out(first).await;
@@ -205,7 +205,7 @@ impl Core {
         let mut stop = std::pin::pin!(stop);
         loop {
             if self.disk_low.borrow_and_update().is_some() {
-                self.show();
+                self.publish();
                 // What comes meanwhile waits in its queues, as it does for a process that is paused. When the
                 // other end is gone the node is stopping.
                 let mut space = std::pin::pin!(self.disk_low.wait_for(Option::is_none));
@@ -217,7 +217,7 @@ impl Core {
                             Ok(_) => break,
                             Err(_) => return,
                         },
-                        Some(look) = self.looks.recv() => look.answer(&self.replica),
+                        Some(request) = self.replica_requests.recv() => request.answer(&self.replica),
                     }
                 }
             }
@@ -229,15 +229,15 @@ impl Core {
                 Ok(()) = self.disk_low.changed() => continue,
                 held = self.gate.opened() => self.own.extend(held),
                 Some(probe) = self.probes.recv() => self.probe(probe),
-                Some(heard) = messages.recv() => self.hear(heard).await,
-                Some(look) = self.looks.recv() => {
-                    let effects = match look {
-                        Look::HandOver(_) => self.replica.hand_over(self.clock.now()),
-                        Look::GiveLeaseBack(_) => self.replica.give_lease_back(),
-                        Look::Summary(_) | Look::InFlight(_) => Vec::new(),
+                Some(event) = messages.recv() => self.on_peer_event(event).await,
+                Some(request) = self.replica_requests.recv() => {
+                    let effects = match request {
+                        ReplicaRequest::HandOver(_) => self.replica.hand_over(self.clock.now()),
+                        ReplicaRequest::GiveLeaseBack(_) => self.replica.give_lease_back(),
+                        ReplicaRequest::Summary(_) | ReplicaRequest::InFlight(_) => Vec::new(),
                     };
                     self.carry_out(effects).await;
-                    look.answer(&self.replica);
+                    request.answer(&self.replica);
                 }
                 () = sleep_until(deadline) => self.tick().await,
             }
@@ -245,7 +245,7 @@ impl Core {
                 self.step(own).await;
             }
             self.measure_links();
-            self.show();
+            self.publish();
         }
     }
 
@@ -269,7 +269,7 @@ impl Core {
             other => (other, None),
         };
         let input = self.apply_block_interval(input);
-        transaction_trace::tell_input(&input);
+        transaction_trace::trace_input(&input);
         self.fetched.note(&input, self.replica.tip().height);
         let was_given_up = self.replica.is_handing_over();
         let effects = self.replica.step(Now { clock, ..self.clock.now() }, input);
@@ -284,7 +284,7 @@ impl Core {
             );
         }
         if let Some(context) = started.filter(|context| context.epoch == self.replica.epoch()) {
-            self.seats = ValidatorKeys::of(&context.set);
+            self.validators = ValidatorKeys::of(&context.set);
             self.tracker.begin_epoch(&context);
             self.context.send_replace(context);
         }
@@ -295,7 +295,7 @@ impl Core {
     /// is stopping.
     async fn carry_out(&mut self, effects: Vec<Effect>) {
         for effect in effects {
-            transaction_trace::tell_effect(&effect);
+            transaction_trace::trace_effect(&effect);
             match effect {
                 Effect::Persist(id, record) => self.votes.persist(id, record),
                 // The commit will store this body, and the core needs no separate confirmation.
@@ -311,17 +311,16 @@ impl Core {
                 }
                 Effect::RequestBatch { parent, height } => self.request_batch(parent, height),
                 Effect::Broadcast(Outgoing::Signed(Message::Proposal(proposal))) => {
-                    self.resend_proposal(self.seats.keys(), proposal);
+                    self.resend_proposal(self.validators.keys(), proposal);
                 }
                 Effect::Send(to, Outgoing::Signed(Message::Proposal(proposal))) => {
-                    self.resend_proposal(self.seats.key(to).as_slice(), proposal);
+                    self.resend_proposal(self.validators.key(to).as_slice(), proposal);
                 }
                 Effect::Broadcast(outgoing) => {
                     let frame = match outgoing {
-                        Outgoing::Own(unsigned) => self
-                            .sign(unsigned)
-                            .await
-                            .map(|message| compact_proposals::first(message, &self.known, &self.tempo)),
+                        Outgoing::Own(unsigned) => self.sign(unsigned).await.map(|message| {
+                            compact_proposals::first(message, &self.known, &self.commit_latency)
+                        }),
                         Outgoing::Signed(message) => Some(Frame::Consensus(message)),
                     };
                     if let Some(frame) = frame {
@@ -335,7 +334,7 @@ impl Core {
                     let _ = self.sync.try_send(SyncJob::Body(hash));
                 }
                 Effect::Sync { peer, to } => {
-                    let peer = self.seats.key(peer);
+                    let peer = self.validators.key(peer);
                     let _ = self.sync.try_send(SyncJob::Blocks { peer, to });
                 }
                 Effect::SyncWithPeer { peer: Peer(number) } => {
@@ -368,7 +367,7 @@ impl Core {
     fn show_epoch_end(&self, peer: u64, epoch: Epoch) {
         let Some(peer) = self.peers.get(peer as usize).copied() else { return };
         let reader = self.reader.clone();
-        let network = self.outlet.network.clone();
+        let network = self.broadcaster.network.clone();
         tokio::task::spawn_blocking(move || match reader.end_of(epoch) {
             Ok(Some(end)) => {
                 let message = Message::Certificate(Arc::new(end.last.commit));
@@ -386,7 +385,7 @@ impl Core {
     /// Signs a message and queues a copy as input for the core. The core receives no other input while a
     /// remote signer is being called.
     async fn sign(&mut self, unsigned: Unsigned) -> Option<Message> {
-        let me = self.replica.seat()?;
+        let me = self.replica.own_index()?;
         let signature = self.votes.sign(unsigned.signable()).await?;
         let message = unsigned.with_signature(me, signature);
         self.tracker.note_own(&message);
@@ -400,8 +399,8 @@ impl Core {
             Outgoing::Signed(message) => Some(message),
         };
         let Some(message) = message else { return };
-        if let Some(key) = self.seats.key(to) {
-            self.outlet.network.send(key, encode(&Frame::Consensus(message)).into());
+        if let Some(key) = self.validators.key(to) {
+            self.broadcaster.network.send(key, encode(&Frame::Consensus(message)).into());
         }
     }
 
@@ -410,13 +409,13 @@ impl Core {
         let compact = compact_proposals::again(&proposal, &self.known);
         let frame = compact.unwrap_or(Frame::Consensus(Message::Proposal(proposal)));
         let frame = Bytes::from(encode(&frame));
-        for peer in peers.iter().copied().filter(|peer| *peer != self.outlet.network.present_key()) {
-            self.outlet.send_unless_queued(peer, frame.clone());
+        for peer in peers.iter().copied().filter(|peer| *peer != self.broadcaster.network.present_key()) {
+            self.broadcaster.send_unless_queued(peer, frame.clone());
         }
     }
 
     fn to_validators(&self, frame: &Bytes) {
-        self.outlet.to_all(&self.seats, frame);
+        self.broadcaster.to_all(&self.validators, frame);
     }
 
     fn relay_transactions(&self, first: Option<TransactionId>) {
@@ -424,20 +423,21 @@ impl Core {
         if self.mempool.send(MempoolJob::Waiting(first, Duration::ZERO, answer)).is_err() {
             return;
         }
-        let outlet = self.outlet.clone();
-        let seats = self.seats.clone();
+        let broadcaster = self.broadcaster.clone();
+        let validators = self.validators.clone();
         tokio::spawn(async move {
             if let Ok(oldest) = oldest.await {
-                outlet.relay(&seats, oldest);
+                broadcaster.relay(&validators, oldest);
             }
         });
     }
 
-    fn show(&self) {
+    fn publish(&self) {
         self.tracker.note_step(self.replica.tip().height, self.replica.view(), self.replica.phase());
-        self.tempo.set(self.replica.tip().height, self.replica.seat().map(|_| self.replica.commit_ms()));
+        self.commit_latency
+            .set(self.replica.tip().height, self.replica.own_index().map(|_| self.replica.commit_ms()));
         let disk_low = self.disk_low.borrow().clone();
-        let mut status = CoreStatus::of(&self.replica, self.seats.clone(), disk_low);
+        let mut status = CoreStatus::of(&self.replica, self.validators.clone(), disk_low);
         status.cannot_sign = self.votes.cannot_sign();
         status.voting &= !status.cannot_sign;
         self.status.send_if_modified(|shown| {

@@ -15,14 +15,14 @@ use std::path::{Path, PathBuf};
 const FILES_MAX: usize = 1_024;
 
 /// Writes evidence of double signing to its directory next to the ledger, on a blocking thread.
-pub(crate) fn keep(folder: PathBuf, evidence: Evidence) {
-    tokio::task::spawn_blocking(move || match write(&folder, &evidence) {
+pub(crate) fn keep(directory: PathBuf, evidence: Evidence) {
+    tokio::task::spawn_blocking(move || match write(&directory, &evidence) {
         Ok(Some(path)) => {
             tracing::info!(path = %path.display(), "saved the evidence of equivocation to a file")
         }
         Ok(None) => {}
         Err(error) => {
-            tracing::error!(folder = %folder.display(), %error, "cannot save the evidence of equivocation")
+            tracing::error!(folder = %directory.display(), %error, "cannot save the evidence of equivocation")
         }
     });
 }
@@ -51,17 +51,17 @@ fn read(path: &Path) -> io::Result<Option<Evidence>> {
 }
 
 /// Lists all files in the evidence directory.
-fn files(folder: &Path) -> io::Result<Vec<PathBuf>> {
+fn files(directory: &Path) -> io::Result<Vec<PathBuf>> {
     let mut files =
-        std::fs::read_dir(folder)?.map(|entry| Ok(entry?.path())).collect::<io::Result<Vec<_>>>()?;
+        std::fs::read_dir(directory)?.map(|entry| Ok(entry?.path())).collect::<io::Result<Vec<_>>>()?;
     files.retain(|path| !path.ends_with(ACKNOWLEDGED));
     Ok(files)
 }
 
 /// Returns summaries of the stored evidence, oldest epoch first. The evidence was verified before it was
 /// stored.
-pub(crate) fn kept(folder: &Path) -> Vec<EvidenceView> {
-    let files = [folder, &folder.join(ACKNOWLEDGED)].map(files).into_iter().flatten().flatten();
+pub(crate) fn kept(directory: &Path) -> Vec<EvidenceView> {
+    let files = [directory, &directory.join(ACKNOWLEDGED)].map(files).into_iter().flatten().flatten();
     let found = files.filter_map(|path| read(&path).ok()?).take(FILES_MAX);
     let mut kept: Vec<_> = found.map(|evidence| view(&evidence)).collect();
     kept.sort_by_key(|one| (one.epoch, one.validator));
@@ -70,17 +70,17 @@ pub(crate) fn kept(folder: &Path) -> Vec<EvidenceView> {
 
 /// Writes evidence of double signing durably, unless it is already stored or acknowledged, or the directory is full.
 /// Files without valid evidence are removed to make room.
-fn write(folder: &Path, evidence: &Evidence) -> Result<Option<PathBuf>, EngineError> {
-    let failed = |action| EngineError::file(action, folder);
-    FsDisk.create_dir_all(folder).map_err(failed("create"))?;
+fn write(directory: &Path, evidence: &Evidence) -> Result<Option<PathBuf>, EngineError> {
+    let failed = |action| EngineError::file(action, directory);
+    FsDisk.create_dir_all(directory).map_err(failed("create"))?;
     let file = EvidenceFile { epoch: evidence.epoch(), validator: evidence.accused(), kind: kind(evidence) };
-    let path = file.path(folder);
+    let path = file.path(directory);
     // Any client can submit old evidence again, which must not undo an acknowledgement.
-    let is_acknowledged = file.path(&folder.join(ACKNOWLEDGED)).exists();
+    let is_acknowledged = file.path(&directory.join(ACKNOWLEDGED)).exists();
     if is_acknowledged || read(&path).map_err(EngineError::file("read", &path))?.is_some() {
         return Ok(None);
     }
-    let files = files(folder).map_err(failed("read"))?;
+    let files = files(directory).map_err(failed("read"))?;
     if files.len() >= FILES_MAX && !files.contains(&path) {
         let Some(useless) = files.iter().find(|file| matches!(read(file), Ok(None))) else { return Ok(None) };
         std::fs::remove_file(useless).map_err(EngineError::file("remove", useless))?;
@@ -107,47 +107,47 @@ mod tests {
 
     #[test]
     fn evidence_is_kept_once_and_up_to_a_number_of_files() {
-        let folder = tempfile::tempdir().unwrap();
-        let known = write(folder.path(), &two_prepares(0)).unwrap().unwrap();
-        assert!(write(folder.path(), &two_prepares(0)).unwrap().is_none(), "known");
+        let directory = tempfile::tempdir().unwrap();
+        let known = write(directory.path(), &two_prepares(0)).unwrap().unwrap();
+        assert!(write(directory.path(), &two_prepares(0)).unwrap().is_none(), "known");
         let view = EvidenceView { validator: ValidatorIndex(0), epoch: Epoch(0), kind: "prepare".to_owned() };
-        assert_eq!(kept(folder.path()), [view]);
+        assert_eq!(kept(directory.path()), [view]);
         for other in 2..FILES_MAX {
-            std::fs::copy(&known, folder.path().join(other.to_string())).unwrap();
+            std::fs::copy(&known, directory.path().join(other.to_string())).unwrap();
         }
-        assert!(write(folder.path(), &two_prepares(1)).unwrap().is_some(), "the last place");
-        assert!(write(folder.path(), &two_prepares(2)).unwrap().is_none());
+        assert!(write(directory.path(), &two_prepares(1)).unwrap().is_some(), "the last place");
+        assert!(write(directory.path(), &two_prepares(2)).unwrap().is_none());
         // A file without valid evidence does not count towards the limit.
-        std::fs::write(folder.path().join("7"), "").unwrap();
-        assert_eq!(kept(folder.path()).len(), FILES_MAX - 1);
-        assert!(write(folder.path(), &two_prepares(2)).unwrap().is_some());
-        assert_eq!(std::fs::read_dir(folder.path()).unwrap().count(), FILES_MAX);
+        std::fs::write(directory.path().join("7"), "").unwrap();
+        assert_eq!(kept(directory.path()).len(), FILES_MAX - 1);
+        assert!(write(directory.path(), &two_prepares(2)).unwrap().is_some());
+        assert_eq!(std::fs::read_dir(directory.path()).unwrap().count(), FILES_MAX);
     }
 
     #[test]
     fn acknowledged_evidence_is_kept_and_only_other_evidence_is_reported() {
-        let folder = tempfile::tempdir().unwrap();
-        let reported = || EvidenceFile::list(folder.path()).unwrap();
-        write(folder.path(), &two_prepares(0)).unwrap();
+        let directory = tempfile::tempdir().unwrap();
+        let reported = || EvidenceFile::list(directory.path()).unwrap();
+        write(directory.path(), &two_prepares(0)).unwrap();
         assert_eq!(
             reported(),
             [EvidenceFile { epoch: Epoch(0), validator: ValidatorIndex(0), kind: "prepare".to_owned() }]
         );
-        reported()[0].acknowledge(folder.path()).unwrap();
-        assert_eq!(write(folder.path(), &two_prepares(0)).unwrap(), None);
-        assert_eq!((reported().len(), kept(folder.path()).len()), (0, 1));
-        write(folder.path(), &two_prepares(1)).unwrap();
-        assert_eq!((reported().len(), kept(folder.path()).len()), (1, 2));
+        reported()[0].acknowledge(directory.path()).unwrap();
+        assert_eq!(write(directory.path(), &two_prepares(0)).unwrap(), None);
+        assert_eq!((reported().len(), kept(directory.path()).len()), (0, 1));
+        write(directory.path(), &two_prepares(1)).unwrap();
+        assert_eq!((reported().len(), kept(directory.path()).len()), (1, 2));
     }
 
     /// A power loss can leave an empty file behind.
     #[test]
     fn an_empty_file_is_no_evidence_and_is_replaced() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = write(folder.path(), &two_prepares(0)).unwrap().unwrap();
+        let directory = tempfile::tempdir().unwrap();
+        let path = write(directory.path(), &two_prepares(0)).unwrap().unwrap();
         std::fs::write(&path, "").unwrap();
-        assert_eq!(kept(folder.path()), []);
-        assert_eq!(write(folder.path(), &two_prepares(0)).unwrap(), Some(path));
-        assert_eq!(kept(folder.path()).len(), 1);
+        assert_eq!(kept(directory.path()), []);
+        assert_eq!(write(directory.path(), &two_prepares(0)).unwrap(), Some(path));
+        assert_eq!(kept(directory.path()).len(), 1);
     }
 }

@@ -7,12 +7,12 @@ use super::compact_proposals::ProposalAssembler;
 use super::core_queue::hand_over;
 use crate::error::EngineError;
 #[cfg(test)]
-use crate::injected_bugs::{Mistake, makes};
+use crate::injected_bugs::{InjectedBug, is_injected};
 use crate::key_tables;
 use crate::mempool::announcements::{Puller, Urgency};
 use crate::mempool::intake::IntakeHandle;
 use crate::messages::Incoming;
-use crate::messages::PeerNews;
+use crate::messages::PeerEvent;
 use crate::network::wire_format::{BATCH_BYTES_MAX, Frame};
 use crate::runtime::failure::Fatal;
 use crate::runtime::fair_queue::{Lanes, Load};
@@ -33,46 +33,46 @@ use tokio::sync::{mpsc, watch};
 const RELAYED_BYTES_MAX: usize = BATCH_BYTES_MAX + 5;
 
 /// The reason why a frame is not passed to the consensus core.
-pub(crate) enum Dismissal {
+pub(crate) enum DropReason {
     /// The frame was meant for another task, or is irrelevant.
-    Useless,
+    Irrelevant,
     /// The frame cannot be decoded or is invalid. The sender is not blamed, because it may run a newer
     /// release or have relayed another node's message.
-    Odd(String),
+    Invalid(String),
     /// The frame is one that no honest peer sends.
-    Lie(&'static str),
+    Byzantine(&'static str),
 }
 
-impl Dismissal {
+impl DropReason {
     /// Bans the sender of a provably bad frame, and logs a warning for one that is merely invalid.
     pub(crate) fn blame(self, peer: NetworkKey, network: &Network) {
         match self {
-            Self::Useless => {}
-            Self::Odd(error) => tracing::warn!(%peer, %error, "dropped an invalid message from a peer"),
-            Self::Lie(why) => network.refuse(peer, why),
+            Self::Irrelevant => {}
+            Self::Invalid(error) => tracing::warn!(%peer, %error, "dropped an invalid message from a peer"),
+            Self::Byzantine(why) => network.refuse(peer, why),
         }
     }
 }
 
 /// Verifies peers' messages before they reach the consensus core.
 #[derive(Clone)]
-pub(crate) struct Judge {
+pub(crate) struct MessageVerifier {
     /// The consensus core's current epoch, against whose validator set messages are verified.
     pub(crate) context: watch::Receiver<Arc<EpochContext>>,
     pub(crate) metrics: Metrics,
 }
 
-impl Judge {
+impl MessageVerifier {
     /// Decodes and verifies a short message, and returns the event for the consensus core.
-    pub(crate) fn short(&self, from: NetworkKey, frame: &[u8]) -> Result<PeerNews, Dismissal> {
+    pub(crate) fn short(&self, from: NetworkKey, frame: &[u8]) -> Result<PeerEvent, DropReason> {
         let began = Instant::now();
         match decode::<Frame>(frame) {
             Ok(Frame::Consensus(vote @ (Message::Prepare(_) | Message::Commit(_)))) => {
-                Ok(PeerNews::Vote(from, Box::new(vote)))
+                Ok(PeerEvent::Vote(from, Box::new(vote)))
             }
             Ok(Frame::Consensus(message)) => self.message(from, message, began),
-            Ok(_) => Err(Dismissal::Useless),
-            Err(error) => Err(Dismissal::Odd(error.to_string())),
+            Ok(_) => Err(DropReason::Irrelevant),
+            Err(error) => Err(DropReason::Invalid(error.to_string())),
         }
     }
 
@@ -82,32 +82,32 @@ impl Judge {
         from: NetworkKey,
         message: Message,
         began: Instant,
-    ) -> Result<PeerNews, Dismissal> {
+    ) -> Result<PeerEvent, DropReason> {
         let context = Arc::clone(&self.context.borrow());
         let signer = message.signer(&context).and_then(|index| context.set.get(index));
-        let own = signer.is_some_and(|seat| seat.network.0 == from.0);
+        let own = signer.is_some_and(|validator| validator.network.0 == from.0);
         if message.is_first_hand() && !own {
             let other = message.epoch() != context.epoch;
             return if other {
-                Ok(PeerNews::OtherEpoch(from, message.epoch()))
+                Ok(PeerEvent::OtherEpoch(from, message.epoch()))
             } else {
-                Err(Dismissal::Useless)
+                Err(DropReason::Irrelevant)
             };
         }
         #[cfg(test)]
-        if makes(Mistake::UnsignedVotes) {
-            return Ok(PeerNews::Message(quorate_consensus::Verified::vouched(message)));
+        if is_injected(InjectedBug::UnsignedVotes) {
+            return Ok(PeerEvent::Message(quorate_consensus::Verified::vouched(message)));
         }
         match verify_by(message, &context, key_tables::strict) {
             Ok(verified) => {
                 self.metrics.stage(Stage::Frame, began);
-                Ok(PeerNews::Message(verified))
+                Ok(PeerEvent::Message(verified))
             }
-            Err(Invalid::Epoch(epoch)) => Ok(PeerNews::OtherEpoch(from, epoch)),
+            Err(Invalid::Epoch(epoch)) => Ok(PeerEvent::OtherEpoch(from, epoch)),
             Err(_) if own => {
-                Err(Dismissal::Lie("it sent a consensus message of its own that failed verification"))
+                Err(DropReason::Byzantine("it sent a consensus message of its own that failed verification"))
             }
-            Err(error) => Err(Dismissal::Odd(error.to_string())),
+            Err(error) => Err(DropReason::Invalid(error.to_string())),
         }
     }
 }
@@ -130,22 +130,22 @@ impl Frames {
 }
 
 /// The thread that verifies peers' longer frames, such as proposals, before they reach the consensus core.
-pub(crate) struct Verifier {
-    pub(crate) judge: Judge,
-    pub(crate) core: mpsc::Sender<PeerNews>,
+pub(crate) struct VerifierThread {
+    pub(crate) message_verifier: MessageVerifier,
+    pub(crate) core: mpsc::Sender<PeerEvent>,
     pub(crate) ingest: mpsc::Sender<Incoming>,
     pub(crate) filler: ProposalAssembler,
     pub(crate) puller: Puller,
 }
 
-impl Verifier {
+impl VerifierThread {
     /// Starts the verifier thread and returns its input queues.
-    pub(crate) fn start(self, inlet: IntakeHandle, fatal: &Fatal) -> Result<Frames, EngineError> {
+    pub(crate) fn start(self, intake: IntakeHandle, fatal: &Fatal) -> Result<Frames, EngineError> {
         let (come, waiting) = mpsc::channel(1);
         let lanes = Arc::new(Mutex::new(Lanes::new(PEER_BYTES_MAX)));
         let frames = Frames { lanes: Arc::clone(&lanes), come };
         let runtime = Handle::current();
-        fatal.thread("verifier", move || self.run(&lanes, waiting, &inlet, &runtime))?;
+        fatal.thread("verifier", move || self.run(&lanes, waiting, &intake, &runtime))?;
         Ok(frames)
     }
 
@@ -154,14 +154,14 @@ impl Verifier {
         mut self,
         lanes: &Mutex<Lanes<Bytes>>,
         mut waiting: mpsc::Receiver<()>,
-        inlet: &IntakeHandle,
+        intake: &IntakeHandle,
         runtime: &Handle,
     ) {
         let next = || lanes.lock().unwrap_or_else(PoisonError::into_inner).pop();
         while waiting.blocking_recv().is_some() {
             while let Some((from, frame)) = next() {
-                let heard = match self.hear(from, &frame, inlet) {
-                    Ok(heard) => heard,
+                let event = match self.verify_frame(from, &frame, intake) {
+                    Ok(event) => event,
                     Err(unheard) => {
                         unheard.blame(from, self.filler.network());
                         continue;
@@ -169,9 +169,9 @@ impl Verifier {
                 };
                 let core = &self.core;
                 let handed_over = if Frame::is_short_message(&frame) {
-                    core.blocking_send(heard).is_ok()
+                    core.blocking_send(event).is_ok()
                 } else {
-                    runtime.block_on(hand_over(core, heard)).is_ok()
+                    runtime.block_on(hand_over(core, event)).is_ok()
                 };
                 if !handed_over {
                     return;
@@ -180,36 +180,41 @@ impl Verifier {
         }
     }
 
-    fn hear(&mut self, from: NetworkKey, frame: &Bytes, inlet: &IntakeHandle) -> Result<PeerNews, Dismissal> {
+    fn verify_frame(
+        &mut self,
+        from: NetworkKey,
+        frame: &Bytes,
+        intake: &IntakeHandle,
+    ) -> Result<PeerEvent, DropReason> {
         if frame.first() == Some(&Frame::TRANSACTIONS) {
             if frame.len() > RELAYED_BYTES_MAX {
-                return Err(Dismissal::Odd(format!(
+                return Err(DropReason::Invalid(format!(
                     "the transaction batch has {} bytes, which exceeds the size limit",
                     frame.len()
                 )));
             }
-            if !inlet.has_room(from) {
-                return Err(Dismissal::Useless);
+            if !intake.has_room(from) {
+                return Err(DropReason::Irrelevant);
             }
         }
         let began = Instant::now();
         match decode::<Frame>(frame) {
-            Ok(Frame::Consensus(message)) => self.judge.message(from, message, began),
+            Ok(Frame::Consensus(message)) => self.message_verifier.message(from, message, began),
             Ok(Frame::Proposal(proposal)) => self.proposal(from, proposal, began),
             // If the peer's queue is full, the transactions are dropped. Their origin sends them again.
             Ok(Frame::Transactions(batch)) => {
-                inlet.bring_untold(from, batch, frame.clone());
-                Err(Dismissal::Useless)
+                intake.enqueue_ungossiped(from, batch, frame.clone());
+                Err(DropReason::Irrelevant)
             }
             Ok(Frame::Announcement(ids)) => {
                 self.puller.announced(from, ids, Urgency::Repetition);
-                Err(Dismissal::Useless)
+                Err(DropReason::Irrelevant)
             }
             Ok(Frame::Probe(ids)) => {
                 self.puller.announced(from, ids, Urgency::Probe);
-                Err(Dismissal::Useless)
+                Err(DropReason::Irrelevant)
             }
-            Err(error) => Err(Dismissal::Odd(error.to_string())),
+            Err(error) => Err(DropReason::Invalid(error.to_string())),
         }
     }
 
@@ -218,21 +223,21 @@ impl Verifier {
         from: NetworkKey,
         proposal: CompactProposal,
         began: Instant,
-    ) -> Result<PeerNews, Dismissal> {
-        let context = Arc::clone(&self.judge.context.borrow());
+    ) -> Result<PeerEvent, DropReason> {
+        let context = Arc::clone(&self.message_verifier.context.borrow());
         let verified = match proposal.verify(&context) {
             Ok(verified) => verified,
-            Err(Invalid::Epoch(epoch)) => return Ok(PeerNews::OtherEpoch(from, epoch)),
-            Err(error) => return Err(Dismissal::Odd(error.to_string())),
+            Err(Invalid::Epoch(epoch)) => return Ok(PeerEvent::OtherEpoch(from, epoch)),
+            Err(error) => return Err(DropReason::Invalid(error.to_string())),
         };
         let CompactProposal { epoch, view, .. } = verified.get();
         let primary = context.set.get(context.set.primary(*epoch, *view));
-        let is_relayed = primary.is_none_or(|seat| seat.network.0 != from.0);
-        if !context.set.validators().iter().any(|seat| seat.network.0 == from.0) {
-            return Err(Dismissal::Useless);
+        let is_relayed = primary.is_none_or(|validator| validator.network.0 != from.0);
+        if !context.set.validators().iter().any(|validator| validator.network.0 == from.0) {
+            return Err(DropReason::Irrelevant);
         }
-        let whole = self.filler.fill(from, verified, is_relayed).ok_or(Dismissal::Useless)?;
-        self.judge.metrics.stage(Stage::Frame, began);
-        Ok(PeerNews::Message(whole))
+        let whole = self.filler.fill(from, verified, is_relayed).ok_or(DropReason::Irrelevant)?;
+        self.message_verifier.metrics.stage(Stage::Frame, began);
+        Ok(PeerEvent::Message(whole))
     }
 }

@@ -9,7 +9,7 @@
 //! - The node tries the key that its supervisor names once, because an attacker with the old key can take over each
 //!   connection before a block arrives.
 
-use super::vote_log_writer::Votes;
+use super::vote_log_writer::VoteLogHandle;
 use crate::messages::ValidatorKeys;
 use crate::network::peer_status;
 use futures::StreamExt;
@@ -28,14 +28,14 @@ use tokio::sync::watch;
 
 /// How long the node may have no connected peer before it tries another network key. It is longer than either
 /// side's interval between two dials.
-const ALONE_FOR: Duration = Duration::from_secs(6);
+const ISOLATION_TIMEOUT: Duration = Duration::from_secs(6);
 /// The initial interval between two checks of the peers' heights, which then doubles. It is short because the
 /// new epoch may be waiting for this node.
 const FIRST_PAUSE: Duration = Duration::from_millis(5);
 /// The maximum interval between two checks of the peers' heights.
 const LAST_PAUSE: Duration = Duration::from_secs(1);
 /// How long the switch to a new network key waits for observers that have not committed the key rotation.
-const OBSERVER_PATIENCE: Duration = Duration::from_secs(2);
+const OBSERVER_TIMEOUT: Duration = Duration::from_secs(2);
 /// The maximum number of validators that are asked for their height concurrently.
 const ASKED_AT_ONCE: usize = 16;
 
@@ -44,7 +44,7 @@ pub(crate) struct KeyChanger {
     pub(crate) network: Network,
     pub(crate) context: watch::Receiver<Arc<EpochContext>>,
     pub(crate) reader: Reader,
-    pub(crate) votes: Votes,
+    pub(crate) votes: VoteLogHandle,
     pub(crate) held: HeldKeys,
     /// The directory that holds the file with instructions from the supervisor process (`quorate supervise`),
     /// if the node is supervised.
@@ -59,20 +59,20 @@ impl KeyChanger {
     /// Switches keys as needed until the consensus core stops or the network fails.
     pub(crate) async fn run(mut self) -> Result<(), quorate_p2p::Error> {
         let mut pause = FIRST_PAUSE;
-        let mut heard = Instant::now();
+        let mut connected_at = Instant::now();
         let mut tried = None;
         loop {
             if !self.network.connected().is_empty() {
-                heard = Instant::now();
+                connected_at = Instant::now();
             }
             let next = match self.named(&mut tried).await {
-                None if heard.elapsed() < ALONE_FOR => self.due().await,
+                None if connected_at.elapsed() < ISOLATION_TIMEOUT => self.due().await,
                 None => self.another(),
                 named => named,
             };
             if let Some(key) = next {
                 self.network.change_key(*key.seed()).await?;
-                heard = Instant::now();
+                connected_at = Instant::now();
             }
             tokio::select! {
                 changed = self.context.changed() => {
@@ -84,7 +84,7 @@ impl KeyChanger {
                 () = tokio::time::sleep(pause) => pause = (2 * pause).min(LAST_PAUSE),
             }
             // Keys are made and erased while the node runs.
-            if (pause == FIRST_PAUSE || heard.elapsed() >= ALONE_FOR)
+            if (pause == FIRST_PAUSE || connected_at.elapsed() >= ISOLATION_TIMEOUT)
                 && let Some(held) = self.votes.keys().await
             {
                 self.held = held;
@@ -122,16 +122,16 @@ impl KeyChanger {
         if !self.is_quorum_at(&epoch, epoch.start_height..=highest).await {
             return None;
         }
-        let _ = tokio::time::timeout(OBSERVER_PATIENCE, self.wait_for_observers(&epoch)).await;
+        let _ = tokio::time::timeout(OBSERVER_TIMEOUT, self.wait_for_observers(&epoch)).await;
         Some(named.clone())
     }
 
     /// Waits until every connected observer has reached the epoch, or does not respond.
     async fn wait_for_observers(&self, epoch: &EpochContext) {
-        let seats = ValidatorKeys::of(&epoch.set);
-        for peer in self.network.connected().into_iter().filter(|peer| seats.seat_of(*peer).is_none()) {
-            while let (_, Some(said)) = peer_status::ask(self.network.clone(), peer).await
-                && said.height < epoch.start_height
+        let validators = ValidatorKeys::of(&epoch.set);
+        for peer in self.network.connected().into_iter().filter(|peer| validators.index_of(*peer).is_none()) {
+            while let (_, Some(reported)) = peer_status::ask(self.network.clone(), peer).await
+                && reported.height < epoch.start_height
             {
                 tokio::time::sleep(10 * FIRST_PAUSE).await;
             }
@@ -141,19 +141,19 @@ impl KeyChanger {
     fn is_over(&self, key: NetworkKey, now: Epoch) -> bool {
         let before = self.reader.validators_of(now.previous()).ok().flatten();
         let is_erased = self.held.network.iter().all(|held| public(held) != key);
-        is_erased || before.is_some_and(|set| ValidatorKeys::of(&set).seat_of(key).is_some())
+        is_erased || before.is_some_and(|set| ValidatorKeys::of(&set).index_of(key).is_some())
     }
 
     /// Checks whether this validator and those that report a height within `heights` form a quorum.
     async fn is_quorum_at(&self, epoch: &EpochContext, heights: RangeInclusive<Height>) -> bool {
-        let seats = ValidatorKeys::of(&epoch.set).keys().to_vec();
-        let asks = futures::stream::iter(seats).map(|peer| peer_status::ask(self.network.clone(), peer));
+        let validators = ValidatorKeys::of(&epoch.set).keys().to_vec();
+        let asks = futures::stream::iter(validators).map(|peer| peer_status::ask(self.network.clone(), peer));
         let mut answers = asks.buffer_unordered(ASKED_AT_ONCE);
         let mut missing = epoch.set.quorum().q() - 1;
         while missing > 0
-            && let Some((_, said)) = answers.next().await
+            && let Some((_, reported)) = answers.next().await
         {
-            missing -= usize::from(said.is_some_and(|said| heights.contains(&said.height)));
+            missing -= usize::from(reported.is_some_and(|reported| heights.contains(&reported.height)));
         }
         missing == 0
     }

@@ -2,7 +2,7 @@
 
 use crate::error::EngineError;
 #[cfg(test)]
-use crate::injected_bugs::{Mistake, makes};
+use crate::injected_bugs::{InjectedBug, is_injected};
 use crate::runtime::failure::Fatal;
 use crate::telemetry::metrics::{Metrics, Stage};
 use quorate_consensus::message::Signable;
@@ -33,7 +33,7 @@ enum VoteJob {
 /// A cloneable handle to the thread that owns the signer. A call returns `None` if the signer has failed,
 /// which the thread has then already reported.
 #[derive(Clone)]
-pub(crate) struct Votes {
+pub(crate) struct VoteLogHandle {
     chain: ChainId,
     jobs: mpsc::UnboundedSender<VoteJob>,
     /// The active consensus key, with its secret key if the signer runs in this process.
@@ -42,7 +42,7 @@ pub(crate) struct Votes {
     cannot_sign: Arc<AtomicBool>,
 }
 
-impl Votes {
+impl VoteLogHandle {
     /// Starts the vote log writer thread with the signer's active consensus key.
     pub(crate) fn start(
         thread: VoteThread,
@@ -71,7 +71,7 @@ impl Votes {
         question: impl FnOnce(&mut dyn Signer) -> Result<T, SignerError> + Send + 'static,
     ) -> Option<T> {
         let (answer, answered) = oneshot::channel();
-        self.call(move |signer| question(signer).map(|said| drop(answer.send(said))));
+        self.call(move |signer| question(signer).map(|value| drop(answer.send(value))));
         answered.await.ok()
     }
 
@@ -91,12 +91,12 @@ impl Votes {
 
     /// Activates whichever of this node's consensus keys is in `set`, or none. Returns its validator index
     /// and the contents of its vote log (double-sign protection).
-    pub(crate) async fn take_seat(&self, set: Arc<ValidatorSet>) -> Option<(ValidatorIndex, DurableState)> {
+    pub(crate) async fn select_key(&self, set: Arc<ValidatorSet>) -> Option<(ValidatorIndex, DurableState)> {
         self.key.send_replace(None);
         self.cannot_sign.store(false, Ordering::Relaxed);
-        let seats = Arc::clone(&set);
+        let validators = Arc::clone(&set);
         let Voter { key, secret, record, .. } =
-            self.ask(move |signer| signer.take_seat(&seats, false)).await??;
+            self.ask(move |signer| signer.select_key(&validators, false)).await??;
         self.key.send_replace(Some((key, secret)));
         Some((set.index_of(key)?, record))
     }
@@ -194,7 +194,7 @@ impl VoteThread {
         let began = Instant::now();
         let written = self.signer.write(records.into_iter().map(|(_, record)| record).collect());
         #[cfg(test)]
-        let written = if makes(Mistake::FailedDiskIgnored) { Ok(()) } else { written };
+        let written = if is_injected(InjectedBug::FailedDiskIgnored) { Ok(()) } else { written };
         written?;
         self.metrics.stage(Stage::Persist, began);
         let _ = self.core.send(Input::Persisted(last));
@@ -213,15 +213,15 @@ mod tests {
     const OWNER: Owner = Owner::Votes([7; 16]);
 
     fn thread(journal: VoteJournal, core: mpsc::UnboundedSender<Input>) -> VoteThread {
-        let mut keeper = LocalSigner::new(Path::new("no keys"), ChainId([1; 32]));
-        keeper.vote_by(&SecretKey::from_seed(&[1; 32]), journal);
-        VoteThread { signer: Box::new(keeper), core, metrics: Metrics::new() }
+        let mut signer = LocalSigner::new(Path::new("no keys"), ChainId([1; 32]));
+        signer.vote_by(&SecretKey::from_seed(&[1; 32]), journal);
+        VoteThread { signer: Box::new(signer), core, metrics: Metrics::new() }
     }
 
     #[test]
     fn a_sync_makes_so_many_records_durable_and_the_next_waits_for_its_own() {
-        let folder = tempfile::tempdir().unwrap();
-        let votes = VoteJournal::open(folder.path(), OWNER).unwrap();
+        let directory = tempfile::tempdir().unwrap();
+        let votes = VoteJournal::open(directory.path(), OWNER).unwrap();
         let (records, queue) = mpsc::unbounded_channel();
         for number in 1..=GROUP_MAX as u64 + 1 {
             records.send(VoteJob::Record(PersistId(number), Record::Start(number))).unwrap();
@@ -234,7 +234,7 @@ mod tests {
             assert!(matches!(told.try_recv(), Ok(Input::Persisted(PersistId(last))) if last == number));
         }
         assert!(told.try_recv().is_err() && failed.try_recv().is_err());
-        let again = VoteJournal::open(folder.path(), OWNER).unwrap();
+        let again = VoteJournal::open(directory.path(), OWNER).unwrap();
         assert_eq!(again.state().starts, GROUP_MAX as u64 + 1, "all are there");
     }
 

@@ -12,12 +12,12 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-/// A validator that misses this many proposals in a row, over at least [`PATIENCE`], does not vote.
+/// A validator that misses this many proposals in a row, over at least [`RESPONSE_TIMEOUT`], does not vote.
 const MISSED_PROPOSALS: u32 = 3;
 /// The time that a validator gets to send a vote or a message that is due.
-const PATIENCE: Duration = Duration::from_secs(2);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(2);
 /// An idle validator sends a Status message every four periods of `status_ms`. It counts as silent after this
-/// many periods plus `PATIENCE`.
+/// many periods plus `RESPONSE_TIMEOUT`.
 const SILENT_AFTER_STATUS_PERIODS: u32 = 12;
 /// A validator whose tip is more than this many blocks behind is catching up, and cannot vote on current proposals.
 const LAG_BLOCKS: u64 = 8;
@@ -34,7 +34,7 @@ struct Tracked {
     epoch: Epoch,
     /// The time at which this node entered the epoch.
     began: Instant,
-    seats: Vec<Seat>,
+    validators: Vec<ValidatorActivity>,
     status_ms: u32,
     tip: Height,
     view: View,
@@ -49,20 +49,20 @@ struct Tracked {
 }
 
 #[derive(Clone, Copy)]
-struct Seat {
-    heard_at: Instant,
+struct ValidatorActivity {
+    last_seen_at: Instant,
     voted: Option<(View, Height)>,
     /// The highest view for which the validator has sent a ViewChange.
     view_change: View,
     /// The time at which that ViewChange first arrived.
     view_change_at: Instant,
-    missed: Option<Missed>,
+    missed: Option<MissedProposals>,
     /// Whether the validator was behind or silent, which excuses the proposals that it missed until it has
     /// caught up.
     was_away: bool,
     /// The reason to doubt that the validator can vote, until a new vote or a current Status message removes
     /// it.
-    doubt: Option<NotVoting>,
+    suspicion: Option<NotVoting>,
     /// The time of the validator's last new vote or Status message.
     signed_at: Option<Instant>,
 }
@@ -70,37 +70,38 @@ struct Seat {
 /// The proposals that another validator has missed: those that this node has voted for since that validator's
 /// last vote.
 #[derive(Clone, Copy)]
-struct Missed {
+struct MissedProposals {
     count: u32,
     first: Instant,
     last: Instant,
 }
 
-impl Seat {
+impl ValidatorActivity {
     const fn new(now: Instant) -> Self {
         Self {
-            heard_at: now,
+            last_seen_at: now,
             voted: None,
             view_change: View::ZERO,
             view_change_at: now,
             missed: None,
             was_away: false,
-            doubt: Some(NotVoting::Unconfirmed),
+            suspicion: Some(NotVoting::Unconfirmed),
             signed_at: None,
         }
     }
 
     fn vote(&mut self, position: (View, Height), now: Instant) {
         if Some(position) > self.voted {
-            (self.voted, self.missed, self.doubt, self.signed_at) = (Some(position), None, None, Some(now));
+            (self.voted, self.missed, self.suspicion, self.signed_at) =
+                (Some(position), None, None, Some(now));
         }
     }
 
     /// Records a new connection. The validator may have restarted, so only its next message shows that it can vote.
     fn connect(&mut self, now: Instant) {
-        (self.heard_at, self.missed, self.was_away) = (now, None, false);
+        (self.last_seen_at, self.missed, self.was_away) = (now, None, false);
         if self.signed_at.is_none_or(|at| now.saturating_duration_since(at) > OVERTAKES_WITHIN) {
-            self.doubt = Some(NotVoting::Unconfirmed);
+            self.suspicion = Some(NotVoting::Unconfirmed);
         }
     }
 }
@@ -108,11 +109,11 @@ impl Seat {
 impl Tracked {
     fn new(context: &EpochContext, status_ms: u32, now: Instant) -> Self {
         let epoch = context.epoch;
-        let seats = vec![Seat::new(now); context.set.quorum().n()];
+        let validators = vec![ValidatorActivity::new(now); context.set.quorum().n()];
         Self {
             epoch,
             began: now,
-            seats,
+            validators,
             status_ms,
             tip: context.start_height,
             view: View::ZERO,
@@ -124,7 +125,7 @@ impl Tracked {
     }
 
     fn silent_after(&self) -> Duration {
-        PATIENCE + SILENT_AFTER_STATUS_PERIODS * Duration::from_millis(self.status_ms.into())
+        RESPONSE_TIMEOUT + SILENT_AFTER_STATUS_PERIODS * Duration::from_millis(self.status_ms.into())
     }
 
     fn message(&mut self, message: &Message, now: Instant) {
@@ -138,24 +139,26 @@ impl Tracked {
         let silent_after = self.silent_after();
         let tip = self.tip;
         let is_current = message.epoch() == self.epoch;
-        let Some(seat) = self.seats.get_mut(usize::from(signer.0)).filter(|_| is_current) else { return };
+        let Some(validator) = self.validators.get_mut(usize::from(signer.0)).filter(|_| is_current) else {
+            return;
+        };
         match message {
-            Message::Prepare(vote) => seat.vote((vote.payload.view, vote.payload.height), now),
-            Message::Commit(vote) => seat.vote((vote.payload.view, vote.payload.height), now),
-            Message::ViewChange(asked) if asked.claims.payload.target > seat.view_change => {
-                seat.view_change = asked.claims.payload.target;
-                seat.view_change_at = now;
+            Message::Prepare(vote) => validator.vote((vote.payload.view, vote.payload.height), now),
+            Message::Commit(vote) => validator.vote((vote.payload.view, vote.payload.height), now),
+            Message::ViewChange(asked) if asked.claims.payload.target > validator.view_change => {
+                validator.view_change = asked.claims.payload.target;
+                validator.view_change_at = now;
             }
             // Only a Status shows that its signer is alive, because others may relay or replay the rest.
             Message::Status(status) => {
-                seat.was_away |= now.saturating_duration_since(seat.heard_at) > silent_after;
+                validator.was_away |= now.saturating_duration_since(validator.last_seen_at) > silent_after;
                 let is_behind = status.payload.tip.0.saturating_add(LAG_BLOCKS) < tip.0;
-                (seat.heard_at, seat.signed_at) = (now, Some(now));
-                seat.doubt = is_behind.then_some(NotVoting::CatchingUp);
+                (validator.last_seen_at, validator.signed_at) = (now, Some(now));
+                validator.suspicion = is_behind.then_some(NotVoting::CatchingUp);
                 if is_behind {
-                    seat.was_away = true;
-                } else if std::mem::take(&mut seat.was_away) {
-                    seat.missed = None;
+                    validator.was_away = true;
+                } else if std::mem::take(&mut validator.was_away) {
+                    validator.missed = None;
                 }
             }
             _ => {}
@@ -170,8 +173,9 @@ impl Tracked {
                     return;
                 }
                 self.prepared = position;
-                for seat in self.seats.iter_mut().filter(|seat| seat.voted < position) {
-                    let missed = seat.missed.get_or_insert(Missed { count: 0, first: now, last: now });
+                for validator in self.validators.iter_mut().filter(|validator| validator.voted < position) {
+                    let missed =
+                        validator.missed.get_or_insert(MissedProposals { count: 0, first: now, last: now });
                     (missed.count, missed.last) = (missed.count.saturating_add(1), now);
                 }
             }
@@ -182,25 +186,26 @@ impl Tracked {
         }
     }
 
-    fn verdict(&self, seat: ValidatorIndex, is_stalled: bool) -> Option<NotVoting> {
-        let seat = self.seats.get(usize::from(seat.0))?;
+    fn verdict(&self, validator: ValidatorIndex, is_stalled: bool) -> Option<NotVoting> {
+        let validator = self.validators.get(usize::from(validator.0))?;
         let age = |since: Instant| self.active_at.saturating_duration_since(since);
-        if age(seat.heard_at) > self.silent_after() {
+        if age(validator.last_seen_at) > self.silent_after() {
             return Some(NotVoting::Silent);
         }
-        let misses_proposals = seat.missed.is_some_and(|missed| {
-            missed.count >= MISSED_PROPOSALS && missed.last - missed.first >= PATIENCE
-                || is_stalled && age(missed.first) >= PATIENCE
+        let misses_proposals = validator.missed.is_some_and(|missed| {
+            missed.count >= MISSED_PROPOSALS && missed.last - missed.first >= RESPONSE_TIMEOUT
+                || is_stalled && age(missed.first) >= RESPONSE_TIMEOUT
         });
-        let misses_view_change = self
-            .changing
-            .is_some_and(|(target, since)| is_stalled && seat.view_change < target && age(since) >= PATIENCE);
+        let misses_view_change = self.changing.is_some_and(|(target, since)| {
+            is_stalled && validator.view_change < target && age(since) >= RESPONSE_TIMEOUT
+        });
         // R26: a ViewChange cannot be withdrawn, although the requests that led to it can.
-        let has_left =
-            self.changing.is_none() && seat.view_change > self.view && age(seat.view_change_at) >= PATIENCE;
-        let awaits_next_view = has_left && seat.view_change == self.view.next();
+        let has_left = self.changing.is_none()
+            && validator.view_change > self.view
+            && age(validator.view_change_at) >= RESPONSE_TIMEOUT;
+        let awaits_next_view = has_left && validator.view_change == self.view.next();
         let cause = if awaits_next_view { NotVoting::AwaitsView } else { NotVoting::MissesVotes };
-        seat.doubt.or((has_left || misses_proposals || misses_view_change).then_some(cause))
+        validator.suspicion.or((has_left || misses_proposals || misses_view_change).then_some(cause))
     }
 }
 
@@ -221,16 +226,16 @@ impl VoteTracker {
 
     /// Checks whether the epoch is so new that the other validators' first messages may still be on their way.
     pub(crate) fn is_epoch_new(&self) -> bool {
-        self.lock().began.elapsed() < PATIENCE
+        self.lock().began.elapsed() < RESPONSE_TIMEOUT
     }
 
     /// Records what an input of the consensus core shows about whether other validators vote.
     pub(super) fn note_input(&self, input: &Input) {
         match input {
             Input::Message(message) => self.note_message(message.get()),
-            Input::Connected(seat) => {
-                if let Some(seat) = self.lock().seats.get_mut(usize::from(seat.0)) {
-                    seat.connect(Instant::now());
+            Input::Connected(validator) => {
+                if let Some(validator) = self.lock().validators.get_mut(usize::from(validator.0)) {
+                    validator.connect(Instant::now());
                 }
             }
             // The block may never commit, and a longer period only delays a verdict.
@@ -286,17 +291,22 @@ impl VoteTracker {
     }
 
     /// Forgets the votes that a validator has missed for a known cause, so that it counts again when that cause ends.
-    pub(crate) fn excuse(&self, seat: ValidatorIndex) {
-        if let Some(seat) = self.lock().seats.get_mut(usize::from(seat.0)) {
-            seat.missed = None;
+    pub(crate) fn excuse(&self, validator: ValidatorIndex) {
+        if let Some(validator) = self.lock().validators.get_mut(usize::from(validator.0)) {
+            validator.missed = None;
         }
     }
 
     /// Returns the evidence that another validator does not vote, if there is any. `is_stalled` says that transactions have
     /// waited for seconds without a commit, in which case a single missing vote counts.
-    pub(crate) fn verdict(&self, epoch: Epoch, seat: ValidatorIndex, is_stalled: bool) -> Option<NotVoting> {
+    pub(crate) fn verdict(
+        &self,
+        epoch: Epoch,
+        validator: ValidatorIndex,
+        is_stalled: bool,
+    ) -> Option<NotVoting> {
         let tracked = self.lock();
-        tracked.verdict(seat, is_stalled).filter(|_| tracked.epoch == epoch)
+        tracked.verdict(validator, is_stalled).filter(|_| tracked.epoch == epoch)
     }
 }
 
@@ -338,17 +348,17 @@ mod tests {
     }
 
     fn verdicts(tracked: &Tracked, is_stalled: bool) -> [Option<NotVoting>; 3] {
-        [1, 2, 3].map(|seat| tracked.verdict(ValidatorIndex(seat), is_stalled))
+        [1, 2, 3].map(|validator| tracked.verdict(ValidatorIndex(validator), is_stalled))
     }
 
     #[test]
     fn a_validator_that_has_left_the_view_alone_does_not_vote_on_an_idle_chain_either() {
         let mut tracked = Tracked::new(&context(), 500, Instant::now());
-        tracked.seats[2].view_change = View(2);
-        tracked.seats[3].view_change = View(1);
+        tracked.validators[2].view_change = View(2);
+        tracked.validators[3].view_change = View(1);
         commit(&mut tracked, 1..=1);
         assert_eq!(verdicts(&tracked, false), [None; 3], "the others may be about to follow");
-        tracked.active_at += PATIENCE;
+        tracked.active_at += RESPONSE_TIMEOUT;
         assert_eq!(
             verdicts(&tracked, false),
             [None, Some(NotVoting::MissesVotes), Some(NotVoting::AwaitsView)]
@@ -372,7 +382,7 @@ mod tests {
     fn a_single_missing_vote_counts_only_while_the_chain_is_stalled() {
         let mut tracked = Tracked::new(&context(), 500, Instant::now());
         commit(&mut tracked, 1..=1);
-        tracked.active_at += PATIENCE;
+        tracked.active_at += RESPONSE_TIMEOUT;
         assert_eq!(
             (verdicts(&tracked, false)[2], verdicts(&tracked, true)[2]),
             (None, Some(NotVoting::MissesVotes))
@@ -415,7 +425,7 @@ mod tests {
         assert_eq!(verdicts(&tracked, false), [Some(NotVoting::Unconfirmed); 3]);
         commit(&mut tracked, 1..=1);
         let later = tracked.active_at + SECOND;
-        tracked.seats[1].connect(later);
+        tracked.validators[1].connect(later);
         tracked.message(&prepare(1, 1), later);
         assert_eq!(
             verdicts(&tracked, false)[0],

@@ -105,8 +105,8 @@ impl Executor {
                 journal_checked = Instant::now();
             }
             self.links.syncer.announce_durable(self.ledger.reader().durable_height());
-            let patience = if self.ledger.is_unsynced() { SYNC_AFTER } else { IDLE };
-            match jobs.recv_timeout(patience) {
+            let timeout = if self.ledger.is_unsynced() { SYNC_AFTER } else { IDLE };
+            match jobs.recv_timeout(timeout) {
                 Ok(Job::Stop(keep)) => return self.checkpoint().map(|()| keep),
                 Ok(job) => self.work(job)?,
                 Err(RecvTimeoutError::Timeout) if self.ledger.is_unsynced() => self.sync(None)?,

@@ -2,7 +2,7 @@
 
 use crate::error::EngineError;
 #[cfg(test)]
-use crate::injected_bugs::{Mistake, makes};
+use crate::injected_bugs::{InjectedBug, is_injected};
 use crate::runtime::failure::Fatal;
 use crate::telemetry::metrics::{Metrics, Stage};
 use quorate_consensus::Input;
@@ -60,7 +60,7 @@ impl JournalSyncer {
             }
         };
         #[cfg(test)]
-        if makes(Mistake::StoredBeforeSync) {
+        if is_injected(InjectedBug::StoredBeforeSync) {
             announce_bodies();
         }
         let began = (!last.is_done()).then(Instant::now);

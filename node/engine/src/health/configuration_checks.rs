@@ -95,7 +95,7 @@ impl ConfigurationChecks {
         let mut certificates = expiries(&self.reloaded);
         certificates.extend(self.fixed.clone());
         let stale_peers = self.stale_peers();
-        let double_signing = self.evidence.look(&self.reader);
+        let double_signing = self.evidence.poll(&self.reader);
         let suspended_tokens = self.tokens.reason();
         (self, Findings { certificates, stale_peers, double_signing, suspended_tokens, memory: Vec::new() })
     }
@@ -105,8 +105,9 @@ impl ConfigurationChecks {
         let tip = self.reader.tip();
         let connected = self.network.connected();
         let unreached = self.network.unreached();
-        let is_validator =
-            |key: NetworkKey| tip.validators.validators().iter().any(|seat| seat.network.0 == key.0);
+        let is_validator = |key: NetworkKey| {
+            tip.validators.validators().iter().any(|validator| validator.network.0 == key.0)
+        };
         let mut others: Vec<_> = self.network.admitted().into_iter().map(|peer| peer.key).collect();
         let outdated = self.outdated.borrow().clone();
         others.extend(outdated.keys().map(|key| NetworkKey(key.0)));

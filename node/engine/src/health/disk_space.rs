@@ -28,23 +28,23 @@ pub(crate) fn watch_disk(
     let gauge = metrics.disk_free.clone();
     let (low, seen) = watch::channel(None);
     if reserve_bytes > 0 {
-        look(&source, reserve_bytes, &low, &gauge);
+        poll(&source, reserve_bytes, &low, &gauge);
     }
     let mut shortage = fatal.shortage();
-    let told = fatal.clone();
+    let stop_handle = fatal.clone();
     tokio::spawn(fatal.task("disk", async move {
         let mut every = tokio::time::interval(EVERY);
         let found = loop {
             tokio::select! {
                 Ok(found) = shortage.wait_for(Option::is_some) => break found.clone(),
-                _ = every.tick(), if reserve_bytes > 0 => look(&source, reserve_bytes, &low, &gauge),
+                _ = every.tick(), if reserve_bytes > 0 => poll(&source, reserve_bytes, &low, &gauge),
                 () = low.closed() => return,
             }
         };
         let Some(found) = found else { return };
         low.send_replace(Some(found.why.clone()));
         tokio::select! {
-            () = found.pass(&source, reserve_bytes) => told.shortage_passed(),
+            () = found.pass(&source, reserve_bytes) => stop_handle.shortage_passed(),
             () = low.closed() => return,
         }
         low.closed().await;
@@ -54,7 +54,7 @@ pub(crate) fn watch_disk(
 
 /// Measures the free space, and pauses or resumes the node. Resuming requires an eighth more than the
 /// reserve, so that the node does not flap.
-fn look(source: &impl FreeSpace, reserve_bytes: u64, low: &watch::Sender<DiskLow>, gauge: &Gauge) {
+fn poll(source: &impl FreeSpace, reserve_bytes: u64, low: &watch::Sender<DiskLow>, gauge: &Gauge) {
     let free = match source.free_bytes() {
         Ok(free) => free,
         // A failed measurement does not pause the node. If the disk is really full, the next sync fails.
@@ -116,7 +116,7 @@ mod tests {
         let steps = [(800, false), (799, true), (800, true), (899, true), (u64::MAX, true), (900, false)];
         for (bytes, expected) in steps.into_iter().chain([(800, false), (u64::MAX, false), (0, true)]) {
             free.store(bytes, Ordering::SeqCst);
-            look(&Fake(Arc::clone(&free)), 800, &low, &Gauge::default());
+            poll(&Fake(Arc::clone(&free)), 800, &low, &Gauge::default());
             assert_eq!(seen.borrow().is_some(), expected, "{bytes} bytes free");
         }
     }
@@ -126,7 +126,7 @@ mod tests {
         let gauge = Gauge::default();
         let (low, _seen) = watch::channel(None);
         for free in [192 << 20, 196 << 20, (256 << 20) - 1] {
-            look(&Fake(Arc::new(AtomicU64::new(free))), 800, &low, &gauge);
+            poll(&Fake(Arc::new(AtomicU64::new(free))), 800, &low, &gauge);
             assert_eq!(gauge.get(), 192 << 20);
         }
     }

@@ -23,7 +23,7 @@ impl EvidenceWatch {
 
     /// Returns the descriptions of the evidence that is not acknowledged, oldest epoch first. A directory that cannot be
     /// read changes nothing.
-    pub(super) fn look(&mut self, reader: &Reader) -> Vec<String> {
+    pub(super) fn poll(&mut self, reader: &Reader) -> Vec<String> {
         if let Ok(files) = EvidenceFile::list(&self.directory) {
             let mut before = std::mem::take(&mut self.reported);
             for file in files {
@@ -60,14 +60,14 @@ mod tests {
         let chain = Chain::open();
         let directory = tempfile::tempdir().unwrap();
         let mut watch = EvidenceWatch::new(directory.path().join("evidence"), AuditLog::default());
-        assert!(watch.look(&chain.reader).is_empty());
+        assert!(watch.poll(&chain.reader).is_empty());
         let file =
             EvidenceFile { epoch: Epoch::ZERO, validator: ValidatorIndex(2), kind: "prepare".to_owned() };
         std::fs::create_dir(&watch.directory).unwrap();
         std::fs::write(file.path(&watch.directory), "").unwrap();
         std::fs::write(watch.directory.join("notes.txt"), "").unwrap();
-        assert_eq!(watch.look(&chain.reader), ["validator 2 (validator-2) in epoch 0"]);
+        assert_eq!(watch.poll(&chain.reader), ["validator 2 (validator-2) in epoch 0"]);
         file.acknowledge(&watch.directory).unwrap();
-        assert!(watch.look(&chain.reader).is_empty());
+        assert!(watch.poll(&chain.reader).is_empty());
     }
 }

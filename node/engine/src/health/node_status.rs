@@ -1,9 +1,9 @@
 //! Collects the status and the diagnosis that the API reports, and the report that peers request.
 
 use super::configuration_checks::Findings;
-use super::participation::{self, Evidence, Participation};
-use super::snapshot::Snapshot;
+use super::participation::{self, Participation, VotingSigns};
 use super::stall::{Lag, Stall};
+use super::status_inputs::StatusInputs;
 use super::topology::{self, Topology};
 use crate::consensus::vote_tracker::VoteTracker;
 use crate::messages::{CoreStatus, Progress};
@@ -96,7 +96,7 @@ impl StatusTask {
         let mut rejections = Rejections::default();
         let mut topology = Topology::default();
         loop {
-            let stalled_since = stall.look(&self.progress.borrow(), Instant::now());
+            let stalled_since = stall.poll(&self.progress.borrow(), Instant::now());
             let (current, mut diagnosed, own) = self.gather(stalled_since, &mut lag, &mut topology);
             diagnosed.is_overloaded = rejections.are_recent(self.overload_rejections.get(), Instant::now());
             log_changes(&diagnosis.send_replace(diagnosed.clone()), &diagnosed);
@@ -114,7 +114,7 @@ impl StatusTask {
         }
     }
 
-    fn snapshot(&self) -> Snapshot {
+    fn snapshot(&self) -> StatusInputs {
         let core = self.core_status.borrow().clone();
         let progress = self.progress.borrow().clone();
         let catching_up = *self.catching_up.borrow();
@@ -123,12 +123,12 @@ impl StatusTask {
         let neighbours = self.neighbours.borrow().clone();
         let responding = peer_status::recent(&neighbours).filter(|(peer, _)| connected.contains(peer));
         let responding: BTreeMap<_, _> = responding.collect();
-        let keys = core.seats.keys();
-        let heights = keys.iter().filter_map(|key| responding.get(key)).map(|said| said.height);
+        let keys = core.validators.keys();
+        let heights = keys.iter().filter_map(|key| responding.get(key)).map(|reported| reported.height);
         let highest = peer_status::reached(heights, keys.len()).unwrap_or_default();
-        let own = core.me.or(core.seats.seat_of(self.network.present_key()));
+        let own = core.me.or(core.validators.index_of(self.network.present_key()));
         let relayed = self.network.relayed();
-        Snapshot {
+        StatusInputs {
             core,
             progress,
             catching_up,
@@ -152,7 +152,7 @@ impl StatusTask {
         snapshot.catching_up |= lag.is_stuck(snapshot.progress.height, snapshot.highest, Instant::now());
         let is_stalled = stalled_since.is_some_and(|since| since.elapsed() >= STALLED_AFTER);
         let mut verdicts =
-            participation::judge(&self.evidence(&snapshot, is_stalled), snapshot.own, is_stalled);
+            participation::assess(&self.evidence(&snapshot, is_stalled), snapshot.own, is_stalled);
         if snapshot.is_uninformed_observer() {
             let reports = snapshot.connected.iter().filter_map(|peer| snapshot.report(*peer));
             participation::follow_observers(
@@ -168,7 +168,7 @@ impl StatusTask {
         let mut diagnosis = self.diagnosis(&snapshot, &verdicts, &status, &report);
         topology.diagnose(Instant::now(), &snapshot.voters(&status, &report.common), &mut diagnosis);
         let is_own_fault = snapshot.own.is_some_and(|own| diagnosis.not_voting.contains_key(&own));
-        for (index, _) in snapshot.core.seats.iter() {
+        for (index, _) in snapshot.core.validators.iter() {
             let cause = diagnosis.not_voting.get(&index);
             if is_own_fault
                 || cause.is_some_and(|why| {
@@ -181,47 +181,47 @@ impl StatusTask {
         (status, diagnosis, report)
     }
 
-    fn evidence(&self, snapshot: &Snapshot, is_stalled: bool) -> Vec<Evidence> {
+    fn evidence(&self, snapshot: &StatusInputs, is_stalled: bool) -> Vec<VotingSigns> {
         let epoch = snapshot.core.epoch;
         let role = snapshot.role();
         let of = |(index, key)| {
             if snapshot.own == Some(index) {
                 let is_changing_view = !snapshot.core.voting && !snapshot.core.cannot_sign;
                 let tracked = is_changing_view.then_some(NotVoting::AwaitsView);
-                return Evidence { clock_ahead_ms: Some(0), role: Some(role), report: None, tracked };
+                return VotingSigns { clock_ahead_ms: Some(0), role: Some(role), report: None, tracked };
             }
             let report = snapshot.report(key);
-            Evidence {
-                clock_ahead_ms: snapshot.responding.get(&key).map(|said| said.clock_ahead_ms),
+            VotingSigns {
+                clock_ahead_ms: snapshot.responding.get(&key).map(|reported| reported.clock_ahead_ms),
                 role: report.map(|report| report.role),
                 report: report.filter(|report| report.epoch == epoch).cloned(),
                 // A node that lags behind receives votes that it cannot use, and casts outdated ones.
                 tracked: self.tracker.verdict(epoch, index, is_stalled).filter(|_| role != Role::CatchingUp),
             }
         };
-        snapshot.core.seats.iter().map(of).collect()
+        snapshot.core.validators.iter().map(of).collect()
     }
 
-    fn status(&self, snapshot: &Snapshot, verdicts: &[Participation]) -> NodeStatus {
-        let Snapshot { core, progress, neighbours, .. } = snapshot;
-        let elsewhere = self.network.elsewhere();
+    fn status(&self, snapshot: &StatusInputs, verdicts: &[Participation]) -> NodeStatus {
+        let StatusInputs { core, progress, neighbours, .. } = snapshot;
+        let on_other_chains = self.network.on_other_chains();
         let unreached = self.network.unreached();
-        let validators = core.seats.iter().zip(verdicts).map(|((index, key), verdict)| Presence {
+        let validators = core.validators.iter().zip(verdicts).map(|((index, key), verdict)| Presence {
             present: matches!(verdict, Participation::Voting | Participation::VotingIndirectly),
             last_heard: if snapshot.own == Some(index) {
                 Some(now())
             } else {
-                neighbours.get(&key).map(|received| received.said().at_ms)
+                neighbours.get(&key).map(|received| received.status().at_ms)
             },
-            elsewhere: elsewhere.get(&key).and_then(|chain| chain.parse().ok()),
+            on_other_chains: on_other_chains.get(&key).and_then(|chain| chain.parse().ok()),
         });
         let peers = snapshot.connected.iter().map(|key| PeerInfo {
-            said: neighbours.get(key).map(Received::said),
+            said: neighbours.get(key).map(Received::status),
             network: PublicKey(key.0),
-            validator: core.seats.seat_of(*key),
+            validator: core.validators.index_of(*key),
         });
         let unreached =
-            core.seats.iter().filter_map(|(index, key)| Some((index, unreached.get(&key)?.clone())));
+            core.validators.iter().filter_map(|(index, key)| Some((index, unreached.get(&key)?.clone())));
         NodeStatus {
             epoch: core.epoch,
             view: core.view,
@@ -240,17 +240,18 @@ impl StatusTask {
         }
     }
 
-    fn own_report(&self, snapshot: &Snapshot, verdicts: &[Participation]) -> OwnReport {
+    fn own_report(&self, snapshot: &StatusInputs, verdicts: &[Participation]) -> OwnReport {
         // Every validator is unconfirmed at the start of an epoch, and a report would outlive that moment.
         let excused = self.tracker.is_epoch_new().then_some(NotVoting::Unconfirmed);
         let those = |is_wanted: &dyn Fn(&Participation) -> bool| {
-            let seats = (0..).map(ValidatorIndex).zip(verdicts).filter(|(_, verdict)| is_wanted(verdict));
-            List::new(seats.map(|(index, _)| index).collect()).unwrap_or_default()
+            let validators =
+                (0..).map(ValidatorIndex).zip(verdicts).filter(|(_, verdict)| is_wanted(verdict));
+            List::new(validators.map(|(index, _)| index).collect()).unwrap_or_default()
         };
         let can_relay =
             |peer: &&NetworkKey| snapshot.report(**peer).is_some_and(|report| report.routes.is_some());
         let relays = snapshot.connected.iter().filter(can_relay).copied();
-        let routes = topology::routes(&snapshot.core.seats, &snapshot.relayed, relays);
+        let routes = topology::routes(&snapshot.core.validators, &snapshot.relayed, relays);
         let common = Report {
             instance: self.instance,
             uptime_s: self.started.elapsed().as_secs(),
@@ -270,14 +271,14 @@ impl StatusTask {
 
     fn diagnosis(
         &self,
-        snapshot: &Snapshot,
+        snapshot: &StatusInputs,
         verdicts: &[Participation],
         status: &NodeStatus,
         own: &OwnReport,
     ) -> Diagnosis {
-        let seats = &snapshot.core.seats;
+        let validators = &snapshot.core.validators;
         let mut diagnosis = Diagnosis::default();
-        for ((index, key), verdict) in seats.iter().zip(verdicts) {
+        for ((index, key), verdict) in validators.iter().zip(verdicts) {
             match verdict {
                 Participation::NotVoting(why) => drop(diagnosis.not_voting.insert(index, *why)),
                 Participation::VotingIndirectly => drop(diagnosis.indirect.insert(index)),
@@ -290,9 +291,9 @@ impl StatusTask {
             diagnosis.undialable.extend(dial_failure.map(|why| (index, why.clone())));
         }
         // Only what f + 1 validators say about this node is trusted.
-        let size = Quorum::of(seats.keys().len().max(1));
+        let size = Quorum::of(validators.keys().len().max(1));
         if let Some(index) = snapshot.own {
-            let latest = seats.keys().iter().filter_map(|key| snapshot.reports.get(key));
+            let latest = validators.keys().iter().filter_map(|key| snapshot.reports.get(key));
             // Two copies take each other's connections, so a report counts for a while after its connection is gone.
             let sees_copies = latest.filter(|peer| peer.reports_copies_of_requester(Instant::now())).count();
             diagnosis.duplicated.extend((sees_copies >= size.one_honest()).then_some(index));
@@ -327,8 +328,8 @@ impl StatusTask {
     }
 }
 
-fn link_view(key: NetworkKey, snapshot: &Snapshot, link: Link) -> LinkView {
-    let mut view = LinkView::new(PublicKey(key.0), snapshot.core.seats.seat_of(key));
+fn link_view(key: NetworkKey, snapshot: &StatusInputs, link: Link) -> LinkView {
+    let mut view = LinkView::new(PublicKey(key.0), snapshot.core.validators.index_of(key));
     view.relay = snapshot.relayed.get(&key).map(|relay| PublicKey(relay.0));
     [view.round_trip_us, view.base_round_trip_us, view.queue_us] =
         [link.round_trip, link.base_round_trip, link.queue_delay].map(|time| time.as_micros() as u64);
@@ -427,7 +428,7 @@ mod tests {
         let keys: Vec<_> = others.iter().map(|(other, _)| other.local_key()).collect();
         let core = CoreStatus {
             epoch: Epoch(0),
-            seats: keys[..4].iter().copied().collect(),
+            validators: keys[..4].iter().copied().collect(),
             me: None,
             view: View(0),
             primary: ValidatorIndex(0),

@@ -17,7 +17,7 @@ const CLOCK_SKEW_MS: u64 = 1_000;
 
 /// The evidence from which this node judges whether one validator votes.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Evidence {
+pub(super) struct VotingSigns {
     /// How far the validator's clock is ahead of this node's. It is `None` if the validator is unreachable.
     pub(super) clock_ahead_ms: Option<i64>,
     /// The voting role (such as observer or halted) that the validator reports for itself. It is `None` if
@@ -41,9 +41,13 @@ pub(super) enum Participation {
 
 /// Decides for each validator whether it votes. `own` is this node's index, if it is one of them.
 /// `is_stalled` says that transactions have waited for seconds without a commit.
-pub(super) fn judge(all: &[Evidence], own: Option<ValidatorIndex>, is_stalled: bool) -> Vec<Participation> {
-    let mut verdicts = judge_each(all, own);
-    let is_willing = |one: &Evidence, verdict: &Participation| {
+pub(super) fn assess(
+    all: &[VotingSigns],
+    own: Option<ValidatorIndex>,
+    is_stalled: bool,
+) -> Vec<Participation> {
+    let mut verdicts = classify_each(all, own);
+    let is_willing = |one: &VotingSigns, verdict: &Participation| {
         let is_excused = match verdict {
             // A Byzantine primary can withhold its proposals from an honest validator, and then report itself as halted.
             // Missed proposals therefore prove the loss of the quorum only if the chain has really stalled.
@@ -78,16 +82,16 @@ pub(super) fn follow_observers<'a>(
     }
 }
 
-fn judge_each(all: &[Evidence], own: Option<ValidatorIndex>) -> Vec<Participation> {
+fn classify_each(all: &[VotingSigns], own: Option<ValidatorIndex>) -> Vec<Participation> {
     let enough = Quorum::of(all.len().max(1)).one_honest();
     let reports: Vec<_> = all.iter().filter_map(|one| one.report.as_ref()).collect();
-    let is_clock_wrong = |one: &Evidence| {
+    let is_clock_wrong = |one: &VotingSigns| {
         let others = all.iter().filter_map(|other| other.clock_ahead_ms.zip(one.clock_ahead_ms));
         others.filter(|(other, own)| other.abs_diff(*own) > CLOCKS_APART_MS).count() >= enough.max(2)
     };
     // With a wrong clock, this node's proposals get no votes through its own fault.
     let tracks = own.and_then(|own| all.get(usize::from(own.0))).is_some_and(|own| !is_clock_wrong(own));
-    let judge_one = |(index, one): (ValidatorIndex, &Evidence)| {
+    let classify = |(index, one): (ValidatorIndex, &VotingSigns)| {
         if one.clock_ahead_ms.is_none() {
             let confirmed = reports.iter().filter(|report| report.voting.contains(&index)).count();
             let is_voting = own.is_none() && confirmed >= reports.len().clamp(1, enough);
@@ -108,7 +112,7 @@ fn judge_each(all: &[Evidence], own: Option<ValidatorIndex>) -> Vec<Participatio
         };
         why.map_or(Participation::Voting, Participation::NotVoting)
     };
-    (0..).map(ValidatorIndex).zip(all).map(judge_one).collect()
+    (0..).map(ValidatorIndex).zip(all).map(classify).collect()
 }
 
 #[cfg(test)]
@@ -119,27 +123,31 @@ mod tests {
 
     const OWN: Option<ValidatorIndex> = Some(ValidatorIndex(0));
 
-    fn reachable() -> Evidence {
-        Evidence { clock_ahead_ms: Some(0), role: Some(Role::Voting), ..Evidence::default() }
+    fn reachable() -> VotingSigns {
+        VotingSigns { clock_ahead_ms: Some(0), role: Some(Role::Voting), ..VotingSigns::default() }
     }
 
-    fn reporting(voting: &[u16], not_voting: &[u16]) -> Evidence {
-        let list = |seats: &[u16]| List::new(seats.iter().copied().map(ValidatorIndex).collect()).unwrap();
+    fn reporting(voting: &[u16], not_voting: &[u16]) -> VotingSigns {
+        let list =
+            |validators: &[u16]| List::new(validators.iter().copied().map(ValidatorIndex).collect()).unwrap();
         let report = Report { voting: list(voting), not_voting: list(not_voting), ..Report::default() };
-        Evidence { report: Some(report), ..reachable() }
+        VotingSigns { report: Some(report), ..reachable() }
     }
 
     #[test]
     fn a_reachable_validator_counts_only_if_it_votes() {
         for (last, why) in [
-            (Evidence { role: Some(Role::VoteLogLost), ..reachable() }, NotVoting::VoteLogLost),
-            (Evidence { role: Some(Role::Observer), ..reachable() }, NotVoting::NoKey),
-            (Evidence { clock_ahead_ms: Some(3 * 3_600_000), ..reachable() }, NotVoting::WrongClock),
-            (Evidence { role: None, tracked: Some(NotVoting::Silent), ..reachable() }, NotVoting::Silent),
-            (Evidence { tracked: Some(NotVoting::MissesVotes), ..reachable() }, NotVoting::MissesVotes),
+            (VotingSigns { role: Some(Role::VoteLogLost), ..reachable() }, NotVoting::VoteLogLost),
+            (VotingSigns { role: Some(Role::Observer), ..reachable() }, NotVoting::NoKey),
+            (VotingSigns { clock_ahead_ms: Some(3 * 3_600_000), ..reachable() }, NotVoting::WrongClock),
+            (VotingSigns { role: None, tracked: Some(NotVoting::Silent), ..reachable() }, NotVoting::Silent),
+            (VotingSigns { tracked: Some(NotVoting::MissesVotes), ..reachable() }, NotVoting::MissesVotes),
         ] {
-            let all = [reachable(), reachable(), Evidence::default(), last];
-            assert_eq!(judge_each(&all, OWN), [Voting, Voting, Unreachable, Participation::NotVoting(why)]);
+            let all = [reachable(), reachable(), VotingSigns::default(), last];
+            assert_eq!(
+                classify_each(&all, OWN),
+                [Voting, Voting, Unreachable, Participation::NotVoting(why)]
+            );
         }
     }
 
@@ -153,65 +161,68 @@ mod tests {
 
     #[test]
     fn a_primary_that_withholds_proposals_cannot_feign_a_lost_quorum() {
-        let starved = Evidence { tracked: Some(NotVoting::MissesVotes), ..reachable() };
-        let primary = Evidence { role: Some(Role::Halted), ..reachable() };
+        let starved = VotingSigns { tracked: Some(NotVoting::MissesVotes), ..reachable() };
+        let primary = VotingSigns { role: Some(Role::Halted), ..reachable() };
         let mut all = [reachable(), reachable(), starved, primary];
         let missing = Participation::NotVoting(NotVoting::MissesVotes);
-        assert_eq!((judge(&all, OWN, false)[2], judge(&all, OWN, true)[2]), (Voting, missing));
+        assert_eq!((assess(&all, OWN, false)[2], assess(&all, OWN, true)[2]), (Voting, missing));
         all[2].clock_ahead_ms = Some(-600_000);
-        assert_eq!(judge(&all, OWN, false)[2], missing, "its clock explains the missed proposals");
+        assert_eq!(assess(&all, OWN, false)[2], missing, "its clock explains the missed proposals");
     }
 
     #[test]
     fn an_unconfirmed_validator_counts_only_on_its_own_word_and_while_it_waits_for_a_quorum() {
-        let restarted = |role| Evidence { role, tracked: Some(NotVoting::Unconfirmed), ..reachable() };
-        let last = |third, role| judge(&[reachable(), reachable(), third, restarted(role)], OWN, false)[3];
+        let restarted = |role| VotingSigns { role, tracked: Some(NotVoting::Unconfirmed), ..reachable() };
+        let last = |third, role| assess(&[reachable(), reachable(), third, restarted(role)], OWN, false)[3];
         let unconfirmed = Participation::NotVoting(NotVoting::Unconfirmed);
         assert_eq!(last(reachable(), Some(Role::Voting)), unconfirmed);
-        assert_eq!(last(Evidence::default(), Some(Role::Voting)), Voting);
-        assert_eq!(last(Evidence::default(), None), unconfirmed);
+        assert_eq!(last(VotingSigns::default(), Some(Role::Voting)), Voting);
+        assert_eq!(last(VotingSigns::default(), None), unconfirmed);
     }
 
     #[test]
     fn a_validator_learns_from_enough_peers_that_its_votes_are_missing() {
         let denies = || reporting(&[1, 2, 3], &[0]);
-        assert_eq!(judge(&[reachable(), denies(), reachable(), reachable()], OWN, false)[0], Voting);
-        let own = judge(&[reachable(), denies(), denies(), reachable()], OWN, false)[0];
+        assert_eq!(assess(&[reachable(), denies(), reachable(), reachable()], OWN, false)[0], Voting);
+        let own = assess(&[reachable(), denies(), denies(), reachable()], OWN, false)[0];
         assert_eq!(own, Participation::NotVoting(NotVoting::MissesVotes));
     }
 
     #[test]
     fn a_validator_in_a_view_change_awaits_the_view_only_if_its_peers_have_not_followed() {
-        let changing = || Evidence { tracked: Some(NotVoting::AwaitsView), ..reachable() };
+        let changing = || VotingSigns { tracked: Some(NotVoting::AwaitsView), ..reachable() };
         let denies = || reporting(&[1, 2, 3], &[0]);
-        assert_eq!(judge(&[changing(), reachable(), reachable(), reachable()], OWN, false)[0], Voting);
-        let own = judge(&[changing(), denies(), denies(), reachable()], OWN, false)[0];
+        assert_eq!(assess(&[changing(), reachable(), reachable(), reachable()], OWN, false)[0], Voting);
+        let own = assess(&[changing(), denies(), denies(), reachable()], OWN, false)[0];
         assert_eq!(own, Participation::NotVoting(NotVoting::AwaitsView));
     }
 
     #[test]
     fn a_node_with_a_wrong_clock_blames_itself() {
-        let other = Evidence {
+        let other = VotingSigns {
             clock_ahead_ms: Some(-3 * 3_600_000),
             tracked: Some(NotVoting::MissesVotes),
             ..reachable()
         };
         let all = [reachable(), other.clone(), other.clone(), other];
         assert_eq!(
-            judge_each(&all, OWN),
+            classify_each(&all, OWN),
             [Participation::NotVoting(NotVoting::WrongClock), Voting, Voting, Voting]
         );
     }
 
     #[test]
     fn an_observer_relies_on_its_validators_but_not_on_one_against_others() {
-        let none = Evidence::default;
+        let none = VotingSigns::default;
         let behind_one = [reporting(&[0, 1, 2], &[3]), none(), none(), none()];
-        assert_eq!(judge_each(&behind_one, None), [Voting, VotingIndirectly, VotingIndirectly, Unreachable]);
-        assert_eq!(judge_each(&behind_one, OWN), [Voting, Unreachable, Unreachable, Unreachable]);
+        assert_eq!(
+            classify_each(&behind_one, None),
+            [Voting, VotingIndirectly, VotingIndirectly, Unreachable]
+        );
+        assert_eq!(classify_each(&behind_one, OWN), [Voting, Unreachable, Unreachable, Unreachable]);
         let one_lies = [reporting(&[0, 3], &[1]), reporting(&[0, 1], &[2]), reachable(), none()];
-        assert_eq!(judge_each(&one_lies, None), [Voting, Voting, Voting, Unreachable]);
+        assert_eq!(classify_each(&one_lies, None), [Voting, Voting, Voting, Unreachable]);
         let two_agree = [reporting(&[0, 1], &[2]), reporting(&[0, 1], &[2]), reachable(), none()];
-        assert_eq!(judge_each(&two_agree, None)[2], Participation::NotVoting(NotVoting::MissesVotes));
+        assert_eq!(classify_each(&two_agree, None)[2], Participation::NotVoting(NotVoting::MissesVotes));
     }
 }

@@ -5,12 +5,12 @@
 
 use crate::error::EngineError;
 use crate::network::wire_format::Request;
-use crate::runtime::cpu_throttle::{CoreShare, Rest};
+use crate::runtime::cpu_throttle::{CoreShare, CpuThrottle};
 use crate::runtime::failure::Fatal;
 use bytes::Bytes;
 use futures::StreamExt;
 use quorate_config::{NodeConfig, Notice};
-use quorate_ledger::{GenesisState, Lack, LedgerError, Opened, Reader};
+use quorate_ledger::{GenesisState, LedgerError, Opened, Reader, ResourceShortage};
 use quorate_p2p::{Network, NetworkKey};
 use quorate_rpc::Recoveries;
 use quorate_rpc_client::types::recovery::{Check, Supervised};
@@ -32,9 +32,9 @@ const ASK_EVERY: Duration = Duration::from_secs(3);
 /// The maximum number of validators that are polled for their proactive recovery status concurrently.
 const ASKED_AT_ONCE: usize = 4;
 /// The maximum size of a validator's proactive recovery status, in bytes.
-const SAID_BYTES_MAX: usize = 4 * 1024;
+const STATUS_BYTES_MAX: usize = 4 * 1024;
 /// The pause before retrying a ledger audit that failed for lack of a system resource.
-const LACKING_PAUSE: Duration = Duration::from_secs(10);
+const SHORTAGE_PAUSE: Duration = Duration::from_secs(10);
 /// The interval at which a ledger audit checks whether the journal is repaired. Peers connect within this time.
 const REPAIR_PAUSE: Duration = Duration::from_secs(5);
 /// The number of repair attempts that must fail after the first [`REPAIR_PAUSE`] before a ledger audit fails. The first one may
@@ -46,7 +46,7 @@ const REPAIRS_AWAITED: u32 = 16;
 /// The proactive recovery status of all validators, and the thread that audits the ledger while an audit
 /// runs.
 pub(crate) struct Recovery {
-    pub(crate) heard: watch::Receiver<Recoveries>,
+    pub(crate) recoveries: watch::Receiver<Recoveries>,
     /// The thread that audits the ledger during a proactive recovery. It ends when the sender is dropped.
     check: Option<(Sender<()>, JoinHandle<()>)>,
 }
@@ -58,14 +58,14 @@ impl Recovery {
         network: &Network,
         fatal: &Fatal,
     ) -> Result<Self, EngineError> {
-        let (shown, heard) = watch::channel(Recoveries::default());
+        let (shown, recoveries) = watch::channel(Recoveries::default());
         tokio::spawn(
             fatal.task("recoveries", ask_others(network.clone(), opened.reader.clone(), shown.clone())),
         );
-        let Some(clean) = &config.clean else { return Ok(Self { heard, check: None }) };
+        let Some(clean) = &config.clean else { return Ok(Self { recoveries, check: None }) };
         tokio::spawn(fatal.task("notice", follow_notice(clean.clone(), shown.clone())));
         if Notice::read(clean)?.supervised.stage.is_none() {
-            return Ok(Self { heard, check: None });
+            return Ok(Self { recoveries, check: None });
         }
         let rebuilt = opened
             .report
@@ -75,14 +75,14 @@ impl Recovery {
         shown
             .send_modify(|shown| shown.check = Some(Check { mended: rebuilt.collect(), ..Check::default() }));
         let reader = opened.reader.clone();
-        let (running, mut rest) = Rest::new();
+        let (running, mut throttle) = CpuThrottle::new();
         let genesis = config.genesis_state()?;
         let thread = fatal.thread("ledger-audit", move || {
-            check(&reader, genesis, &shown, &mut rest);
+            check(&reader, genesis, &shown, &mut throttle);
             // A thread that ends early would stop the node, so wait here.
-            let _ = rest.sleep(Duration::MAX);
+            let _ = throttle.sleep(Duration::MAX);
         })?;
-        Ok(Self { heard, check: Some((running, thread)) })
+        Ok(Self { recoveries, check: Some((running, thread)) })
     }
 
     pub(crate) async fn stop(self) {
@@ -100,28 +100,29 @@ fn check(
     reader: &Reader,
     genesis: GenesisState,
     shown: &watch::Sender<Recoveries>,
-    rest: &mut Rest,
+    throttle: &mut CpuThrottle,
 ) -> Option<()> {
     let show = |percent, whole| {
         shown.send_modify(|shown| {
             shown.check = shown.check.take().map(|check| Check { percent, whole, ..check })
         });
     };
-    let is_whole = verdict("blocks and state", reader, rest, |rest| {
+    let is_whole = verdict("blocks and state", reader, throttle, |throttle| {
         reader.audit(&mut |percent| {
             show(percent, None);
-            rest.none()
+            throttle.none()
         })
     })?;
     show(100, Some(is_whole));
-    let changes = move |rest: &mut Rest| {
-        reader.audit_changes(&genesis, &mut || rest.share(|| CoreShare::ThirtySecond)).map(drop)
+    let changes = move |throttle: &mut CpuThrottle| {
+        reader.audit_changes(&genesis, &mut || throttle.share(|| CoreShare::ThirtySecond)).map(drop)
     };
-    let certificates =
-        |rest: &mut Rest| reader.audit_certificates(&mut || rest.share(|| CoreShare::ThirtySecond));
+    let certificates = |throttle: &mut CpuThrottle| {
+        reader.audit_certificates(&mut || throttle.share(|| CoreShare::ThirtySecond))
+    };
     if is_whole
-        && !(verdict("state changes", reader, rest, changes)?
-            && verdict("older certificates", reader, rest, certificates)?)
+        && !(verdict("state changes", reader, throttle, changes)?
+            && verdict("older certificates", reader, throttle, certificates)?)
     {
         show(100, Some(false));
     }
@@ -133,15 +134,15 @@ fn check(
 fn verdict(
     of: &str,
     reader: &Reader,
-    rest: &mut Rest,
-    walk: impl Fn(&mut Rest) -> Result<(), LedgerError>,
+    throttle: &mut CpuThrottle,
+    walk: impl Fn(&mut CpuThrottle) -> Result<(), LedgerError>,
 ) -> Option<bool> {
     let mut repairs = 0..REPAIRS_AWAITED;
     loop {
-        match walk(rest) {
+        match walk(throttle) {
             // A failed audit makes the supervisor replace the whole ledger.
             Err(LedgerError::Journal(error))
-                if error.is_damage() && repairs.next().is_some() && is_repaired(reader, rest)? => {}
+                if error.is_damage() && repairs.next().is_some() && is_repaired(reader, throttle)? => {}
             Ok(()) => {
                 tracing::info!(
                     of,
@@ -150,13 +151,13 @@ fn verdict(
                 return Some(true);
             }
             Err(LedgerError::Interrupted) => return None,
-            Err(error) if error.lack().is_some_and(Lack::passes) => {
+            Err(error) if error.resource_shortage().is_some_and(ResourceShortage::is_temporary) => {
                 tracing::warn!(
                     %error,
                     "the ledger verification ran out of disk space, memory or file descriptors, and \
                      restarts in 10 seconds"
                 );
-                rest.sleep(LACKING_PAUSE).continue_value()?;
+                throttle.sleep(SHORTAGE_PAUSE).continue_value()?;
             }
             Err(error) => {
                 tracing::error!(
@@ -170,10 +171,10 @@ fn verdict(
 }
 
 /// Waits until the repair of the journal has succeeded or failed. Returns `None` if the node stops first.
-fn is_repaired(reader: &Reader, rest: &mut Rest) -> Option<bool> {
+fn is_repaired(reader: &Reader, throttle: &mut CpuThrottle) -> Option<bool> {
     let mut earlier_failures = None;
     loop {
-        rest.sleep(REPAIR_PAUSE).continue_value()?;
+        throttle.sleep(REPAIR_PAUSE).continue_value()?;
         let damage = reader.journal_damage();
         let limit = *earlier_failures.get_or_insert(damage.failed_attempts) + FAILED_ATTEMPTS;
         if damage.segments == 0 || damage.failed_attempts >= limit {
@@ -188,7 +189,7 @@ async fn follow_notice(clean: PathBuf, shown: watch::Sender<Recoveries>) {
         if let Ok(Ok(notice)) = tokio::task::spawn_blocking(move || Notice::read(&clean)).await {
             shown.send_modify(|shown| {
                 (shown.own, shown.bound_ms) = (Some(notice.identity), Some(notice.bound_ms));
-                shown.seats.insert(notice.identity, notice.supervised);
+                shown.validators.insert(notice.identity, notice.supervised);
             });
         }
         sleep(READ_EVERY).await;
@@ -197,12 +198,12 @@ async fn follow_notice(clean: PathBuf, shown: watch::Sender<Recoveries>) {
 
 /// Returns this node's proactive recovery status as JSON, which is the response to a peer's
 /// [`Request::Recovery`].
-pub(crate) fn said(heard: &Recoveries) -> Bytes {
-    json!(heard.own.and_then(|own| heard.seats.get(&own))).to_string().into()
+pub(crate) fn encode_status(recoveries: &Recoveries) -> Bytes {
+    json!(recoveries.own.and_then(|own| recoveries.validators.get(&own))).to_string().into()
 }
 
-fn understood(answer: &[u8]) -> Option<Supervised> {
-    serde_json::from_slice(Some(answer).filter(|answer| answer.len() <= SAID_BYTES_MAX)?).ok()
+fn parse_status(answer: &[u8]) -> Option<Supervised> {
+    serde_json::from_slice(Some(answer).filter(|answer| answer.len() <= STATUS_BYTES_MAX)?).ok()
 }
 
 /// Polls the other validators for their recovery status. A validator's last status is kept while it is
@@ -212,27 +213,30 @@ async fn ask_others(network: Network, reader: Reader, shown: watch::Sender<Recov
         sleep(ASK_EVERY).await;
         let tip = reader.tip();
         let connected = network.connected();
-        let seats =
-            tip.validators.validators().iter().map(|seat| (seat.identity, NetworkKey(seat.network.0)));
-        let seats: Vec<_> = seats.filter(|(_, peer)| connected.contains(peer)).collect();
+        let validators = tip
+            .validators
+            .validators()
+            .iter()
+            .map(|validator| (validator.identity, NetworkKey(validator.network.0)));
+        let validators: Vec<_> = validators.filter(|(_, peer)| connected.contains(peer)).collect();
         let ask = |(identity, peer)| {
             let network = network.clone();
             async move {
                 (identity, timeout(ASK_EVERY, network.request(peer, encode(&Request::Recovery).into())).await)
             }
         };
-        let mut answers = futures::stream::iter(seats).map(ask).buffer_unordered(ASKED_AT_ONCE);
+        let mut answers = futures::stream::iter(validators).map(ask).buffer_unordered(ASKED_AT_ONCE);
         while let Some((identity, answer)) = answers.next().await {
             let Ok(Ok(answer)) = answer else { continue };
             // A peer that responds as this validator has stolen its key.
-            shown.send_modify(|shown| match understood(&answer) {
+            shown.send_modify(|shown| match parse_status(&answer) {
                 _ if shown.own == Some(identity) => {}
-                Some(said) => drop(shown.seats.insert(identity, said)),
-                None => drop(shown.seats.remove(&identity)),
+                Some(status) => drop(shown.validators.insert(identity, status)),
+                None => drop(shown.validators.remove(&identity)),
             });
         }
         shown.send_modify(|shown| {
-            shown.seats.retain(|identity, _| tip.validators.seat_of(*identity).is_some())
+            shown.validators.retain(|identity, _| tip.validators.find_by_identity(*identity).is_some())
         });
     }
 }
@@ -245,9 +249,9 @@ mod tests {
     fn a_validator_may_say_so_much_and_it_stays_text() {
         let words = Supervised { stage: Some("a\nwarning  \u{1b}[2J".to_owned()), ..Supervised::default() };
         let answer = format!("{:SAID_BYTES_MAX$}", json!(words).to_string());
-        let rows = understood(answer.as_bytes()).unwrap().rows(crate::runtime::clock::now());
+        let rows = parse_status(answer.as_bytes()).unwrap().rows(crate::runtime::clock::now());
         assert!(!rows[0].1.contains(char::is_control), "{rows:?}");
-        assert_eq!(understood((answer + " ").as_bytes()), None);
-        assert_eq!(understood(&said(&Recoveries::default())), None);
+        assert_eq!(parse_status((answer + " ").as_bytes()), None);
+        assert_eq!(parse_status(&encode_status(&Recoveries::default())), None);
     }
 }

@@ -16,7 +16,7 @@ pub(super) struct Stall {
 }
 
 impl Stall {
-    pub(super) fn look(&mut self, progress: &Progress, now: Instant) -> Option<Instant> {
+    pub(super) fn poll(&mut self, progress: &Progress, now: Instant) -> Option<Instant> {
         if !progress.is_any_ready || progress.height != self.height {
             (self.height, self.since) = (progress.height, None);
         }
@@ -50,9 +50,9 @@ mod tests {
         let mut progress = Progress { is_any_ready: true, ..Progress::default() };
         progress.pacing.interval_ms = 10_000;
         let at = |seconds| start + Duration::from_secs(seconds);
-        assert_eq!([0, 9, 12].map(|seconds| stall.look(&progress, at(seconds))), [None, None, Some(at(10))]);
+        assert_eq!([0, 9, 12].map(|seconds| stall.poll(&progress, at(seconds))), [None, None, Some(at(10))]);
         progress.height = Height(1);
-        assert_eq!(stall.look(&progress, at(13)), None);
+        assert_eq!(stall.poll(&progress, at(13)), None);
     }
 
     #[test]

@@ -14,14 +14,14 @@ use std::collections::{BTreeMap, BTreeSet};
 const STEPS_MAX: usize = 2_000;
 
 /// A set of validators, with one bit for each index.
-pub(super) type Seats = u128;
+pub(super) type ValidatorMask = u128;
 pub(super) type Pair = [ValidatorIndex; 2];
 pub(super) type Relays = BTreeSet<NetworkKey>;
 
-const _: () = assert!(VALIDATORS_MAX <= Seats::BITS as usize);
+const _: () = assert!(VALIDATORS_MAX <= ValidatorMask::BITS as usize);
 
 /// Returns the set with only this validator. It is empty for an impossible index.
-pub(super) fn bit(index: ValidatorIndex) -> Seats {
+pub(super) fn bit(index: ValidatorIndex) -> ValidatorMask {
     1_u128.checked_shl(index.0.into()).unwrap_or(0)
 }
 
@@ -38,17 +38,17 @@ pub(super) struct Verdict {
 
 /// The voting validators, and their connections that are not direct.
 pub(super) struct Graph<'a> {
-    seats: &'a ValidatorKeys,
-    voting: Seats,
+    validators: &'a ValidatorKeys,
+    voting: ValidatorMask,
     /// The pairs that are disconnected once all of these relays have failed.
     pairs: BTreeMap<Relays, Vec<Pair>>,
     steps: usize,
 }
 
 impl<'a> Graph<'a> {
-    pub(super) fn new(seats: &'a ValidatorKeys, voting: impl Iterator<Item = ValidatorIndex>) -> Self {
+    pub(super) fn new(validators: &'a ValidatorKeys, voting: impl Iterator<Item = ValidatorIndex>) -> Self {
         let voting = voting.fold(0, |voting, index| voting | bit(index));
-        Self { seats, voting, pairs: BTreeMap::new(), steps: 0 }
+        Self { validators, voting, pairs: BTreeMap::new(), steps: 0 }
     }
 
     /// Records that two voting validators need one of these relays. Without any, they are not connected.
@@ -56,8 +56,8 @@ impl<'a> Graph<'a> {
         self.pairs.entry(relays).or_default().push(pair);
     }
 
-    pub(super) fn judge(mut self) -> Verdict {
-        let quorum = Quorum::of(self.seats.keys().len().max(1)).q();
+    pub(super) fn assess(mut self) -> Verdict {
+        let quorum = Quorum::of(self.validators.keys().len().max(1)).q();
         // The number of failures that stop the chain if all connections are direct.
         let at_best = (self.voting.count_ones() as usize + 1).saturating_sub(quorum);
         let mut fewest = at_best;
@@ -85,19 +85,19 @@ impl<'a> Graph<'a> {
 
     /// Returns the size of the largest mutually connected group after these relays have failed.
     fn connected_without(&mut self, failed: &Relays) -> usize {
-        let mut unconnected = [0; Seats::BITS as usize];
+        let mut unconnected = [0; ValidatorMask::BITS as usize];
         let broken = self.pairs.iter().filter(|(relays, _)| relays.is_subset(failed));
         for [one, other] in broken.flat_map(|(_, pairs)| pairs) {
             unconnected[usize::from(one.0)] |= bit(*other);
             unconnected[usize::from(other.0)] |= bit(*one);
         }
-        let gone = failed.iter().filter_map(|relay| self.seats.seat_of(*relay));
+        let gone = failed.iter().filter_map(|relay| self.validators.index_of(*relay));
         let remaining = gone.fold(self.voting, |voting, index| voting & !bit(index));
         self.largest_group(&unconnected, remaining) as usize
     }
 
     /// Takes the validator that lacks the most connections, and tries the groups without it and with it.
-    fn largest_group(&mut self, unconnected: &[Seats], among: Seats) -> u32 {
+    fn largest_group(&mut self, unconnected: &[ValidatorMask], among: ValidatorMask) -> u32 {
         self.steps += 1;
         let members = unconnected.iter().enumerate().filter(|(index, _)| (among >> index) & 1 == 1);
         let lacking = members.map(|(index, others)| ((others & among).count_ones(), index));
@@ -117,14 +117,14 @@ mod tests {
     use super::*;
 
     /// Judges a network whose validators all vote. Relay numbers below `size` are validators.
-    fn judge(size: u8, pairs: impl IntoIterator<Item = ([u16; 2], Vec<u8>)>) -> (bool, usize) {
+    fn assess(size: u8, pairs: impl IntoIterator<Item = ([u16; 2], Vec<u8>)>) -> (bool, usize) {
         let key = |number: u8| NetworkKey([number; 32]);
-        let seats: ValidatorKeys = (0..size).map(key).collect();
-        let mut graph = Graph::new(&seats, (0..u16::from(size)).map(ValidatorIndex));
+        let validators: ValidatorKeys = (0..size).map(key).collect();
+        let mut graph = Graph::new(&validators, (0..u16::from(size)).map(ValidatorIndex));
         for (pair, relays) in pairs {
             graph.depend(pair.map(ValidatorIndex), relays.into_iter().map(key).collect());
         }
-        let verdict = graph.judge();
+        let verdict = graph.assess();
         (verdict.is_split, verdict.lost_tolerance)
     }
 
@@ -137,30 +137,30 @@ mod tests {
 
     #[test]
     fn members_that_only_dial_out_need_more_relays_than_failures_are_tolerated() {
-        assert_eq!(judge(4, []), (false, 0));
-        assert_eq!(judge(4, all_pairs(2..4, &[])), (false, 1));
-        assert_eq!(judge(4, all_pairs(2..4, &[0, 1])), (false, 0));
-        assert_eq!(judge(4, all_pairs(1..4, &[])), (true, 1));
-        assert_eq!(judge(4, all_pairs(1..4, &[0])), (false, 1));
-        assert_eq!(judge(4, all_pairs(1..4, &[0, 200])), (false, 0));
-        assert_eq!(judge(7, all_pairs(0..7, &[200, 201])), (false, 1));
-        assert_eq!(judge(7, all_pairs(0..7, &[200, 201, 202])), (false, 0));
-        assert_eq!(judge(128, all_pairs(0..128, &[200, 201])), (false, 41));
+        assert_eq!(assess(4, []), (false, 0));
+        assert_eq!(assess(4, all_pairs(2..4, &[])), (false, 1));
+        assert_eq!(assess(4, all_pairs(2..4, &[0, 1])), (false, 0));
+        assert_eq!(assess(4, all_pairs(1..4, &[])), (true, 1));
+        assert_eq!(assess(4, all_pairs(1..4, &[0])), (false, 1));
+        assert_eq!(assess(4, all_pairs(1..4, &[0, 200])), (false, 0));
+        assert_eq!(assess(7, all_pairs(0..7, &[200, 201])), (false, 1));
+        assert_eq!(assess(7, all_pairs(0..7, &[200, 201, 202])), (false, 0));
+        assert_eq!(assess(128, all_pairs(0..128, &[200, 201])), (false, 41));
     }
 
     #[test]
     fn the_failures_of_different_relays_add_up() {
         // Each of these relays costs only one validator, as the failure of a validator does.
         let pairs = [([0, 1], vec![200]), ([0, 2], vec![200]), ([3, 4], vec![201])];
-        assert_eq!(judge(7, pairs), (false, 0));
+        assert_eq!(assess(7, pairs), (false, 0));
         let groups = [all_pairs(0..4, &[200]), all_pairs(4..8, &[201])];
-        assert_eq!(judge(13, groups.concat()), (false, 3));
+        assert_eq!(assess(13, groups.concat()), (false, 3));
     }
 
     #[test]
     fn a_search_that_exceeds_its_budget_ends_and_reports_no_split() {
         // In each triangle, only one validator can stay, and every choice is as good as any other.
         let triangles = (0..42).flat_map(|triangle| all_pairs(3 * triangle..3 * triangle + 3, &[]));
-        assert_eq!(judge(128, triangles), (false, 42));
+        assert_eq!(assess(128, triangles), (false, 42));
     }
 }

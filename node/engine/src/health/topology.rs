@@ -3,7 +3,7 @@
 //! A report counts only for its sender's own connections. A Byzantine validator can therefore make itself look cut off, which
 //! it could also bring about, but it cannot change the picture of two others.
 
-use super::tolerance::{Graph, Pair, Relays, Seats, bit};
+use super::tolerance::{Graph, Pair, Relays, ValidatorMask, bit};
 use crate::messages::ValidatorKeys;
 use crate::network::wire_format::{REPORTED_RELAYS_MAX, Report, Routes};
 use quorate_p2p::NetworkKey;
@@ -19,24 +19,26 @@ const SETTLED_AFTER: Duration = Duration::from_secs(3);
 
 /// The validators that vote.
 pub(super) struct Voters<'a> {
-    pub(super) seats: &'a ValidatorKeys,
+    pub(super) validators: &'a ValidatorKeys,
     /// The index of each voting validator in ascending order, with its report if this node has one.
     pub(super) reports: Vec<(ValidatorIndex, Option<&'a Report>)>,
 }
 
 /// One validator's account of its connections.
 struct Account<'a> {
-    connected: Seats,
-    relayed: Seats,
+    connected: ValidatorMask,
+    relayed: ValidatorMask,
     relays: &'a [PublicKey],
 }
 
 impl<'a> Account<'a> {
     fn of(report: &'a Report) -> Self {
-        let seats = |list: &[ValidatorIndex]| list.iter().fold(0, |seats: Seats, index| seats | bit(*index));
-        let connected = seats(&report.voting) | seats(&report.not_voting);
+        let validators = |list: &[ValidatorIndex]| {
+            list.iter().fold(0, |validators: ValidatorMask, index| validators | bit(*index))
+        };
+        let connected = enumerate(&report.voting) | enumerate(&report.not_voting);
         match &report.routes {
-            Some(routes) => Self { connected, relayed: seats(&routes.relayed), relays: &routes.relays },
+            Some(routes) => Self { connected, relayed: enumerate(&routes.relayed), relays: &routes.relays },
             None => Self { connected, relayed: 0, relays: &[] },
         }
     }
@@ -82,7 +84,7 @@ impl Topology {
         let before = std::mem::take(&mut self.0);
         let accounts: Vec<_> =
             voters.reports.iter().map(|(index, report)| (*index, report.map(Account::of))).collect();
-        let mut graph = Graph::new(voters.seats, accounts.iter().map(|(index, _)| *index));
+        let mut graph = Graph::new(voters.validators, accounts.iter().map(|(index, _)| *index));
         for (position, (one, of_one)) in accounts.iter().enumerate() {
             for (other, of_other) in &accounts[position + 1..] {
                 let path = path([(of_one.as_ref(), *other), (of_other.as_ref(), *one)]);
@@ -90,7 +92,7 @@ impl Topology {
                     continue;
                 }
                 let pair: Pair = [*one, *other];
-                let keys = pair.map(|index| voters.seats.key(index));
+                let keys = pair.map(|index| voters.validators.key(index));
                 let since = before.get(&keys).copied().unwrap_or(now);
                 self.0.insert(keys, since);
                 if now < since + SETTLED_AFTER {
@@ -105,7 +107,7 @@ impl Topology {
                 }
             }
         }
-        let verdict = graph.judge();
+        let verdict = graph.assess();
         (diagnosis.is_split, diagnosis.lost_tolerance) = (verdict.is_split, verdict.lost_tolerance);
         diagnosis.critical_relays = verdict.critical_relays.iter().map(|relay| PublicKey(relay.0)).collect();
     }
@@ -113,21 +115,21 @@ impl Topology {
 
 /// Returns this node's account of its relayed connections. `capable` has the connected peers that report that they relay.
 pub(super) fn routes(
-    seats: &ValidatorKeys,
+    validators: &ValidatorKeys,
     relayed: &BTreeMap<NetworkKey, NetworkKey>,
     capable: impl Iterator<Item = NetworkKey>,
 ) -> Routes {
-    let validators: Vec<_> =
-        seats.iter().filter_map(|(index, key)| Some((index, *relayed.get(&key)?))).collect();
-    if validators.is_empty() {
+    let routed: Vec<_> =
+        validators.iter().filter_map(|(index, key)| Some((index, *relayed.get(&key)?))).collect();
+    if routed.is_empty() {
         return Routes::default();
     }
-    let in_use: Relays = validators.iter().map(|(_, relay)| *relay).collect();
+    let in_use: Relays = routed.iter().map(|(_, relay)| *relay).collect();
     let spare = capable.filter(|peer| !relayed.contains_key(peer) && !in_use.contains(peer));
     let relays =
         in_use.iter().copied().chain(spare).take(REPORTED_RELAYS_MAX).map(|relay| PublicKey(relay.0));
     Routes {
-        relayed: List::new(validators.iter().map(|(index, _)| *index).collect()).unwrap_or_default(),
+        relayed: List::new(routed.iter().map(|(index, _)| *index).collect()).unwrap_or_default(),
         relays: List::new(relays.collect()).unwrap_or_default(),
     }
 }
@@ -140,7 +142,7 @@ mod tests {
         NetworkKey([number; 32])
     }
 
-    fn seats() -> ValidatorKeys {
+    fn validator_keys() -> ValidatorKeys {
         (0..4).map(key).collect()
     }
 
@@ -148,17 +150,17 @@ mod tests {
     fn report(missing: &[u16], relayed: &[u8], relays: &[u8]) -> Report {
         let voting = (0..4).filter(|index| !missing.contains(index)).map(ValidatorIndex).collect();
         let relayed = relayed.iter().map(|peer| (key(*peer), key(relays[0]))).collect();
-        let routes = routes(&seats(), &relayed, relays.iter().copied().map(key));
+        let routes = routes(&validator_keys(), &relayed, relays.iter().copied().map(key));
         Report { voting: List::new(voting).unwrap(), routes: Some(routes), ..Report::default() }
     }
 
     /// Returns the diagnosis for the first validators, once their reports have stayed the same for long enough.
     fn diagnose(reports: &[Option<Report>]) -> Diagnosis {
-        let seats = seats();
+        let validators = validator_keys();
         let now = Instant::now();
         let mut topology = Topology::default();
         let reports = (0..).map(ValidatorIndex).zip(reports.iter().map(Option::as_ref)).collect();
-        let voters = Voters { seats: &seats, reports };
+        let voters = Voters { validators: &validators, reports };
         let mut diagnosis = Diagnosis::default();
         topology.diagnose(now, &voters, &mut diagnosis);
         assert_eq!(diagnosis, Diagnosis::default(), "nothing counts at once");

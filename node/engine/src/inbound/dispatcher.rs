@@ -15,13 +15,13 @@
 mod hostile_tests;
 
 use super::peer_rate_limit;
-use super::peer_rate_limit::{Credit, Spending};
+use super::peer_rate_limit::{PeerRateLimiter, RateStatus};
 use super::request_server::Server;
-use crate::consensus::message_verifier::{Frames, Judge, Verifier};
+use crate::consensus::message_verifier::{Frames, MessageVerifier, VerifierThread};
 use crate::error::EngineError;
 use crate::mempool::intake::IntakeHandle;
 use crate::mempool::transaction_cache::{Delivery, DueVerdict, VerifiedTransactions};
-use crate::messages::PeerNews;
+use crate::messages::PeerEvent;
 use crate::network::wire_format::{Batch, Frame};
 use crate::runtime::failure::Fatal;
 use crate::telemetry::commit_latency::CommitLatency;
@@ -38,14 +38,14 @@ pub(crate) type WantsGossip = Box<dyn Fn() -> bool + Send>;
 
 pub(crate) struct Dispatcher {
     wants_gossip: WantsGossip,
-    judge: Judge,
+    message_verifier: MessageVerifier,
     /// The input queues of the verifier thread.
     frames: Frames,
-    core: mpsc::Sender<PeerNews>,
-    inlet: IntakeHandle,
+    core: mpsc::Sender<PeerEvent>,
+    intake: IntakeHandle,
     server: Server,
-    spending: Spending,
-    tempo: CommitLatency,
+    spending: PeerRateLimiter,
+    commit_latency: CommitLatency,
     network: Network,
 }
 
@@ -53,29 +53,30 @@ impl Dispatcher {
     /// Starts the dispatcher task and the verifier thread, which sit between the network and the consensus
     /// core.
     pub(crate) fn start(
-        verifier: Verifier,
+        verifier: VerifierThread,
         events: mpsc::Receiver<Event>,
         server: Server,
         known: VerifiedTransactions,
         wants_gossip: WantsGossip,
-        tempo: CommitLatency,
+        commit_latency: CommitLatency,
         fatal: &Fatal,
     ) -> Result<(), EngineError> {
-        let Verifier { judge, core, ingest, filler, .. } = &verifier;
-        let inlet = IntakeHandle { known, ingest: ingest.clone(), metrics: judge.metrics.clone() };
-        let judge = judge.clone();
+        let VerifierThread { message_verifier, core, ingest, filler, .. } = &verifier;
+        let intake =
+            IntakeHandle { known, ingest: ingest.clone(), metrics: message_verifier.metrics.clone() };
+        let message_verifier = message_verifier.clone();
         let core = core.clone();
         let network = filler.network().clone();
-        let frames = verifier.start(inlet.clone(), fatal)?;
+        let frames = verifier.start(intake.clone(), fatal)?;
         let this = Self {
             wants_gossip,
-            judge,
+            message_verifier,
             frames,
             core,
-            inlet,
+            intake,
             server,
-            spending: Spending::default(),
-            tempo,
+            spending: PeerRateLimiter::default(),
+            commit_latency,
             network,
         };
         tokio::spawn(fatal.task("dispatcher", this.run(events)));
@@ -89,11 +90,11 @@ impl Dispatcher {
                 // This is only a hint for the core, and is dropped if its queue is full.
                 Event::Connected(peer) => {
                     tracing::info!(%peer, "a peer connected");
-                    let _ = self.core.try_send(PeerNews::Connected(peer));
+                    let _ = self.core.try_send(PeerEvent::Connected(peer));
                 }
                 Event::Disconnected(peer) => {
                     tracing::info!(%peer, "a peer disconnected");
-                    let _ = self.core.try_send(PeerNews::Disconnected(peer));
+                    let _ = self.core.try_send(PeerEvent::Disconnected(peer));
                 }
                 Event::Direct { from, frame } => {
                     if !self.direct(from, frame) {
@@ -109,17 +110,17 @@ impl Dispatcher {
     /// Routes a frame that a peer has sent directly. Returns `false` if the receiving task has stopped.
     fn direct(&mut self, from: NetworkKey, frame: Bytes) -> bool {
         let work = peer_rate_limit::signatures(&frame);
-        self.spending.committed(self.tempo.tip());
+        self.spending.committed(self.commit_latency.tip());
         let credit = self.spending.charge(from, work, Instant::now());
-        if credit == Credit::Lost {
+        if credit == RateStatus::FarOverLimit {
             self.network.refuse(from, "it exceeded the rate limit for consensus messages");
             return true;
         }
-        if credit == Credit::Good && Frame::is_short_message(&frame) {
+        if credit == RateStatus::WithinLimit && Frame::is_short_message(&frame) {
             match self.core.try_reserve() {
                 Ok(place) => {
-                    match self.judge.short(from, &frame) {
-                        Ok(heard) => place.send(heard),
+                    match self.message_verifier.short(from, &frame) {
+                        Ok(event) => place.send(event),
                         Err(unheard) => unheard.blame(from, &self.network),
                     }
                     return true;
@@ -128,11 +129,11 @@ impl Dispatcher {
                 Err(TrySendError::Closed(())) => return false,
             }
         }
-        if credit == Credit::Good
+        if credit == RateStatus::WithinLimit
             && Frame::is_short_batch(&frame)
             && let Ok(Frame::Transactions(batch)) = decode(&frame)
         {
-            self.inlet.bring_untold(from, batch, frame);
+            self.intake.enqueue_ungossiped(from, batch, frame);
             return true;
         }
         self.frames.push(from, work, frame)
@@ -141,13 +142,13 @@ impl Dispatcher {
     /// Queues a gossiped batch for validation. If the peer's queue is full, the batch is dropped and not
     /// propagated. Its transactions arrive again by another route.
     fn gossip(&self, from: NetworkKey, bytes: Bytes, verdict: GossipVerdict) {
-        if !(self.wants_gossip)() || !self.inlet.has_room(from) {
+        if !(self.wants_gossip)() || !self.intake.has_room(from) {
             return;
         }
         match decode::<Batch>(&bytes).map(Batch::into_inner) {
             Ok(transactions) => {
                 let verdict = Some(DueVerdict { handle: verdict, is_whole: true });
-                self.inlet.bring(Delivery { from, transactions, verdict, bytes });
+                self.intake.enqueue(Delivery { from, transactions, verdict, bytes });
             }
             Err(_) => verdict.reject(),
         }

@@ -38,24 +38,24 @@ pub(crate) fn signatures(frame: &[u8]) -> u32 {
 
 /// The treatment that a peer's frame gets under the rate limit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Credit {
+pub(crate) enum RateStatus {
     /// The peer is within its limit, so the frame is verified immediately.
-    Good,
+    WithinLimit,
     /// The peer is over its limit, so the frame is queued fairly with those of other peers.
-    Spent,
+    OverLimit,
     /// The peer is far over its limit, so the frame is dropped and the peer is banned temporarily.
-    Lost,
+    FarOverLimit,
 }
 
 /// The rate limiter's state, which is the time at which each peer will have paid off its usage (GCRA, ITU-T
 /// I.371). There are few entries, because only allowlisted peers can connect.
 #[derive(Debug, Default)]
-pub(crate) struct Spending {
+pub(crate) struct PeerRateLimiter {
     even_at: HashMap<NetworkKey, Instant>,
     tip: Height,
 }
 
-impl Spending {
+impl PeerRateLimiter {
     /// Refunds to every peer the cost of the messages for the blocks up to `tip`. Refunds do not accumulate,
     /// because [`Self::charge`] counts from the current time.
     pub(crate) fn committed(&mut self, tip: Height) {
@@ -67,15 +67,15 @@ impl Spending {
     }
 
     /// Charges a peer for a frame that has just arrived, and returns how the frame is to be treated.
-    pub(crate) fn charge(&mut self, peer: NetworkKey, signatures: u32, now: Instant) -> Credit {
+    pub(crate) fn charge(&mut self, peer: NetworkKey, signatures: u32, now: Instant) -> RateStatus {
         let even = self.even_at.entry(peer).or_insert(now);
         let after = (*even).max(now) + EACH * signatures;
         let ahead = after - now;
         if ahead > AHEAD_AT_ALL_MAX {
-            return Credit::Lost;
+            return RateStatus::FarOverLimit;
         }
         *even = after;
-        if ahead > AHEAD_MAX { Credit::Spent } else { Credit::Good }
+        if ahead > AHEAD_MAX { RateStatus::OverLimit } else { RateStatus::WithinLimit }
     }
 }
 
@@ -87,37 +87,45 @@ mod tests {
 
     #[test]
     fn who_uses_too_much_is_slowed_then_refused() {
-        let mut spending = Spending::default();
+        let mut spending = PeerRateLimiter::default();
         let now = Instant::now();
         let [slowed, refused] =
             [AHEAD_MAX, AHEAD_AT_ALL_MAX].map(|ahead| ahead.div_duration_f64(EACH) as u32);
         for frame in 1..=refused {
-            let expected = if frame <= slowed { Credit::Good } else { Credit::Spent };
+            let expected = if frame <= slowed { RateStatus::WithinLimit } else { RateStatus::OverLimit };
             assert_eq!(spending.charge(PEER, 1, now), expected, "{frame}");
         }
-        assert_eq!(spending.charge(PEER, 1, now), Credit::Lost);
-        assert_eq!(spending.charge(NetworkKey([2; 32]), 1, now), Credit::Good, "another has its own");
-        assert_eq!(spending.charge(PEER, 1, now + AHEAD_AT_ALL_MAX), Credit::Good, "it has made up for it");
+        assert_eq!(spending.charge(PEER, 1, now), RateStatus::FarOverLimit);
+        assert_eq!(
+            spending.charge(NetworkKey([2; 32]), 1, now),
+            RateStatus::WithinLimit,
+            "another has its own"
+        );
+        assert_eq!(
+            spending.charge(PEER, 1, now + AHEAD_AT_ALL_MAX),
+            RateStatus::WithinLimit,
+            "it has made up for it"
+        );
     }
 
     /// On fast hardware, a block takes less time than the rate limit charges for its three signatures.
     #[test]
     fn a_primary_is_not_refused_for_a_fast_chain() {
-        let mut spending = Spending::default();
+        let mut spending = PeerRateLimiter::default();
         let start = Instant::now();
         for height in 1..200_000 {
             let now = start + EACH * height;
-            assert_eq!(spending.charge(PEER, SIGNATURES_A_BLOCK, now), Credit::Good, "{height}");
+            assert_eq!(spending.charge(PEER, SIGNATURES_A_BLOCK, now), RateStatus::WithinLimit, "{height}");
             spending.committed(Height(height.into()));
         }
     }
 
     #[test]
     fn so_much_costs_nobody_anything() {
-        let mut spending = Spending::default();
+        let mut spending = PeerRateLimiter::default();
         let start = Instant::now();
         for frame in 0..100_000 {
-            assert_eq!(spending.charge(PEER, 1, start + EACH * frame), Credit::Good, "{frame}");
+            assert_eq!(spending.charge(PEER, 1, start + EACH * frame), RateStatus::WithinLimit, "{frame}");
         }
     }
 }

@@ -4,12 +4,12 @@ use super::dispatcher::Dispatcher;
 use super::request_server::Server;
 use crate::consensus::compact_proposals::{self, ProposalAssembler, Sources};
 use crate::consensus::core_queue::{LONG_WAITING_MAX, MESSAGES_WAITING_MAX};
-use crate::consensus::message_verifier::{Judge, Verifier};
+use crate::consensus::message_verifier::{MessageVerifier, VerifierThread};
 use crate::mempool::announcements::{self, Puller};
 use crate::mempool::intake::{IntakeHandle, WAITING_MAX};
 use crate::mempool::transaction_cache::{Delivery, VerifiedTransactions};
 use crate::messages::Incoming;
-use crate::messages::PeerNews;
+use crate::messages::PeerEvent;
 use crate::network::wire_format::{Batch, Frame};
 use crate::runtime::failure::Fatal;
 use crate::runtime::mailbox::Mailbox;
@@ -52,9 +52,9 @@ fn long(epoch: u64) -> Frame {
 /// A test fixture with the message verifier between its input and output queues.
 struct Between {
     events: mpsc::Sender<Event>,
-    messages: mpsc::Receiver<PeerNews>,
+    messages: mpsc::Receiver<PeerEvent>,
     ingest: mpsc::Receiver<Incoming>,
-    core: mpsc::Sender<PeerNews>,
+    core: mpsc::Sender<PeerEvent>,
     known: VerifiedTransactions,
     metrics: Metrics,
     _wire: Wire,
@@ -80,15 +80,15 @@ impl Between {
         let network = wire.0.clone();
         let sources = Sources { chain: CHAIN, known: known.clone(), network, metrics: metrics.clone() };
         let filler = ProposalAssembler::new(sources, Default::default(), core.clone(), Default::default());
-        let inlet =
+        let intake =
             IntakeHandle { known: known.clone(), ingest: to_ingest.clone(), metrics: metrics.clone() };
         let network = wire.0.clone();
         let mempool = Mailbox::channel().0;
         let reader = chain.reader.clone();
-        let puller = Puller::new(announcements::Sources { network, inlet, mempool, reader });
+        let puller = Puller::new(announcements::Sources { network, intake, mempool, reader });
         let to_core = core.clone();
-        let judge = Judge { context, metrics: metrics.clone() };
-        let verifier = Verifier { judge, core, ingest: to_ingest, filler, puller };
+        let message_verifier = MessageVerifier { context, metrics: metrics.clone() };
+        let verifier = VerifierThread { message_verifier, core, ingest: to_ingest, filler, puller };
         Dispatcher::start(
             verifier,
             incoming,
@@ -109,7 +109,7 @@ impl Between {
     /// Returns the peer and the epoch of the next notification that the core receives.
     async fn heard(&mut self) -> (NetworkKey, u64) {
         match timeout(PATIENCE, self.messages.recv()).await.unwrap() {
-            Some(PeerNews::OtherEpoch(from, epoch)) => (from, epoch.0),
+            Some(PeerEvent::OtherEpoch(from, epoch)) => (from, epoch.0),
             _ => panic!("something else"),
         }
     }
@@ -129,14 +129,14 @@ impl Between {
 async fn what_one_peer_has_waiting_makes_nobody_else_wait() {
     let mut between = Between::start().await;
     let all = 12;
-    while between.core.try_send(PeerNews::Connected(OTHER)).is_ok() {}
+    while between.core.try_send(PeerEvent::Connected(OTHER)).is_ok() {}
     for epoch in 1..=all {
         between.send(from(PEER, &long(epoch))).await;
     }
     between.send(from(OTHER, &short(1))).await;
     between.sorted().await;
     for _ in 0..MESSAGES_WAITING_MAX {
-        assert!(matches!(between.messages.recv().await, Some(PeerNews::Connected(OTHER))));
+        assert!(matches!(between.messages.recv().await, Some(PeerEvent::Connected(OTHER))));
     }
     let mut heard = Vec::new();
     for _ in 0..=all {
@@ -198,7 +198,7 @@ async fn nobody_but_its_primary_sends_a_proposal_for_the_first_time() {
     }
     between.send(from(primary, &long(5))).await;
     let once = timeout(PATIENCE, between.messages.recv()).await.unwrap();
-    assert!(matches!(once, Some(PeerNews::Message(heard)) if *heard.get() == message));
+    assert!(matches!(once, Some(PeerEvent::Message(heard)) if *heard.get() == message));
     assert_eq!(between.heard().await, (primary, 5));
 }
 

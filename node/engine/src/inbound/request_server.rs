@@ -6,12 +6,13 @@ mod scheduler;
 
 use crate::health::proactive_recovery;
 #[cfg(test)]
-use crate::injected_bugs::{Mistake, makes};
+use crate::injected_bugs::{InjectedBug, is_injected};
 use crate::mempool::transaction_cache::VerifiedTransactions;
 use crate::messages::{Job, MempoolJob};
 use crate::network::peer_reports::OwnReport;
 use crate::network::wire_format::{
-    ANSWER_BLOCKS_MAX, ANSWER_BYTES_MAX, BATCH_BYTES_MAX, Batch, Body, Found, Ids, Places, Request,
+    ANSWER_BLOCKS_MAX, ANSWER_BYTES_MAX, BATCH_BYTES_MAX, Batch, Body, Ids, Positions, Request,
+    TransactionsResponse,
 };
 use crate::runtime::mailbox::Mailbox;
 use bytes::Bytes;
@@ -21,7 +22,7 @@ use quorate_p2p::{NetworkKey, Responder};
 use quorate_rpc::Recoveries;
 use quorate_types::codec::{List, decode, encode, encode_into};
 use quorate_types::{BlockHash, Height};
-use scheduler::{RequestScheduler, Share};
+use scheduler::{ClassLimits, RequestScheduler};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
@@ -37,7 +38,7 @@ const RANGES_MAX: usize = 4;
 const RANGES_OF_PEER_MAX: usize = 10;
 
 /// The limits for serving block bodies and transactions that consensus waits for.
-const URGENT: Share = Share {
+const URGENT: ClassLimits = ClassLimits {
     at_once: REQUESTS_MAX,
     of_peer: REQUESTS_MAX / 4,
     waiting_of_peer: REQUESTS_OF_PEER_MAX,
@@ -45,7 +46,7 @@ const URGENT: Share = Share {
     rests: 0,
 };
 /// The limits for serving old blocks, which can take much longer to read than to send.
-const PAST: Share = Share {
+const PAST: ClassLimits = ClassLimits {
     at_once: RANGES_MAX,
     of_peer: 1,
     waiting_of_peer: RANGES_OF_PEER_MAX,
@@ -55,8 +56,13 @@ const PAST: Share = Share {
 
 /// The limits for serving state snapshots. Each range (part of a snapshot) is verified before it is sent, and
 /// a peer gets at most a third of a core for that.
-const SNAPSHOTS: Share =
-    Share { at_once: 2, of_peer: 1, waiting_of_peer: 8, bytes_a_second: TRANSFER_BYTES_PER_SECOND, rests: 3 };
+const SNAPSHOTS: ClassLimits = ClassLimits {
+    at_once: 2,
+    of_peer: 1,
+    waiting_of_peer: 8,
+    bytes_a_second: TRANSFER_BYTES_PER_SECOND,
+    rests: 3,
+};
 /// The minimum interval between two log messages about the same peer requesting pruned blocks.
 const NAMED_EVERY: Duration = Duration::from_secs(600);
 
@@ -102,11 +108,11 @@ impl Server {
 
     /// Sets the maximum snapshot upload rate per peer, in bytes per second.
     pub(crate) fn sending(self, bytes_a_second: u32) -> Self {
-        Self { snapshots: RequestScheduler::new(Share { bytes_a_second, ..SNAPSHOTS }), ..self }
+        Self { snapshots: RequestScheduler::new(ClassLimits { bytes_a_second, ..SNAPSHOTS }), ..self }
     }
 
     /// Sets the source of the proactive recovery status that peers can request.
-    pub(crate) fn telling(self, recoveries: watch::Receiver<Recoveries>) -> Self {
+    pub(crate) fn with_recovery_status(self, recoveries: watch::Receiver<Recoveries>) -> Self {
         Self { recoveries, ..self }
     }
 
@@ -129,8 +135,8 @@ impl Server {
                 .validators
                 .validators()
                 .iter()
-                .find(|seat| seat.network.0 == peer.0)
-                .map(|seat| &*seat.name);
+                .find(|validator| validator.network.0 == peer.0)
+                .map(|validator| &*validator.name);
             tracing::warn!(
                 %peer,
                 name,
@@ -166,14 +172,14 @@ impl Server {
                 return responder.respond(parts.concat().into());
             }
             Request::Recovery => {
-                return responder.respond(proactive_recovery::said(&self.recoveries.borrow()));
+                return responder.respond(proactive_recovery::encode_status(&self.recoveries.borrow()));
             }
             Request::Blocks(height) | Request::Range { from: height, .. } => {
                 self.name_if_pruned(from, height);
                 &self.past
             }
             Request::Outcome(..) => &self.past,
-            Request::Base(_) => &self.snapshots,
+            Request::Snapshot(_) => &self.snapshots,
             Request::Body(_) | Request::Transactions(..) | Request::Pending(_) => &self.urgent,
         };
         let Some(waiting) = turns.enter(from) else { return };
@@ -182,7 +188,7 @@ impl Server {
             let Some(turn) = waiting.turn(this.is_validator(from)).await else { return };
             let answer = this.find(request).await;
             #[cfg(test)]
-            if makes(Mistake::AnswerKeepsPlace) {
+            if is_injected(InjectedBug::AnswerKeepsPlace) {
                 return std::mem::forget(turn);
             }
             turn.end(answer.as_ref().map_or(0, Bytes::len));
@@ -193,7 +199,7 @@ impl Server {
     }
 
     fn is_validator(&self, peer: NetworkKey) -> bool {
-        self.reader.tip().validators.validators().iter().any(|seat| seat.network.0 == peer.0)
+        self.reader.tip().validators.validators().iter().any(|validator| validator.network.0 == peer.0)
     }
 
     async fn find(&self, request: Request) -> Option<Bytes> {
@@ -205,7 +211,7 @@ impl Server {
             Request::Body(hash) => self.body(hash).await,
             Request::Transactions(block, places) => self.transactions(block, places).await,
             Request::Pending(ids) => self.pending(ids).await,
-            Request::Base(ask) => {
+            Request::Snapshot(ask) => {
                 let reader = self.reader.clone();
                 tokio::task::spawn_blocking(move || reader.answer(ask).into()).await.ok()
             }
@@ -248,10 +254,11 @@ impl Server {
         Some(encode(&Batch::new(fitting.collect()).ok()).into())
     }
 
-    async fn transactions(&self, block: BlockHash, places: Places) -> Option<Bytes> {
+    async fn transactions(&self, block: BlockHash, places: Positions) -> Option<Bytes> {
         let known = self.known.clone();
         let found = move || {
-            let found: Found = known.of_proposal(block, &places).and_then(|found| List::new(found).ok());
+            let found: TransactionsResponse =
+                known.of_proposal(block, &places).and_then(|found| List::new(found).ok());
             encode(&found).into()
         };
         tokio::task::spawn_blocking(found).await.ok()

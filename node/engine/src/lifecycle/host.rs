@@ -44,7 +44,7 @@ impl Host {
     /// Sends a notification to systemd.
     pub(super) fn notify(&self, state: NotifyState<'_>) {
         if self.dedicated {
-            systemd::tell(&[state]);
+            systemd::notify(&[state]);
         }
     }
 
@@ -54,7 +54,11 @@ impl Host {
         view: &NodeView,
         diagnosis: &watch::Receiver<Diagnosis>,
     ) -> Infallible {
-        if self.dedicated { systemd::keep_told(view, diagnosis).await } else { std::future::pending().await }
+        if self.dedicated {
+            systemd::report_status(view, diagnosis).await
+        } else {
+            std::future::pending().await
+        }
     }
 
     /// Adds the store probe, which test-opens the state store in a child process after a crash, to the

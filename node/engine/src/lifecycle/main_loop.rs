@@ -7,7 +7,7 @@ use super::startup::{self, Stored};
 use super::wiring::Tasks;
 use crate::api::servers::{self, Servers};
 use crate::error::EngineError;
-use crate::memory::MemoryKeeper;
+use crate::memory::MemoryMonitor;
 use crate::network::allowlist::Admission;
 use crate::network::vault_relay;
 use crate::options::Options;
@@ -69,7 +69,7 @@ impl Run {
         if self.config.vault.is_some() {
             sources.metrics.memory.hide_private_records();
         }
-        let memory = MemoryKeeper::new(self.config.memory, sources, self.host.dedicated);
+        let memory = MemoryMonitor::new(self.config.memory, sources, self.host.dedicated);
         self.running.send_replace(Some(Running {
             view: view.clone(),
             durable: tasks.durable.clone(),
@@ -93,7 +93,7 @@ impl Run {
         self.host.start_shutdown_deadline();
         let rebuilds =
             tasks.reader.is_store_damaged() && rebuilt_at.is_none_or(|at| at.elapsed() > REBUILD_GRACE);
-        let restarts = failure.is_some() && (rebuilds || self.fatal.begins_anew());
+        let restarts = failure.is_some() && (rebuilds || self.fatal.must_restart());
         // systemd kills a process that reports that it is stopping and then keeps running.
         self.host.notify(if restarts {
             NotifyState::Status("restarting to reopen the ledger")
@@ -146,10 +146,10 @@ impl Run {
         let tasks = Tasks::wire(config, stored, network, events, fatal)?;
         tasks.start_checks(config, signer_expiry, &admission);
         vault_relay::start(config, &held, tasks.reader.clone(), tasks.core.context.clone()).await?;
-        tasks.follow_seats(config, admission, held, fatal);
+        tasks.follow_validator_set(config, admission, held, fatal);
         tokio::spawn(tasks.core.votes.clone().ping());
         let view = tasks.view(config, &self.options, fatal);
-        let sources = (tasks.recovery.heard.clone(), tasks.diagnosis.clone(), tasks.mempool.clone());
+        let sources = (tasks.recovery.recoveries.clone(), tasks.diagnosis.clone(), tasks.mempool.clone());
         let servers = servers::start(config, view.clone(), sources, &self.clients, fatal).await?;
         startup::check_files(config.genesis.members().len() + config.configured.len())?;
         Ok((tasks, view, servers))

@@ -8,14 +8,14 @@ use super::startup;
 use crate::error::EngineError;
 use crate::network::wire_format::Request;
 use crate::runtime::clock::now;
-use crate::runtime::cpu_throttle::Rest;
+use crate::runtime::cpu_throttle::CpuThrottle;
 use crate::sync::retention_guard::{Point, Situation, permits};
 use crate::sync::snapshot_thread::ASK_EVERY;
 use crate::sync::state_transfer::{Choice, Sources};
 use quorate_config::{NodeConfig, PeerConfig, add_peer};
-use quorate_journal::{FsDisk, Owner, Survey};
-use quorate_ledger::state_sync::{Need, last_committed};
-use quorate_ledger::{LedgerError, Shelf};
+use quorate_journal::{DamageScan, FsDisk, Owner};
+use quorate_ledger::state_sync::{SyncReason, last_committed};
+use quorate_ledger::{LedgerError, SnapshotCatalog};
 use quorate_p2p::{Event, NetworkKey, PeerAddress};
 use quorate_types::codec::decode;
 use quorate_types::{Header, Height, ValidatorSet};
@@ -29,50 +29,56 @@ use tokio::sync::mpsc::Receiver;
 pub(crate) fn rescue(config: &NodeConfig, host: &Host) -> Result<(), EngineError> {
     let data = config.home.join("data");
     let genesis = config.genesis_state()?;
-    if !Shelf::open(&data, &genesis)?.is_pruned() {
+    if !SnapshotCatalog::open(&data, &genesis)?.is_pruned() {
         return Ok(());
     }
-    let journal = Survey::open(Arc::new(FsDisk), &data.join("journal/chain"), Owner::Chain(genesis.chain));
+    let journal =
+        DamageScan::open(Arc::new(FsDisk), &data.join("journal/chain"), Owner::Chain(genesis.chain));
     // This also holds the ledger's lock.
     let mut journal = journal.map_err(LedgerError::from)?;
-    let shelf = Arc::new(Shelf::open(&data, &genesis)?);
-    let (_running, rest) = Rest::new();
-    shelf.check(&mut || rest.none())?;
-    if !shelf.is_bare() {
+    let catalog = Arc::new(SnapshotCatalog::open(&data, &genesis)?);
+    let (_running, rest) = CpuThrottle::new();
+    catalog.check(&mut || rest.none())?;
+    if !catalog.is_bare() {
         return Ok(());
     }
     let last =
         last_committed(&mut journal)?.map(|last| Point { height: last.height, time: last.timestamp_ms });
-    let (epoch, validators) = shelf.validators_at(Height(u64::MAX))?;
+    let (epoch, validators) = catalog.validators_at(Height(u64::MAX))?;
     let held = startup::signer(config, host)?.keys()?;
     let network = startup::network(config, &held, &validators, peers(config, &validators));
     let (network, events) = Handle::current().block_on(network)?;
-    tokio::spawn(serve(Arc::clone(&shelf), events));
+    tokio::spawn(serve(Arc::clone(&catalog), events));
     let sources = Sources::new(network, config);
     loop {
         std::thread::sleep(ASK_EVERY);
         host.check_running()?;
-        let witnesses = sources.witnesses((epoch, &validators));
-        let mut choices = witnesses.choices(&shelf, Need::Mend(None), &sources.offers(&witnesses, &rest));
+        let trusted_peers = sources.trusted_peers((epoch, &validators));
+        let mut choices =
+            trusted_peers.choices(&catalog, SyncReason::Repair(None), &sources.offers(&trusted_peers, &rest));
         // A snapshot within the journal repairs the ledger without costing it a block, so those come first.
-        choices
-            .iter_mut()
-            .for_each(|choice| choice.leaps &= last.is_none_or(|last| last.height < choice.id.height));
-        choices.sort_by_key(|choice| choice.leaps);
+        choices.iter_mut().for_each(|choice| {
+            choice.discards_older_blocks &= last.is_none_or(|last| last.height < choice.id.height)
+        });
+        choices.sort_by_key(|choice| choice.discards_older_blocks);
         let mut is_refused = false;
         let is_wanted = |choice: &Choice, header: Option<&Header>| {
-            let Some(tip) = last.filter(|_| choice.leaps) else { return true };
+            let Some(tip) = last.filter(|_| choice.discards_older_blocks) else { return true };
             let chain = Point {
                 height: choice.id.height,
                 time: header.map_or_else(now, |header| header.timestamp_ms),
             };
-            let situation =
-                Situation { tip, chain, is_stranded: witnesses.vouch_for(choice), is_joining: false };
+            let situation = Situation {
+                tip,
+                chain,
+                is_stranded: trusted_peers.has_honest_source(choice),
+                is_joining: false,
+            };
             let is_permitted = permits(&config.retention, situation);
             is_refused |= !is_permitted;
             is_permitted
         };
-        let Err(why) = sources.take(&shelf, choices, (epoch, &validators), &rest, is_wanted)? else {
+        let Err(why) = sources.take(&catalog, choices, (epoch, &validators), &rest, is_wanted)? else {
             return Err(host.restart("a damaged state snapshot was repaired"));
         };
         let newer = "peers offer only snapshots that are newer than this node's last block. To continue \
@@ -84,7 +90,7 @@ pub(crate) fn rescue(config: &NodeConfig, host: &Host) -> Result<(), EngineError
              docs/operating/ledger-tools.md#replace-a-ledger before you restore one"
         );
         host.notify(NotifyState::Status(&why));
-        shelf.wait(Some(why));
+        catalog.wait(Some(why));
     }
 }
 
@@ -92,11 +98,18 @@ pub(crate) fn rescue(config: &NodeConfig, host: &Host) -> Result<(), EngineError
 /// validators that joined after genesis are in the unreadable state, so those validators must dial this node.
 fn peers(config: &NodeConfig, validators: &ValidatorSet) -> Vec<PeerAddress> {
     let mut peers = config.configured.clone();
-    for seat in validators.validators() {
-        let card = config.genesis.members().iter().find(|card| card.validator.identity == seat.identity);
+    for validator in validators.validators() {
+        let descriptor = config
+            .genesis
+            .members()
+            .iter()
+            .find(|descriptor| descriptor.validator.identity == validator.identity);
         add_peer(
             &mut peers,
-            PeerConfig { network: seat.network, address: card.map(|card| card.address.to_string()) },
+            PeerConfig {
+                network: validator.network,
+                address: descriptor.map(|descriptor| descriptor.address.to_string()),
+            },
         );
     }
     peers
@@ -105,13 +118,13 @@ fn peers(config: &NodeConfig, validators: &ValidatorSet) -> Vec<PeerAddress> {
         .collect()
 }
 
-async fn serve(shelf: Arc<Shelf>, mut events: Receiver<Event>) {
+async fn serve(catalog: Arc<SnapshotCatalog>, mut events: Receiver<Event>) {
     while let Some(event) = events.recv().await {
         if let Event::Request { request, responder, .. } = event
-            && let Ok(Request::Base(ask)) = decode(&request)
+            && let Ok(Request::Snapshot(ask)) = decode(&request)
         {
-            let shelf = Arc::clone(&shelf);
-            if let Ok(answer) = tokio::task::spawn_blocking(move || shelf.answer(ask)).await {
+            let catalog = Arc::clone(&catalog);
+            if let Ok(answer) = tokio::task::spawn_blocking(move || catalog.answer(ask)).await {
                 responder.respond(answer.into());
             }
         }

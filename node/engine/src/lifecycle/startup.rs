@@ -4,18 +4,18 @@ use super::host::Host;
 use crate::consensus::driver::Clock;
 use crate::error::EngineError;
 #[cfg(test)]
-use crate::injected_bugs::{Mistake, makes};
+use crate::injected_bugs::{InjectedBug, is_injected};
 use crate::mempool::mempool_store;
 use crate::options::Options;
 use crate::runtime::clock::now;
-use crate::runtime::shortage::FolderDisk;
+use crate::runtime::shortage::DataDisks;
 use crate::runtime::shortage::Shortage;
 use quorate_config::NodeConfig;
 use quorate_consensus::message::EpochContext;
 use quorate_consensus::{Config, Replica, SealedBlock};
 use quorate_governance::check_trust;
 use quorate_governance::epoch;
-use quorate_ledger::{GenesisState, Lack, Ledger, LedgerError, Opened};
+use quorate_ledger::{GenesisState, Ledger, LedgerError, Opened, ResourceShortage};
 use quorate_p2p::{Event, Network, PeerAddress};
 use quorate_platform::ErrorContext;
 use quorate_platform::data_permissions::restrict_data;
@@ -39,7 +39,7 @@ const ANCESTORS: u64 = 64;
 const BEHIND_MS: u64 = 1_000;
 /// The interval at which the node rechecks whether the genesis time has come, because the clock may be
 /// adjusted meanwhile.
-const LOOK_EVERY: Duration = Duration::from_secs(10);
+const POLL_INTERVAL: Duration = Duration::from_secs(10);
 /// The interval between attempts to connect to an unreachable remote signer.
 const ASK_EVERY: Duration = Duration::from_secs(1);
 /// The number of file descriptors that must remain for clients once the node has opened everything.
@@ -48,13 +48,13 @@ const SPARE_FILES: usize = 16;
 /// Waits until the genesis time. Every block is dated after it, and validators reject blocks that are dated
 /// in the future.
 pub(crate) async fn wait_for_genesis(begins: TimestampMs, host: &Host) {
-    let mut told = false;
+    let mut reported = false;
     loop {
         let ahead = begins.0.saturating_sub(now().0);
         if ahead <= BEHIND_MS {
             return;
         }
-        if !told {
+        if !reported {
             let why = format!(
                 "the genesis time is {}, and this machine's clock shows {}",
                 begins.utc(),
@@ -62,9 +62,9 @@ pub(crate) async fn wait_for_genesis(begins: TimestampMs, host: &Host) {
             );
             tracing::warn!(why, "waiting for the genesis time before starting");
             host.notify(NotifyState::Status(&why));
-            told = true;
+            reported = true;
         }
-        tokio::time::sleep(LOOK_EVERY.min(Duration::from_millis(ahead))).await;
+        tokio::time::sleep(POLL_INTERVAL.min(Duration::from_millis(ahead))).await;
     }
 }
 
@@ -101,13 +101,17 @@ pub(crate) fn open_when_possible(
     host: &Host,
 ) -> Result<Stored, EngineError> {
     let error = match open(config, options, host) {
-        Err(EngineError::Ledger(error)) if host.dedicated && error.lack() == Some(Lack::Space) => error,
+        Err(EngineError::Ledger(error))
+            if host.dedicated && error.resource_shortage() == Some(ResourceShortage::Space) =>
+        {
+            error
+        }
         done => return done,
     };
     let Some(shortage) = Shortage::of("opening the ledger", &error) else { return Err(error.into()) };
     tracing::error!(lacks = shortage.why, "waiting for free disk space before opening the ledger");
     host.notify(NotifyState::Status(&shortage.why));
-    let disk = FolderDisk(config.home.join("data"));
+    let disk = DataDisks(config.home.join("data"));
     let runtime = Handle::current();
     let reserve = config.disk_reserve_bytes;
     // A stop of the node cancels the task. A timer on this thread would panic instead.
@@ -125,7 +129,7 @@ pub(crate) fn open(config: &NodeConfig, options: &Options, host: &Host) -> Resul
     let new = !data.join("chain").exists();
     // A new data directory is bound to a chain only if its validator can vote there.
     if new && config.signer.is_none() {
-        LocalSigner::new(&config.home, genesis.chain).take_seat(config.genesis.validator_set(), new)?;
+        LocalSigner::new(&config.home, genesis.chain).select_key(config.genesis.validator_set(), new)?;
     }
     let ledger = host.ledger_options(&config.ledger).with_executor(Arc::clone(&options.executor));
     let mut opened = ledger.open_for_repair(&data, &genesis)?;
@@ -148,7 +152,7 @@ pub(crate) fn open(config: &NodeConfig, options: &Options, host: &Host) -> Resul
     let context = epoch::at_tip(&opened.reader, epoch::first_result(&genesis)?)?;
     let mut signer = signer(config, host)?;
     let held = signer.keys()?;
-    let voter = signer.take_seat(&tip.validators, new)?;
+    let voter = signer.select_key(&tip.validators, new)?;
     // A remote signer's votes may be those of another node, for which this one is the standby. Its blocks then come from peers.
     let needs_own_bodies = config.signer.is_none() || tip.validators.validators().len() == 1;
     if let Some(voter) = voter.as_ref().filter(|_| needs_own_bodies) {
@@ -238,17 +242,17 @@ fn wait_for_signer(
     ticket: Option<&NodeTicket>,
     host: &Host,
 ) -> Result<RemoteSigner, EngineError> {
-    let mut told = String::new();
+    let mut reported = String::new();
     loop {
         host.check_running()?;
         let why = match RemoteSigner::connect(link, chain, ticket.cloned()) {
             Err(error @ SignerError::Unavailable { .. }) => error.to_string(),
             done => return Ok(done?),
         };
-        if why != told {
+        if why != reported {
             tracing::warn!(why, "waiting for the remote signer before starting");
             host.notify(NotifyState::Status(&why));
-            told = why;
+            reported = why;
         }
         std::thread::sleep(ASK_EVERY);
     }
@@ -270,11 +274,11 @@ pub(crate) fn replica(stored: &Stored, clock: &Clock) -> (Replica, Vec<quorate_c
     let bodies = opened.uncommitted.iter().cloned().filter_map(SealedBlock::new).collect();
     let state = voter.as_ref().map(|voter| voter.record.clone()).unwrap_or_default();
     #[cfg(test)]
-    let state = if makes(Mistake::VotesForgotten) { Default::default() } else { state };
+    let state = if is_injected(InjectedBug::VotesForgotten) { Default::default() } else { state };
     let rules = opened.ledger.version_at(tip.block);
     let started = Replica::start_by(rules, clock.now(), consensus, state, start, ancestors, bodies);
     #[cfg(test)]
-    if makes(Mistake::BodiesNeverEvicted) {
+    if is_injected(InjectedBug::BodiesNeverEvicted) {
         let (mut replica, effects) = started;
         replica.never_evict_bodies();
         return (replica, effects);

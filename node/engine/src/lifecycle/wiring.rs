@@ -8,9 +8,9 @@ use crate::api::webhooks::WebhookThread;
 use crate::consensus::compact_proposals::{ProposalAssembler, Sources};
 use crate::consensus::core_queue;
 use crate::consensus::driver::{Clock, Core, RunningCore, StartGate};
-use crate::consensus::message_verifier::{Judge, Verifier};
+use crate::consensus::message_verifier::{MessageVerifier, VerifierThread};
 use crate::consensus::network_key_rotation::KeyChanger;
-use crate::consensus::vote_log_writer::{VoteThread, Votes};
+use crate::consensus::vote_log_writer::{VoteLogHandle, VoteThread};
 use crate::consensus::vote_tracker::VoteTracker;
 use crate::error::EngineError;
 use crate::execution::executor::{self, Executor};
@@ -27,11 +27,11 @@ use crate::mempool::forwarding::Forwarder;
 use crate::mempool::intake::{Intake, IntakeHandle};
 use crate::mempool::limits::budgeted_limits;
 use crate::mempool::overload::Overload;
-use crate::mempool::service::{self, Ends, MempoolService};
+use crate::mempool::service::{self, MempoolHandles, MempoolService};
 use crate::mempool::transaction_cache::VerifiedTransactions;
 use crate::mempool::{intake, mempool_store, regossip};
 use crate::messages::CoreStatus;
-use crate::messages::PeerNews;
+use crate::messages::PeerEvent;
 use crate::messages::ValidatorKeys;
 use crate::messages::{Job, MempoolJob};
 use crate::network::address_probe::{self, DialFailures};
@@ -41,7 +41,7 @@ use crate::network::transaction_broadcast::{Readers, TransactionSender};
 use crate::options::Options;
 use crate::runtime::failure::Fatal;
 use crate::runtime::mailbox::Mailbox;
-use crate::runtime::shortage::FolderDisk;
+use crate::runtime::shortage::DataDisks;
 use crate::sync::block_sync::Fetcher;
 use crate::sync::snapshot_thread::{RestartTurn, SnapshotService, SnapshotThread};
 use crate::sync::startup_check::StartupCheck;
@@ -50,7 +50,7 @@ use crate::telemetry::metrics::Metrics;
 use quorate_config::NodeConfig;
 use quorate_governance::evidence_files;
 use quorate_history::History;
-use quorate_ledger::{JournalRepair, Reader, Upkeep, Workers};
+use quorate_ledger::{JournalRepair, Maintenance, Reader, Workers};
 use quorate_p2p::{Event, Network, NetworkKey};
 use quorate_rpc::{Diagnosis, MoreMetrics, NodeStatus, NodeView, Submission};
 use quorate_signer::HeldKeys;
@@ -111,18 +111,18 @@ impl Tasks {
         let recovery = Recovery::start(config, &opened, &network, fatal)?;
         let scratch = config.home.join(REPAIR_SCRATCH);
         let repair = JournalRepair::new(&opened.ledger, genesis.clone(), scratch, config.disk_reserve_bytes);
-        let upkeep = Upkeep::new(&opened.ledger, genesis, config.retention.upkeep);
+        let maintenance = Maintenance::new(&opened.ledger, genesis, config.retention.upkeep);
         let reader = opened.reader.clone();
         let chain = context.chain;
         let height = opened.ledger.tip().height;
-        let seats = ValidatorKeys::of(&context.set);
+        let validators = ValidatorKeys::of(&context.set);
         let tracker = VoteTracker::new(&context, opened.ledger.parameters().status_ms);
         let (context_tx, context) = watch::channel(Arc::new(context));
         let (answer, answers) = mpsc::unbounded_channel();
         let (neighbours, reports) = peer_status::start(network.clone(), fatal);
         let readers = Readers::new(neighbours.clone());
-        let outlet = TransactionSender::new(network.clone(), readers.clone());
-        let (links, Ends { progress, probes, inserting }) =
+        let broadcaster = TransactionSender::new(network.clone(), readers.clone());
+        let (links, MempoolHandles { progress, probes, inserting }) =
             service::Links::new(answer.clone(), readers, metrics.clone());
         let (mempool, commits) = MempoolService::new(&opened.ledger, links);
         let above_budget = mempool.above_budget();
@@ -151,27 +151,33 @@ impl Tasks {
         let (executor, executor_thread) =
             Executor::new(opened.ledger, links).start([mempool_thread, journal_thread], fatal)?;
         let votes = VoteThread { signer, core: answer.clone(), metrics: metrics.clone() };
-        let votes = Votes::start(votes, chain, voter, fatal)?;
-        let disk = FolderDisk(config.home.join("data"));
+        let votes = VoteLogHandle::start(votes, chain, voter, fatal)?;
+        let disk = DataDisks(config.home.join("data"));
         let disk_low = watch_disk(disk, config.disk_reserve_bytes, &metrics, fatal);
-        let (core_status_tx, core_status) = watch::channel(CoreStatus::of(&replica, seats.clone(), None));
-        let tempo = CommitLatency::at(height);
-        let judge = Judge { context: context.clone(), metrics: metrics.clone() };
-        let courier =
-            Forwarder::start(outlet.clone(), core_status.clone(), known.clone(), tempo.clone(), fatal);
+        let (core_status_tx, core_status) =
+            watch::channel(CoreStatus::of(&replica, validators.clone(), None));
+        let commit_latency = CommitLatency::at(height);
+        let message_verifier = MessageVerifier { context: context.clone(), metrics: metrics.clone() };
+        let forwarder = Forwarder::start(
+            broadcaster.clone(),
+            core_status.clone(),
+            known.clone(),
+            commit_latency.clone(),
+            fatal,
+        );
         let ingest = Intake {
             reader: reader.clone(),
             runtime: Handle::current(),
-            courier: Arc::new(courier),
+            forwarder: Arc::new(forwarder),
             mempool: mempool.clone(),
             workers: config.workers,
             inserting,
             disk_low: disk_low.clone(),
             known: known.clone(),
-            tempo: tempo.clone(),
+            commit_latency: commit_latency.clone(),
             metrics: metrics.clone(),
         };
-        let (looking, looks) = mpsc::channel(1);
+        let (looking, replica_requests) = mpsc::channel(1);
         let fetcher = Fetcher::new(
             config,
             context,
@@ -183,30 +189,32 @@ impl Tasks {
         );
         let webhooks = WebhookThread::start(config, reader.clone(), metrics.webhooks.clone(), fatal)?;
         let (report, reported) = watch::channel(None);
-        let turn = RestartTurn { report: reported.clone(), recoveries: recovery.heard.clone() };
+        let turn = RestartTurn { report: reported.clone(), recoveries: recovery.recoveries.clone() };
         let snapshots =
-            SnapshotService::new(upkeep, repair, reader.clone(), neighbours.clone(), turn, &fetcher)
+            SnapshotService::new(maintenance, repair, reader.clone(), neighbours.clone(), turn, &fetcher)
                 .start(config, fatal)?;
         let server =
             Server::new(reader.clone(), executor.clone(), mempool.clone(), known.clone()).reporting(reported);
-        let server =
-            server.sending(config.retention.transfer_bytes_per_second).telling(recovery.heard.clone());
+        let server = server
+            .sending(config.retention.transfer_bytes_per_second)
+            .with_recovery_status(recovery.recoveries.clone());
         let overload = Overload::new(progress.clone(), config.mempool_wait);
         let (submit, message_queue) =
-            start_intake(server, (ingest, overload), kept, &fetcher, &outlet, events, fatal)?;
+            start_intake(server, (ingest, overload), kept, &fetcher, &broadcaster, events, fatal)?;
         let catching_up = fetcher.catching_up.subscribe();
         let sync_jobs = fetcher.start(fatal);
         let configured = crate::network::allowlist::named_by_operator(config).into_iter();
-        let is_observer = |key: &NetworkKey| seats.seat_of(*key).is_none() && *key != network.present_key();
+        let is_observer =
+            |key: &NetworkKey| validators.index_of(*key).is_none() && *key != network.present_key();
         let check = StartupCheck {
             own: network.present_key(),
-            observers: configured.filter(|key| replica.seat().is_some() && is_observer(key)).collect(),
+            observers: configured.filter(|key| replica.own_index().is_some() && is_observer(key)).collect(),
             reader: reader.clone(),
             neighbours: neighbours.clone(),
             reports: reports.clone(),
         };
         let core = Core {
-            looks,
+            replica_requests,
             probes,
             mempool_status: progress.clone(),
             measured_at: None,
@@ -214,14 +222,14 @@ impl Tasks {
             clock,
             trust: config.trust,
             fatal: fatal.clone(),
-            seats,
+            validators,
             context: context_tx,
             peers: Vec::new(),
-            judge,
-            tempo,
+            message_verifier,
+            commit_latency,
             reader: reader.clone(),
             evidence: config.home.join(evidence_files::DIRECTORY),
-            outlet,
+            broadcaster,
             known: known.clone(),
             votes,
             executor: executor.clone(),
@@ -313,7 +321,7 @@ impl Tasks {
 
     /// Starts the tasks that update the peer allowlist and this node's network key when the validator set
     /// changes.
-    pub(crate) fn follow_seats(
+    pub(crate) fn follow_validator_set(
         &self,
         config: &NodeConfig,
         admission: Admission,
@@ -346,7 +354,7 @@ impl Tasks {
             votes: self.core.votes.clone(),
             status: self.core.status.clone(),
             mempool: self.mempool_jobs.clone(),
-            looks: self.core.looks.clone(),
+            replica_requests: self.core.replica_requests.clone(),
             evidence: config.home.join(evidence_files::DIRECTORY),
             set_log: Arc::clone(&options.set_log),
         };
@@ -384,33 +392,48 @@ fn start_intake(
     (ingest, overload): (Intake, Overload),
     kept: Vec<quorate_types::Transaction>,
     fetcher: &Fetcher,
-    outlet: &TransactionSender,
+    broadcaster: &TransactionSender,
     events: mpsc::Receiver<Event>,
     fatal: &Fatal,
-) -> Result<(mpsc::Sender<Submission>, mpsc::Receiver<PeerNews>), EngineError> {
+) -> Result<(mpsc::Sender<Submission>, mpsc::Receiver<PeerEvent>), EngineError> {
     let (submit, submitted) = mpsc::channel(intake::SUBMISSIONS_WAITING_MAX);
     let (core, messages) = mpsc::channel(core_queue::MESSAGES_WAITING_MAX);
-    let Intake { reader, mempool, known, tempo, metrics, .. } = &ingest;
+    let Intake { reader, mempool, known, commit_latency, metrics, .. } = &ingest;
     let known = known.clone();
-    let tempo = tempo.clone();
+    let commit_latency = commit_latency.clone();
     let metrics = metrics.clone();
     let sources = Sources {
         chain: reader.chain(),
         known: known.clone(),
-        network: outlet.network.clone(),
+        network: broadcaster.network.clone(),
         metrics: metrics.clone(),
     };
-    let filler = ProposalAssembler::new(sources, tempo.clone(), core.clone(), fetcher.completing.clone());
+    let filler =
+        ProposalAssembler::new(sources, commit_latency.clone(), core.clone(), fetcher.completing.clone());
     let reader = reader.clone();
     let mempool = mempool.clone();
-    tokio::spawn(fatal.task("regossip", regossip::run(mempool.clone(), outlet.clone())));
+    tokio::spawn(fatal.task("regossip", regossip::run(mempool.clone(), broadcaster.clone())));
     let ingest = ingest.start(overload, submitted, fatal)?;
-    tokio::spawn(mempool_store::bring(kept, ingest.clone()));
+    tokio::spawn(mempool_store::resubmit(kept, ingest.clone()));
     let context = fetcher.context.clone();
-    let inlet = IntakeHandle { known: known.clone(), ingest: ingest.clone(), metrics: metrics.clone() };
+    let intake = IntakeHandle { known: known.clone(), ingest: ingest.clone(), metrics: metrics.clone() };
     let puller =
-        Puller::new(announcements::Sources { network: outlet.network.clone(), inlet, mempool, reader });
-    let verifier = Verifier { judge: Judge { context, metrics }, core, ingest, filler, puller };
-    Dispatcher::start(verifier, events, server, known, Box::new(fetcher.wants_gossip()), tempo, fatal)?;
+        Puller::new(announcements::Sources { network: broadcaster.network.clone(), intake, mempool, reader });
+    let verifier = VerifierThread {
+        message_verifier: MessageVerifier { context, metrics },
+        core,
+        ingest,
+        filler,
+        puller,
+    };
+    Dispatcher::start(
+        verifier,
+        events,
+        server,
+        known,
+        Box::new(fetcher.wants_gossip()),
+        commit_latency,
+        fatal,
+    )?;
     Ok((submit, messages))
 }

@@ -1,7 +1,7 @@
 //! The feedback loop that sizes the state caches from the resident memory. It does no I/O and reads no clock.
 
 #[cfg(test)]
-use crate::injected_bugs::{Mistake, makes};
+use crate::injected_bugs::{InjectedBug, is_injected};
 
 /// In each step, the state caches shrink by the memory above the target (15/16 of the budget) divided by this
 /// number. The allocator returns freed memory only after about four steps.
@@ -10,7 +10,7 @@ const SHRINK_DIVISOR: u64 = 4;
 /// by this number.
 const GROW_DIVISOR: u64 = 16;
 /// The memory budget counts as exceeded after this many consecutive steps above it with the smallest caches.
-const PATIENCE_STEPS: u32 = if cfg!(test) { 8 } else { 80 };
+const EXCESS_STEPS: u32 = if cfg!(test) { 8 } else { 80 };
 
 /// The state of the feedback loop that sizes the state caches to keep the node within its memory budget. All
 /// sizes are in bytes.
@@ -41,16 +41,16 @@ impl Governor {
             self.limit.saturating_add((target - resident) / GROW_DIVISOR)
         };
         #[cfg(test)]
-        let limit = if makes(Mistake::CachesNeverShrink) { self.limit } else { limit };
+        let limit = if is_injected(InjectedBug::CachesNeverShrink) { self.limit } else { limit };
         self.limit = limit.clamp(self.smallest, self.largest);
-        let is_helpless = resident > self.budget && self.limit == self.smallest;
-        self.steps_above = if is_helpless { self.steps_above.saturating_add(1) } else { 0 };
+        let cannot_shrink = resident > self.budget && self.limit == self.smallest;
+        self.steps_above = if cannot_shrink { self.steps_above.saturating_add(1) } else { 0 };
         self.limit
     }
 
     /// Returns whether the node has stayed above its budget although the caches have nothing left to give.
     pub(super) const fn is_exceeded(&self) -> bool {
-        self.steps_above >= PATIENCE_STEPS
+        self.steps_above >= EXCESS_STEPS
     }
 }
 
@@ -117,7 +117,7 @@ mod tests {
     #[test]
     fn only_a_lasting_excess_is_reported_and_the_caches_keep_a_minimum() {
         let mut process = Process::new();
-        process.run(PATIENCE_STEPS - 1, 600 * MIB);
+        process.run(EXCESS_STEPS - 1, 600 * MIB);
         assert!(!process.governor.is_exceeded());
         process.run(1, 600 * MIB);
         assert!(process.governor.is_exceeded());

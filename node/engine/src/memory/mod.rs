@@ -1,12 +1,12 @@
 //! Keeps the node within its memory budget (ADR 39).
 //!
 //! Most parts have a fixed limit that [`MemoryBudget`](quorate_config::MemoryBudget) derives from the budget. Four times per
-//! second, `keeper.rs` measures the parts and the process, and `governor.rs` computes the size of the state caches that
+//! second, `monitor.rs` measures the parts and the process, and `governor.rs` computes the size of the state caches that
 //! leaves room for everything else. Only cached copies are ever discarded. Above the budget, the node also
 //! rejects most submissions (`mempool/service/submission_gate.rs`) and most gossip of long transactions
 //! (`mempool/transaction_cache/gossip_allowance.rs`).
 
 mod governor;
-mod keeper;
+mod monitor;
 
-pub(crate) use keeper::{MemoryKeeper, Sources};
+pub(crate) use monitor::{MemoryMonitor, Sources};

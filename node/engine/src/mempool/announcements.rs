@@ -28,13 +28,13 @@ const ANNOUNCEMENTS_MAX: usize = 16;
 const PULLS_MAX: usize = 2;
 /// The time that a peer that announced a transaction earlier gets to deliver it before the next announcing
 /// peer is asked. The round trip to that next peer is added.
-const PATIENCE: Duration = Duration::from_millis(100);
+const DELIVERY_TIMEOUT: Duration = Duration::from_millis(100);
 
 /// The handles for fetching announced transactions and for passing them to the mempool.
 #[derive(Clone)]
 pub(crate) struct Sources {
     pub(crate) network: Network,
-    pub(crate) inlet: IntakeHandle,
+    pub(crate) intake: IntakeHandle,
     pub(crate) mempool: Mailbox<MempoolJob>,
     pub(crate) reader: Reader,
 }
@@ -92,13 +92,13 @@ impl Sources {
         let _place = pulls.acquire().await.ok()?;
         let claim = claims.claim(ids.to_vec());
         if urgency == Urgency::Repetition {
-            claim.turn(PATIENCE + self.network.link(from).unwrap_or_default().round_trip).await;
+            claim.turn(DELIVERY_TIMEOUT + self.network.link(from).unwrap_or_default().round_trip).await;
         }
         let ids = self.lacking(from, ids.into_inner()).await?;
         let bytes = self.network.request(from, encode(&Request::Pending(ids)).into()).await.ok()?;
         let transactions = decode::<Option<Batch>>(&bytes).ok()??.into_inner();
-        self.inlet.metrics.pulled.inc_by(transactions.len() as u64);
-        self.inlet.bring(Delivery { from, transactions, verdict: None, bytes });
+        self.intake.metrics.pulled.inc_by(transactions.len() as u64);
+        self.intake.enqueue(Delivery { from, transactions, verdict: None, bytes });
         Some(())
     }
 
@@ -106,7 +106,7 @@ impl Sources {
     /// arrived before, but for which the mempool had no room, is offered to the mempool again.
     async fn lacking(&self, from: NetworkKey, mut ids: Vec<TransactionId>) -> Option<Ids> {
         // The cache is read first, because a transaction moves from there to the mempool and then to the ledger.
-        let (verified, unverified) = self.inlet.known.lookup(&ids);
+        let (verified, unverified) = self.intake.known.lookup(&ids);
         let (answer, pooled) = oneshot::channel();
         self.mempool.send(MempoolJob::Pooled(ids.clone(), answer)).ok()?;
         let mut present: HashSet<_> =
@@ -114,10 +114,10 @@ impl Sources {
         let transactions: Vec<_> =
             verified.into_iter().filter(|transaction| present.insert(transaction.id())).collect();
         if !transactions.is_empty() {
-            self.inlet.bring(Delivery { from, transactions, verdict: None, bytes: Bytes::new() });
+            self.intake.enqueue(Delivery { from, transactions, verdict: None, bytes: Bytes::new() });
         }
         ids.retain(|id| present.insert(*id));
-        if ids.is_empty() || !self.inlet.has_room(from) {
+        if ids.is_empty() || !self.intake.has_room(from) {
             return None;
         }
         let reader = self.reader.clone();
@@ -143,13 +143,13 @@ mod tests {
                 let _ = answer.send(pooled.iter().filter(|one| ids.contains(&one.id())).cloned().collect());
             }
         });
-        let inlet = IntakeHandle {
+        let intake = IntakeHandle {
             known: VerifiedTransactions::default(),
             ingest: tokio::sync::mpsc::channel(1).0,
             metrics: Metrics::new(),
         };
         (
-            Puller::new(Sources { network: own.0.clone(), inlet, mempool, reader: chain.reader.clone() }),
+            Puller::new(Sources { network: own.0.clone(), intake, mempool, reader: chain.reader.clone() }),
             own,
             peers,
         )
@@ -165,7 +165,7 @@ mod tests {
         let all = transactions(0..4, 200);
         chain.commit(all[..1].to_vec());
         let (mut puller, _own, mut peers) = puller(&chain, all[1..2].to_vec()).await;
-        let known = puller.sources.inlet.known.clone();
+        let known = puller.sources.intake.known.clone();
         known.verify(CHAIN, &[&all[2]], &Metrics::new());
         let mut responders = Vec::new();
         for (network, events) in &mut peers {

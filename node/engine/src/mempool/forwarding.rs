@@ -29,7 +29,7 @@ use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, sleep_until};
 
 /// The maximum number of uncommitted transaction batches that were sent only to the primary and not gossiped.
-const ALONE_MAX: usize = 512;
+const DIRECT_BATCHES_MAX: usize = 512;
 /// The charge for one batch in the rate limit on sending transactions directly to the primary. It is charged
 /// again for every [`SHARE_BYTES`]. The resulting rate is less than half of what the primary allows a peer
 /// (`inbound/peer_rate_limit.rs`). Above about 500 transfers per second, batches are large enough for gossip
@@ -42,14 +42,14 @@ const BURST: Duration = Duration::from_millis(100);
 const REMEMBERED_FOR: Duration = Duration::from_secs(1);
 
 /// A batch that was sent only to the primary, with the deadline after which it is gossiped.
-type Alone = (Instant, Vec<Transaction>);
+type DirectBatch = (Instant, Vec<Transaction>);
 
 /// A rate limiter that decides whether clients' transactions go directly to the primary or are gossiped
 /// (GCRA, ITU-T I.371). Gossiped batches are charged too, so that a steady load always takes the same path.
 #[derive(Debug, Default)]
-struct Load(Option<Instant>);
+struct DirectRateLimiter(Option<Instant>);
 
-impl Load {
+impl DirectRateLimiter {
     /// Charges for a batch, and returns whether the load is still low enough to send it directly to the
     /// primary.
     fn add(&mut self, bytes: usize, now: Instant) -> bool {
@@ -66,12 +66,12 @@ impl Load {
 /// A cloneable handle that forwards local clients' transactions to other nodes.
 #[derive(Clone)]
 pub(crate) struct Forwarder {
-    outlet: TransactionSender,
+    broadcaster: TransactionSender,
     core: watch::Receiver<CoreStatus>,
     known: VerifiedTransactions,
-    tempo: CommitLatency,
-    load: Arc<Mutex<Load>>,
-    alone: mpsc::Sender<Alone>,
+    commit_latency: CommitLatency,
+    load: Arc<Mutex<DirectRateLimiter>>,
+    direct_batches: mpsc::Sender<DirectBatch>,
     /// The bytes of clients' transactions that are on their way to the mempool, and will be sent from there.
     reserved: Arc<AtomicUsize>,
     bucket: Arc<Mutex<TokenBucket>>,
@@ -80,13 +80,13 @@ pub(crate) struct Forwarder {
 /// Send capacity on the links to other validators, reserved for clients' transactions that are on their way
 /// to the mempool. It is released when this is dropped.
 pub(crate) struct Reservation {
-    courier: Arc<Forwarder>,
+    forwarder: Arc<Forwarder>,
     bytes: usize,
 }
 
 impl Drop for Reservation {
     fn drop(&mut self) {
-        self.courier.reserved.fetch_sub(self.bytes, Ordering::Relaxed);
+        self.forwarder.reserved.fetch_sub(self.bytes, Ordering::Relaxed);
     }
 }
 
@@ -94,33 +94,41 @@ impl Forwarder {
     /// Starts the task that gossips the transactions that were sent only to the primary and are not committed
     /// in time.
     pub(crate) fn start(
-        outlet: TransactionSender,
+        broadcaster: TransactionSender,
         core: watch::Receiver<CoreStatus>,
         known: VerifiedTransactions,
-        tempo: CommitLatency,
+        commit_latency: CommitLatency,
         fatal: &Fatal,
     ) -> Self {
-        let (alone, mut sent) = mpsc::channel::<Alone>(ALONE_MAX);
+        let (direct_batches, mut sent) = mpsc::channel::<DirectBatch>(DIRECT_BATCHES_MAX);
         let (load, reserved, bucket) = Default::default();
-        let this =
-            Self { outlet: outlet.clone(), core, known: known.clone(), tempo, load, alone, reserved, bucket };
+        let this = Self {
+            broadcaster: broadcaster.clone(),
+            core,
+            known: known.clone(),
+            commit_latency,
+            load,
+            direct_batches,
+            reserved,
+            bucket,
+        };
         tokio::spawn(fatal.task("forwarder", async move {
             while let Some((until, transactions)) = sent.recv().await {
                 sleep_until(until).await;
-                outlet.publish(known.uncommitted(transactions));
+                broadcaster.publish(known.uncommitted(transactions));
             }
         }));
         this
     }
 
     pub(crate) const fn network(&self) -> &Network {
-        &self.outlet.network
+        &self.broadcaster.network
     }
 
     /// Returns how many more bytes of clients' transactions the links to the validators can take now.
     pub(crate) fn room(&self) -> usize {
         let reserved = self.reserved.load(Ordering::Relaxed);
-        let links = ValidatorLinks::of(self.network(), &self.core.borrow().seats);
+        let links = ValidatorLinks::of(self.network(), &self.core.borrow().validators);
         links.room().min(self.bucket().room(links.pace(), Instant::now().into_std())).saturating_sub(reserved)
     }
 
@@ -130,7 +138,7 @@ impl Forwarder {
 
     pub(crate) fn reserve(self: &Arc<Self>, bytes: usize) -> Reservation {
         self.reserved.fetch_add(bytes, Ordering::Relaxed);
-        Reservation { courier: Arc::clone(self), bytes }
+        Reservation { forwarder: Arc::clone(self), bytes }
     }
 
     /// Forwards transactions from local clients that the mempool has accepted.
@@ -143,14 +151,14 @@ impl Forwarder {
         self.bucket().spend(bytes);
         let is_little = self.load.lock().unwrap_or_else(PoisonError::into_inner).add(bytes, now);
         if is_little
-            && let Some(alone_for) = self.tempo.alone_for()
+            && let Some(direct_period) = self.commit_latency.direct_period()
             && transactions.iter().all(is_common)
-            && let Ok(place) = self.alone.try_reserve()
+            && let Ok(place) = self.direct_batches.try_reserve()
             && self.to_primary(&transactions)
         {
-            place.send((now + alone_for, transactions));
+            place.send((now + direct_period, transactions));
         } else {
-            self.outlet.publish(transactions);
+            self.broadcaster.publish(transactions);
         }
     }
 
@@ -158,9 +166,9 @@ impl Forwarder {
     fn to_primary(&self, transactions: &[Transaction]) -> bool {
         let core = self.core.borrow();
         // A validator that does not vote is in a view change or is paused.
-        let Some(primary) = core.seats.key(core.primary).filter(|_| core.voting) else { return false };
+        let Some(primary) = core.validators.key(core.primary).filter(|_| core.voting) else { return false };
         if primary == self.network().present_key() {
-            self.known.note_untold();
+            self.known.note_ungossiped();
             return true;
         }
         if !self.network().connected().contains(&primary) {
@@ -174,7 +182,7 @@ impl Forwarder {
 
 impl Forward for Reservation {
     fn forward(&self, transactions: Vec<Transaction>) {
-        self.courier.send(transactions);
+        self.forwarder.send(transactions);
     }
 }
 
@@ -183,7 +191,7 @@ mod tests {
     use super::*;
     use crate::telemetry::metrics::Metrics;
     use crate::test_support::{
-        CHAIN, PATIENCE, Wire, lone, outlet, pair, primary, transaction, transactions, until,
+        CHAIN, PATIENCE, Wire, broadcaster, lone, pair, primary, transaction, transactions, until,
     };
     use quorate_p2p::Event;
     use quorate_types::Height;
@@ -211,8 +219,8 @@ mod tests {
         let [own, mut other] = pair().await;
         let known = VerifiedTransactions::default();
         let core = watch::channel(primary(other.0.local_key()));
-        let courier = Forwarder::start(
-            outlet(&own.0),
+        let forwarder = Forwarder::start(
+            broadcaster(&own.0),
             core.1.clone(),
             known.clone(),
             CommitLatency::default(),
@@ -222,46 +230,58 @@ mod tests {
         known.verify(CHAIN, &all.iter().collect::<Vec<_>>(), &Metrics::new());
         known.committed(&all[..1]);
         for one in &all {
-            courier.send(vec![one.clone()]);
+            forwarder.send(vec![one.clone()]);
             assert_eq!(told(&mut other).await, std::slice::from_ref(one));
         }
         until("the second is gossiped", || gossiped(&own.0) > 0).await;
         assert_eq!(gossiped(&own.0), 1, "the first is in a block");
         // During a view change there is no primary to send to.
         core.0.send_modify(|core| core.voting = false);
-        courier.send(all[..1].to_vec());
+        forwarder.send(all[..1].to_vec());
         until("at once", || gossiped(&own.0) == 2).await;
     }
 
     /// Returns a transaction forwarder for the primary itself, without the task that gossips uncommitted
     /// batches later.
-    fn unwatched(own: &Wire) -> (Forwarder, mpsc::Receiver<Alone>) {
+    fn unwatched(own: &Wire) -> (Forwarder, mpsc::Receiver<DirectBatch>) {
         let core = watch::channel(primary(own.0.local_key())).1;
-        let (alone, sent) = mpsc::channel(ALONE_MAX);
-        let (known, tempo, load, reserved, bucket) = Default::default();
-        (Forwarder { outlet: outlet(&own.0), core, known, tempo, load, alone, reserved, bucket }, sent)
+        let (direct_batches, sent) = mpsc::channel(DIRECT_BATCHES_MAX);
+        let (known, commit_latency, load, reserved, bucket) = Default::default();
+        (
+            Forwarder {
+                broadcaster: broadcaster(&own.0),
+                core,
+                known,
+                commit_latency,
+                load,
+                direct_batches,
+                reserved,
+                bucket,
+            },
+            sent,
+        )
     }
 
     #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
     async fn so_many_batches_go_to_the_primary_alone_and_the_next_to_all() {
         let own = lone().await;
-        let (courier, sent) = unwatched(&own);
-        for nonce in 0..=ALONE_MAX as u64 {
+        let (forwarder, sent) = unwatched(&own);
+        for nonce in 0..=DIRECT_BATCHES_MAX as u64 {
             assert_eq!((sent.len() as u64, gossiped(&own.0)), (nonce, 0));
-            *courier.load.lock().unwrap() = Load::default();
-            courier.send(vec![transaction(nonce, 1)]);
+            *forwarder.load.lock().unwrap() = DirectRateLimiter::default();
+            forwarder.send(vec![transaction(nonce, 1)]);
         }
         until("the last is gossiped", || gossiped(&own.0) == 1).await;
-        assert!(courier.known.has_untold(PATIENCE), "its proposals carry them");
+        assert!(forwarder.known.has_ungossiped(PATIENCE), "its proposals carry them");
     }
 
     #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
     async fn where_commits_are_slow_all_are_told_at_once() {
         let own = lone().await;
-        let (courier, sent) = unwatched(&own);
+        let (forwarder, sent) = unwatched(&own);
         for (nonce, commit_ms) in [(0, Some(200)), (1, Some(201)), (2, None)] {
-            courier.tempo.set(Height(1), commit_ms);
-            courier.send(vec![transaction(nonce, 1)]);
+            forwarder.commit_latency.set(Height(1), commit_ms);
+            forwarder.send(vec![transaction(nonce, 1)]);
             assert_eq!(sent.len(), 1, "{commit_ms:?}");
         }
         until("the others are gossiped", || gossiped(&own.0) == 2).await;
@@ -270,19 +290,19 @@ mod tests {
     #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
     async fn only_transactions_that_are_sent_use_up_the_pace() {
         let own = lone().await;
-        let courier = Arc::new(unwatched(&own).0);
+        let forwarder = Arc::new(unwatched(&own).0);
         let now = Instant::now().into_std();
-        let room = || courier.bucket().room(Some(1.0), now);
+        let room = || forwarder.bucket().room(Some(1.0), now);
         let sent = transaction(0, 1);
         let before = room();
-        drop(courier.reserve(5_000));
-        courier.reserve(sent.bytes().len()).forward(vec![sent.clone()]);
+        drop(forwarder.reserve(5_000));
+        forwarder.reserve(sent.bytes().len()).forward(vec![sent.clone()]);
         assert_eq!(before - room(), sent.bytes().len());
     }
 
     #[test]
     fn a_steady_load_goes_all_one_way_and_a_flood_is_forgotten() {
-        let mut load = Load::default();
+        let mut load = DirectRateLimiter::default();
         let mut now = Instant::now();
         let mut little = |count: usize, bytes: usize, every: Duration| {
             let mut one = || {

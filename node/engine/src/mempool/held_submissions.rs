@@ -17,9 +17,9 @@ pub(super) const HELD_FOR: Duration = Duration::from_secs(3);
 /// The client submissions that are held back while the links to the validators are saturated, in the order of
 /// their arrival.
 #[derive(Default)]
-pub(super) struct Held(VecDeque<(Instant, Submission)>);
+pub(super) struct HeldSubmissions(VecDeque<(Instant, Submission)>);
 
-impl Held {
+impl HeldSubmissions {
     pub(super) fn len(&self) -> usize {
         self.0.len()
     }
@@ -49,7 +49,7 @@ mod tests {
 
     #[test]
     fn a_submission_is_rejected_as_busy_if_it_waits_too_long_or_finds_no_place() {
-        let mut held = Held::default();
+        let mut held = HeldSubmissions::default();
         let now = Instant::now();
         let transaction = transaction(0, 1);
         let mut verdicts = Vec::new();

@@ -4,8 +4,8 @@
 //! transactions to the mempool in the order of their arrival.
 
 use super::forwarding::Forwarder;
-use super::held_submissions::Held;
-use super::limits::{check_for_mempool, pool_limits, with_true_retry_time};
+use super::held_submissions::HeldSubmissions;
+use super::limits::{check_for_mempool, mempool_limits, with_true_retry_time};
 use super::overload::{Limit, Overload};
 use super::service::claim_in;
 use super::transaction_cache::{Delivery, VerifiedTransactions};
@@ -27,7 +27,7 @@ use quorate_p2p::NetworkKey;
 use quorate_rpc::Submission;
 use quorate_types::execution::InvalidTransaction;
 use quorate_types::parameters::Parameters;
-use quorate_types::rules::{Rules, check_form};
+use quorate_types::rules::{ProtocolVersion, check_form};
 use quorate_types::state::StateReader;
 use quorate_types::{Nonce, Rejection, Transaction};
 use std::sync::Arc;
@@ -37,10 +37,10 @@ use tokio::sync::{mpsc, watch};
 
 /// The number of signatures at which a group of incoming transactions is closed and verified as one batch. A
 /// larger batch is cheaper per signature, but delays the next group.
-const TOGETHER_MAX: usize = 1_024;
+const GROUP_SIGNATURES_MAX: usize = 1_024;
 /// The bytes at which a group takes no more transactions from peers, and those at which it takes no more from
 /// clients. Several groups can be on their way to the mempool.
-const TOGETHER_BYTES: usize = 1024 * 1024;
+const GROUP_BYTES: usize = 1024 * 1024;
 /// The capacity of the queue that gives the transaction intake thread the batches restored after a restart,
 /// and notifies it of transactions from peers.
 pub(crate) const WAITING_MAX: usize = 4;
@@ -50,14 +50,14 @@ pub(crate) const SUBMISSIONS_WAITING_MAX: usize = 1_024;
 /// The part of each verification group that is reserved for clients' submissions. Peers may fill the rest,
 /// because their transactions have already been acknowledged to a client, and a proposal may be waiting for
 /// them.
-const CLIENTS_SHARE: usize = TOGETHER_MAX / 8;
+const CLIENTS_SHARE: usize = GROUP_SIGNATURES_MAX / 8;
 
 /// Fewer signatures than this are verified on the intake thread, if the workers are idle. That saves waking one.
 const ON_WORKERS_FROM: usize = if cfg!(test) { 2 } else { 16 };
 
 /// The interval at which the intake thread rechecks the network links for room while clients' submissions are
 /// held back, and its queues while the signature workers are busy.
-const LOOK_EVERY: Duration = Duration::from_millis(2);
+const POLL_INTERVAL: Duration = Duration::from_millis(2);
 
 /// The handle through which peers' transactions reach the intake thread, which validates them for the
 /// mempool.
@@ -79,13 +79,13 @@ impl IntakeHandle {
     }
 
     /// Queues transactions that did not arrive by gossip, and notes that other nodes may not have them.
-    pub(crate) fn bring_untold(&self, from: NetworkKey, batch: Batch, bytes: Bytes) {
-        self.known.note_untold();
-        self.bring(Delivery { from, transactions: batch.into_inner(), verdict: None, bytes });
+    pub(crate) fn enqueue_ungossiped(&self, from: NetworkKey, batch: Batch, bytes: Bytes) {
+        self.known.note_ungossiped();
+        self.enqueue(Delivery { from, transactions: batch.into_inner(), verdict: None, bytes });
     }
 
     /// Queues a peer's transactions for validation, or drops them if the peer's queue is full.
-    pub(crate) fn bring(&self, delivery: Delivery) {
+    pub(crate) fn enqueue(&self, delivery: Delivery) {
         if self.known.arrived(delivery) {
             // If the queue is full, the intake thread is about to wake anyway.
             let _ = self.ingest.try_send(Incoming::Delivered);
@@ -99,7 +99,7 @@ impl IntakeHandle {
 #[cfg_attr(test, derive(Clone))]
 pub(crate) struct Intake {
     pub(crate) reader: Reader,
-    pub(crate) courier: Arc<Forwarder>,
+    pub(crate) forwarder: Arc<Forwarder>,
     pub(crate) runtime: Handle,
     pub(crate) mempool: Mailbox<MempoolJob>,
     /// The number of threads that verify signatures.
@@ -110,25 +110,25 @@ pub(crate) struct Intake {
     /// The reason why the node is paused, such as low disk space. Submissions are rejected while it is set.
     pub(crate) disk_low: watch::Receiver<DiskLow>,
     pub(crate) known: VerifiedTransactions,
-    pub(crate) tempo: CommitLatency,
+    pub(crate) commit_latency: CommitLatency,
     pub(crate) metrics: Metrics,
 }
 
 /// The input channels of the thread that validates incoming transactions, apart from the queues of the peers.
-struct Doors {
+struct Inputs {
     incoming: mpsc::Receiver<Incoming>,
     clients: mpsc::Receiver<Submission>,
     /// Transactions from before a restart that have been received but not validated yet.
     kept: Vec<Transaction>,
     /// Client submissions that have been received and are held back until the network links to the validators
     /// have room.
-    held: Held,
+    held: HeldSubmissions,
     /// The bytes of client submissions that the network links to the validators can still take. The last
     /// submission may exceed it.
     room: usize,
 }
 
-impl Doors {
+impl Inputs {
     /// Waits for input. Returns `false` once the channels are closed.
     async fn wait(&mut self) -> bool {
         tokio::select! {
@@ -136,7 +136,7 @@ impl Doors {
             Some(submission) = self.clients.recv(), if self.held.len() == 0 => {
                 self.held.add(std::iter::once(submission), Instant::now());
             }
-            () = tokio::time::sleep(LOOK_EVERY), if self.held.len() > 0 => {}
+            () = tokio::time::sleep(POLL_INTERVAL), if self.held.len() > 0 => {}
             else => return false,
         }
         true
@@ -201,38 +201,44 @@ impl Intake {
         incoming: mpsc::Receiver<Incoming>,
         clients: mpsc::Receiver<Submission>,
     ) {
-        let mut doors =
-            Doors { incoming, clients, kept: Vec::new(), held: Held::default(), room: self.courier.room() };
+        let mut inputs = Inputs {
+            incoming,
+            clients,
+            kept: Vec::new(),
+            held: HeldSubmissions::default(),
+            room: self.forwarder.room(),
+        };
         let runtime = self.runtime.clone();
         let mut last = None::<Instant>;
         let verification = Arc::new(self.verification());
         loop {
-            self.metrics.busy.inc_by(doors.hold() as u64);
-            self.metrics.held.set(doors.held.len() as i64);
-            doors.room = self.courier.room();
-            let nothing = self.known.unchecked().0 + doors.submissions() + doors.kept.len() == 0;
-            if nothing && !runtime.block_on(doors.wait()) {
+            self.metrics.busy.inc_by(inputs.hold() as u64);
+            self.metrics.held.set(inputs.held.len() as i64);
+            inputs.room = self.forwarder.room();
+            let nothing = self.known.unchecked().0 + inputs.submissions() + inputs.kept.len() == 0;
+            if nothing && !runtime.block_on(inputs.wait()) {
                 return;
             }
             // Large batches are cheaper per signature, so only a full one starts beside another.
             let was_busy = !workers.is_idle_within(Duration::ZERO);
             if was_busy {
-                if !self.has_full_batch(&doors) && !workers.is_idle_within(LOOK_EVERY) {
+                if !self.has_full_batch(&inputs) && !workers.is_idle_within(POLL_INTERVAL) {
                     continue;
                 }
                 last = Some(Instant::now());
             }
-            let wait = self.tempo.gather_for();
-            if last.is_some_and(|last| last.elapsed() < wait) && self.is_worth_waiting(&doors) {
+            let wait = self.commit_latency.gather_for();
+            if last.is_some_and(|last| last.elapsed() < wait) && self.is_worth_waiting(&inputs) {
                 std::thread::sleep(wait);
             }
-            doors.room = self.courier.room();
-            let together = self.gather(&mut doors);
-            if together.candidates.is_empty() {
+            inputs.room = self.forwarder.room();
+            let group = self.gather(&mut inputs);
+            if group.candidates.is_empty() {
                 continue;
             }
-            let limit = overload.limit(self.known.unverified(), self.tempo.in_transit(), Instant::now());
-            self.verify(self.check_all(together, limit), &verification, &mut workers);
+            let limit =
+                overload.limit(self.known.unverified(), self.commit_latency.in_transit(), Instant::now());
+            self.verify(self.check_all(group, limit), &verification, &mut workers);
             last = Some(Instant::now());
         }
     }
@@ -240,7 +246,7 @@ impl Intake {
     fn verification(&self) -> Verification {
         Verification {
             reader: self.reader.clone(),
-            courier: Arc::clone(&self.courier),
+            forwarder: Arc::clone(&self.forwarder),
             mempool: self.mempool.clone(),
             inserting: self.inserting.clone(),
             known: self.known.clone(),
@@ -250,72 +256,69 @@ impl Intake {
 
     /// Verifies the signatures of a group of transactions, and passes the valid ones to the mempool. Blocks
     /// while all workers are busy.
-    fn verify(
-        &self,
-        together: VerificationGroup,
-        verification: &Arc<Verification>,
-        workers: &mut WorkerPool,
-    ) {
-        let of_clients = together.candidates.iter().filter(|candidate| candidate.client.is_some());
+    fn verify(&self, group: VerificationGroup, verification: &Arc<Verification>, workers: &mut WorkerPool) {
+        let of_clients = group.candidates.iter().filter(|candidate| candidate.client.is_some());
         let room =
-            self.courier.reserve(of_clients.map(|candidate| candidate.transaction.bytes().len()).sum());
-        let is_small = together.signatures < ON_WORKERS_FROM && workers.is_idle_within(Duration::ZERO);
+            self.forwarder.reserve(of_clients.map(|candidate| candidate.transaction.bytes().len()).sum());
+        let is_small = group.signatures < ON_WORKERS_FROM && workers.is_idle_within(Duration::ZERO);
         let verifier = Arc::clone(verification);
         let deliverer = Arc::clone(verification);
         let span = transaction_trace::span(Stage::Verify, None);
-        let verify = move || (span.in_scope(|| verifier.verify(&together)), together);
-        let deliver = move |(verdicts, together): (Vec<_>, _)| deliverer.deliver(together, &verdicts, room);
+        let verify = move || (span.in_scope(|| verifier.verify(&group)), group);
+        let deliver = move |(verdicts, group): (Vec<_>, _)| deliverer.deliver(group, &verdicts, room);
         if is_small { deliver(verify()) } else { workers.run(verify, deliver) }
     }
 
-    fn has_full_batch(&self, doors: &Doors) -> bool {
-        self.known.unchecked().1 + doors.submissions() as u64 >= TOGETHER_MAX as u64
+    fn has_full_batch(&self, inputs: &Inputs) -> bool {
+        self.known.unchecked().1 + inputs.submissions() as u64 >= GROUP_SIGNATURES_MAX as u64
     }
 
     /// Checks whether enough input is arriving that a short wait would yield a larger verification batch.
-    fn is_worth_waiting(&self, doors: &Doors) -> bool {
-        self.known.unchecked().0 + doors.submissions() > 1 && !self.has_full_batch(doors)
+    fn is_worth_waiting(&self, inputs: &Inputs) -> bool {
+        self.known.unchecked().0 + inputs.submissions() > 1 && !self.has_full_batch(inputs)
     }
 
     /// Collects the next group of transactions to validate, from the peers in turn and from clients.
-    fn gather(&self, doors: &mut Doors) -> VerificationGroup {
-        let mut together = VerificationGroup::default();
-        for transaction in doors.kept() {
-            together.add(transaction, None, None);
+    fn gather(&self, inputs: &mut Inputs) -> VerificationGroup {
+        let mut group = VerificationGroup::default();
+        for transaction in inputs.kept() {
+            group.add(transaction, None, None);
         }
-        let share = doors.submissions().min(CLIENTS_SHARE);
+        let share = inputs.submissions().min(CLIENTS_SHARE);
         let mut peers_bytes = 0;
         let mut clients_bytes = 0;
-        while together.signatures + share < TOGETHER_MAX
-            && peers_bytes < TOGETHER_BYTES
+        while group.signatures + share < GROUP_SIGNATURES_MAX
+            && peers_bytes < GROUP_BYTES
             && let Some(delivery) = self.known.next()
         {
             peers_bytes += delivery.transactions.iter().map(|one| one.bytes().len()).sum::<usize>();
-            together.deliver(delivery);
+            group.deliver(delivery);
         }
-        let enough = TOGETHER_MAX.max(together.signatures + share);
-        while together.signatures < enough
-            && clients_bytes < TOGETHER_BYTES
-            && let Some(Submission { transaction, answer }) = doors.submission()
+        let enough = GROUP_SIGNATURES_MAX.max(group.signatures + share);
+        while group.signatures < enough
+            && clients_bytes < GROUP_BYTES
+            && let Some(Submission { transaction, answer }) = inputs.submission()
         {
             if self.disk_low.borrow().is_some() {
                 let _ = answer.send(Err(Rejection::DiskLow));
             } else {
                 clients_bytes += transaction.bytes().len();
-                together.add(transaction, Some(answer), None);
+                group.add(transaction, Some(answer), None);
             }
         }
-        together
+        group
     }
 
     /// Rejects the transactions that fail a check against the state or exceed the limit, and returns the others.
-    fn check_all(&self, together: VerificationGroup, mut limit: Option<Limit<'_>>) -> VerificationGroup {
+    fn check_all(&self, group: VerificationGroup, mut limit: Option<Limit<'_>>) -> VerificationGroup {
         let height = self.reader.tip().height.next();
-        let terms =
-            self.reader.parameters().and_then(|parameters| Ok((parameters, Rules::after(&self.reader)?)));
-        let VerificationGroup { candidates, mut deliveries, signatures } = together;
+        let terms = self
+            .reader
+            .parameters()
+            .and_then(|parameters| Ok((parameters, ProtocolVersion::after(&self.reader)?)));
+        let VerificationGroup { candidates, mut deliveries, signatures } = group;
         let _span = transaction_trace::span(Stage::Check, None).entered();
-        transaction_trace::tell(candidates.iter().map(|candidate| &candidate.transaction), "received", None);
+        transaction_trace::trace(candidates.iter().map(|candidate| &candidate.transaction), "received", None);
         let count = candidates.len();
         let began = Instant::now();
         let mut checked = Vec::with_capacity(candidates.len());
@@ -353,9 +356,9 @@ impl Intake {
         transaction: &Transaction,
         next: Nonce,
         limit: Option<&mut Limit<'_>>,
-        (parameters, rules): &(Parameters, &'static Rules),
+        (parameters, rules): &(Parameters, &'static ProtocolVersion),
     ) -> Result<(), Rejection> {
-        pool_limits().check_nonce(next, transaction.body().nonce)?;
+        mempool_limits().check_nonce(next, transaction.body().nonce)?;
         let Some(limit) = limit else { return Ok(()) };
         // A repeated transaction passes while it is in the signature cache, so that its client learns that it is pending.
         let claim = || {
@@ -373,7 +376,7 @@ impl Intake {
         &self,
         transaction: &Transaction,
         height: quorate_types::Height,
-        (parameters, rules): &(Parameters, &'static Rules),
+        (parameters, rules): &(Parameters, &'static ProtocolVersion),
     ) -> Result<Nonce, InvalidTransaction> {
         check_form(transaction, self.reader.chain(), height)?;
         let admission = Admission::new(&self.reader, parameters, now()).by(rules).on(self.reader.chain());

@@ -8,7 +8,7 @@ use quorate_ledger::BlockState;
 use quorate_mempool::Limits;
 use quorate_types::contracts::ContractRejection;
 use quorate_types::execution::InvalidTransaction;
-use quorate_types::rules::Rules;
+use quorate_types::rules::ProtocolVersion;
 use quorate_types::state::StateReader;
 use quorate_types::{Nonce, TimestampMs, Transaction};
 
@@ -24,13 +24,13 @@ pub(super) const LONG_ABOVE: usize = 1_024;
 const TRANSACTION_OVERHEAD_BYTES: u64 = 1_024;
 
 /// Returns the limits on the number, size and age of waiting transactions, for a memory budget that allows the full capacity.
-pub(crate) fn pool_limits() -> Limits {
+pub(crate) fn mempool_limits() -> Limits {
     Limits::default()
 }
 
 /// Returns the limits for a memory budget. Only the total capacity depends on it, so all nodes accept the same nonces.
 pub(crate) fn budgeted_limits(budget: &MemoryBudget) -> Limits {
-    let full = pool_limits();
+    let full = mempool_limits();
     let scaled = |limit: usize| (limit as u64 * budget.mempool_bytes / full.bytes_max as u64) as usize;
     Limits {
         transactions_max: scaled(full.transactions_max),
@@ -57,7 +57,7 @@ pub(crate) fn signature_weight(transaction: &Transaction) -> u64 {
 pub(crate) fn check_contents(
     transaction: &Transaction,
     tip: &BlockState,
-    rules: &Rules,
+    rules: &ProtocolVersion,
 ) -> Result<(), InvalidTransaction> {
     check_policy(tip, transaction, tip.chain_parameters())?;
     // From protocol version 3, even a transaction without a contract call can be too large for any block (C31).
@@ -81,7 +81,7 @@ pub(crate) fn check_for_mempool<R: StateReader>(
     match admission.check(transaction) {
         // The quota is checked last, so everything else has passed.
         Err(InvalidTransaction::Quota { retry_ms: Some(ms), .. })
-            if transaction.ethereum_raw().is_some() && ms < pool_limits().age_max_ms =>
+            if transaction.ethereum_raw().is_some() && ms < mempool_limits().age_max_ms =>
         {
             let sender = transaction.body().account;
             Ok(state.account_entry(sender)?.ok_or(InvalidTransaction::UnknownAccount(sender))?.nonce)
@@ -112,6 +112,6 @@ mod tests {
             budgeted_limits(&settings.memory().unwrap())
         };
         assert_eq!(limits(256).transactions_max, BLOCK_TRANSACTIONS_MAX);
-        assert_eq!([limits(512), limits(100_000)], [pool_limits(); 2]);
+        assert_eq!([limits(512), limits(100_000)], [mempool_limits(); 2]);
     }
 }

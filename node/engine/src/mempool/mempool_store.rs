@@ -87,7 +87,7 @@ pub(crate) fn read(config: &NodeConfig) -> Vec<Transaction> {
 }
 
 /// Sends the restored transactions to the intake thread for validation.
-pub(crate) async fn bring(kept: Vec<Transaction>, ingest: mpsc::Sender<Incoming>) {
+pub(crate) async fn resubmit(kept: Vec<Transaction>, ingest: mpsc::Sender<Incoming>) {
     if !kept.is_empty() {
         tracing::info!(
             transactions = kept.len(),
@@ -108,8 +108,8 @@ mod tests {
 
     #[test]
     fn what_was_kept_is_taken_once_and_only_as_it_was() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("pool");
+        let directory = tempfile::tempdir().unwrap();
+        let path = directory.path().join("pool");
         assert_eq!(take(&path).unwrap(), []);
         assert_eq!(write(&path, [].iter()).unwrap(), 0);
         let all = transactions(0..20, 300);
@@ -130,8 +130,8 @@ mod tests {
 
     #[test]
     fn a_pool_s_worth_is_kept_and_a_longer_file_refused() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("pool");
+        let directory = tempfile::tempdir().unwrap();
+        let path = directory.path().join("pool");
         let one = transactions(0..1, 300);
         assert_eq!(write(&path, std::iter::repeat_n(&one[0], KEPT_MAX + 1)).unwrap(), KEPT_MAX);
         assert_eq!(take(&path).unwrap().len(), KEPT_MAX);

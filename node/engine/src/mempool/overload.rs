@@ -7,7 +7,7 @@
 mod nonce_gaps;
 
 #[cfg(test)]
-use crate::injected_bugs::{Mistake, makes};
+use crate::injected_bugs::{InjectedBug, is_injected};
 use crate::messages::Progress;
 use nonce_gaps::{NonceGaps, sender_of};
 use quorate_mempool::{Backlog, Claim};
@@ -19,7 +19,7 @@ use tokio::sync::watch;
 /// The backlog that is allowed at any rate of commits. It keeps blocks large, and lets a modest burst pass.
 const ALWAYS_ALLOWED: usize = 2_048;
 /// The smallest backlog at which the rate of commits counts as the capacity.
-const STANDING_FROM: usize = ALWAYS_ALLOWED / 4;
+const SATURATED_BACKLOG_MIN: usize = ALWAYS_ALLOWED / 4;
 /// The shortest time over which the capacity is measured.
 const MEASURED_OVER: Duration = Duration::from_secs(1);
 /// A measurement of the capacity is forgotten after this time.
@@ -95,7 +95,7 @@ impl Overload {
 
     /// Notes a commit that has left a backlog of `total` transactions.
     fn measure(&mut self, total: usize, now: Instant) {
-        if total < STANDING_FROM {
+        if total < SATURATED_BACKLOG_MIN {
             self.measuring = None;
             return;
         }
@@ -145,7 +145,7 @@ impl Limit<'_> {
     /// Returns whether a transaction would overtake most of the backlog. It follows `earlier` pending ones of its account.
     fn would_overtake(&self, claim: &Claim, earlier: usize) -> bool {
         #[cfg(test)]
-        if makes(Mistake::ShedsEverybody) {
+        if is_injected(InjectedBug::ShedsEverybody) {
             return false;
         }
         2 * self.backlog.ahead_of(claim, earlier) < self.backlog.total()

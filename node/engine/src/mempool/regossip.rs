@@ -23,7 +23,7 @@ const EVERY: Duration = Duration::from_secs(5);
 const AFTER: Duration = Duration::from_secs(5);
 
 /// Announces uncommitted transactions periodically until the mempool stops.
-pub(crate) async fn run(mempool: Mailbox<MempoolJob>, outlet: TransactionSender) {
+pub(crate) async fn run(mempool: Mailbox<MempoolJob>, broadcaster: TransactionSender) {
     let [mut own, mut all] = [OWN_EVERY, EVERY].map(|every| {
         let mut ticks = interval(every);
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -43,6 +43,6 @@ pub(crate) async fn run(mempool: Mailbox<MempoolJob>, outlet: TransactionSender)
                 vec![waiting.await.unwrap_or_default()]
             }
         };
-        batches.into_iter().for_each(|batch| outlet.repeat(batch));
+        batches.into_iter().for_each(|batch| broadcaster.repeat(batch));
     }
 }

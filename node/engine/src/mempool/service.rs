@@ -15,7 +15,7 @@ mod submission_gate;
 mod unproposed;
 mod write_throttle;
 
-use super::limits::{QUOTA_MARGIN_MS, pool_limits};
+use super::limits::{QUOTA_MARGIN_MS, mempool_limits};
 use super::probe_offers::Probes;
 use crate::error::EngineError;
 use crate::messages::{Committed, MempoolJob, Pacing};
@@ -39,12 +39,12 @@ use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 use submission_gate::SubmissionGate;
 use unproposed::Unproposed;
-use write_throttle::{LOOK_AGAIN, WriteThrottle};
+use write_throttle::{RECHECK_INTERVAL, WriteThrottle};
 
 pub(super) use block_space::claim_in;
 #[cfg(test)]
 pub(crate) use links::INSERTS_WAITING_MAX;
-pub(crate) use links::{Ends, Links};
+pub(crate) use links::{Links, MempoolHandles};
 pub(crate) use write_throttle::is_too_heavy;
 
 /// The number of commits by which the executor may be ahead of the mempool. It then waits.
@@ -100,7 +100,7 @@ impl MempoolService {
     pub(crate) fn new(ledger: &Ledger, links: Links) -> (Self, SyncSender<Committed>) {
         let (report, commits) = sync_channel(COMMITS_WAITING_MAX);
         let mut this = Self {
-            pool: Mempool::new(pool_limits()),
+            pool: Mempool::new(mempool_limits()),
             tip: ledger.tip_state(),
             reader: ledger.reader(),
             commits,
@@ -138,9 +138,9 @@ impl MempoolService {
     }
 
     fn run(this: &Mutex<Self>, jobs: &Receiver<MempoolJob>, finished: impl Fn()) {
-        let mut patience = Duration::MAX;
+        let mut timeout = Duration::MAX;
         loop {
-            let job = jobs.recv_timeout(patience);
+            let job = jobs.recv_timeout(timeout);
             // If a sender has panicked during a job, the node is stopping.
             let Ok(mut this) = this.lock() else { return };
             match job {
@@ -152,7 +152,7 @@ impl MempoolService {
                 Err(RecvTimeoutError::Timeout) => this.work(MempoolJob::CatchUp),
                 Err(RecvTimeoutError::Disconnected) => return,
             }
-            patience = if this.needs_timer() { LOOK_AGAIN } else { Duration::MAX };
+            timeout = if this.needs_timer() { RECHECK_INTERVAL } else { Duration::MAX };
         }
     }
 
@@ -175,9 +175,10 @@ impl MempoolService {
             self.links.metrics.stage(stage, began);
         }
         drop(span);
-        if self.pace.is_time_to_look() || self.early_since.is_some_and(|since| since.elapsed() >= LOOK_AGAIN)
+        if self.pace.is_recheck_due()
+            || self.early_since.is_some_and(|since| since.elapsed() >= RECHECK_INTERVAL)
         {
-            self.show();
+            self.publish();
         }
     }
 
@@ -204,7 +205,7 @@ impl MempoolService {
                      delay no longer triggers a view change"
                 );
                 self.pool.excuse(id);
-                self.show();
+                self.publish();
             }
             MempoolJob::SentBefore(age, batches, answer) => {
                 let _ = answer.send(self.sent_before(age, batches));

@@ -13,7 +13,7 @@ mod verified;
 pub(crate) use unverified::{Delivery, DueVerdict};
 
 #[cfg(test)]
-use crate::injected_bugs::{Mistake, makes};
+use crate::injected_bugs::{InjectedBug, is_injected};
 use crate::telemetry::metrics::{Metrics, Stage};
 use gossip_allowance::GossipAllowance;
 use hashbrown::HashSet;
@@ -26,7 +26,7 @@ use std::collections::VecDeque;
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 use unverified::Arrived;
-use verified::By;
+use verified::Origin;
 use verified::Verified;
 
 /// The number of compact proposals that this node has recently sent or relayed and that are kept for peers'
@@ -78,11 +78,11 @@ struct Inner {
     /// The proposals that this node has sent in compact form, each with its memory in bytes.
     proposed: VecDeque<(BlockHash, Arc<Block>, u64)>,
     /// When this node last got a transaction that was not gossiped.
-    untold_at: Option<Instant>,
+    ungossiped_at: Option<Instant>,
 }
 
 /// The result of looking up a compact proposal's transactions in the cache.
-pub(crate) struct Named {
+pub(crate) struct LookupResult {
     pub(crate) transactions: Vec<Option<Transaction>>,
     /// The number of found transactions whose signatures are not verified yet.
     pub(crate) unverified: usize,
@@ -109,8 +109,8 @@ impl VerifiedTransactions {
         transactions: &[&Transaction],
         metrics: &Metrics,
     ) -> Vec<Verdict> {
-        let brought: Vec<_> = transactions.iter().map(|transaction| (*transaction, None)).collect();
-        self.verify_brought(chain, &brought, metrics)
+        let with_origins: Vec<_> = transactions.iter().map(|transaction| (*transaction, None)).collect();
+        self.verify_with_origins(chain, &with_origins, metrics)
     }
 
     /// Returns whether a transaction is in the cache of verified ones.
@@ -145,17 +145,17 @@ impl VerifiedTransactions {
     }
 
     /// Verifies signatures like [`Self::verify`], and records which peer sent each transaction.
-    pub(crate) fn verify_brought(
+    pub(crate) fn verify_with_origins(
         &self,
         chain: ChainId,
-        transactions: &[(&Transaction, By)],
+        transactions: &[(&Transaction, Origin)],
         metrics: &Metrics,
     ) -> Vec<Verdict> {
         let mut verdicts = vec![Verdict::Known; transactions.len()];
         let (own, others) = self.claim(transactions);
         metrics.known.inc_by((transactions.len() - own.len()) as u64);
         let claimed: Vec<_> = own.iter().map(|place| transactions[*place].0).collect();
-        let hold = judge(chain, &claimed, metrics);
+        let hold = check_signatures(chain, &claimed, metrics);
         let mut inner = self.inner();
         for (place, holds) in own.into_iter().zip(hold) {
             let (transaction, by) = transactions[place];
@@ -175,7 +175,7 @@ impl VerifiedTransactions {
         let left: Vec<_> = left.collect();
         drop(inner);
         let again: Vec<_> = left.iter().map(|place| transactions[*place].0).collect();
-        for (place, holds) in left.into_iter().zip(judge(chain, &again, metrics)) {
+        for (place, holds) in left.into_iter().zip(check_signatures(chain, &again, metrics)) {
             verdicts[place] = if holds { Verdict::New } else { Verdict::Forged };
         }
         verdicts
@@ -183,7 +183,7 @@ impl VerifiedTransactions {
 
     /// Claims transactions for verification. Returns the indices that the caller must verify, and those that
     /// another thread is verifying.
-    fn claim(&self, transactions: &[(&Transaction, By)]) -> (Vec<usize>, Vec<usize>) {
+    fn claim(&self, transactions: &[(&Transaction, Origin)]) -> (Vec<usize>, Vec<usize>) {
         let mut inner = self.inner();
         let unknown = (0..transactions.len()).filter(|place| !inner.verified.has(transactions[*place].0));
         let unknown: Vec<_> = unknown.collect();
@@ -251,7 +251,7 @@ impl VerifiedTransactions {
     }
 
     /// Looks up transactions by their short ids, whether they are verified or not.
-    pub(crate) fn find(&self, ids: &[ShortId]) -> Named {
+    pub(crate) fn find(&self, ids: &[ShortId]) -> LookupResult {
         let mut transactions: Vec<_> = {
             let inner = self.inner();
             ids.iter().map(|id| inner.verified.get(*id).cloned()).collect()
@@ -262,7 +262,7 @@ impl VerifiedTransactions {
             *found = waiting.get(*id).cloned();
             unverified += usize::from(found.is_some());
         }
-        Named { transactions, unverified }
+        LookupResult { transactions, unverified }
     }
 
     /// Returns the verified transactions with these ids, and the ids of those that wait for verification.
@@ -295,13 +295,13 @@ impl VerifiedTransactions {
 
     /// Records that this node has just received a transaction that was not gossiped, so other nodes may lack
     /// it.
-    pub(crate) fn note_untold(&self) {
-        self.inner().untold_at = Some(Instant::now());
+    pub(crate) fn note_ungossiped(&self) {
+        self.inner().ungossiped_at = Some(Instant::now());
     }
 
     /// Checks whether this node has received a transaction that was not gossiped within the given time.
-    pub(crate) fn has_untold(&self, within: Duration) -> bool {
-        self.inner().untold_at.is_some_and(|at| at.elapsed() < within)
+    pub(crate) fn has_ungossiped(&self, within: Duration) -> bool {
+        self.inner().ungossiped_at.is_some_and(|at| at.elapsed() < within)
     }
 
     /// Keeps a proposal that this node sends in compact form.
@@ -346,12 +346,12 @@ impl VerifiedTransactions {
 }
 
 /// Returns for each transaction whether all its signatures are valid.
-fn judge(chain: ChainId, transactions: &[&Transaction], metrics: &Metrics) -> Vec<bool> {
+fn check_signatures(chain: ChainId, transactions: &[&Transaction], metrics: &Metrics) -> Vec<bool> {
     if transactions.is_empty() {
         return Vec::new();
     }
     #[cfg(test)]
-    if makes(Mistake::ForgedPayments) {
+    if is_injected(InjectedBug::ForgedPayments) {
         return vec![true; transactions.len()];
     }
     let began = Instant::now();

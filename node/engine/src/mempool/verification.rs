@@ -81,7 +81,7 @@ impl VerificationGroup {
 /// The handles that a thread needs to verify a group of transactions and to pass it to the mempool.
 pub(super) struct Verification {
     pub(super) reader: Reader,
-    pub(super) courier: Arc<Forwarder>,
+    pub(super) forwarder: Arc<Forwarder>,
     pub(super) mempool: Mailbox<MempoolJob>,
     /// A bounded channel that applies back-pressure. Sending blocks while the mempool has enough batches to
     /// insert.
@@ -92,25 +92,25 @@ pub(super) struct Verification {
 
 impl Verification {
     /// Verifies the signatures of a group of transactions, and fetches what they will change. Several threads can do so at once.
-    pub(super) fn verify(&self, together: &VerificationGroup) -> Vec<Verdict> {
-        let by = |candidate: &Candidate| Some(together.deliveries.get(candidate.delivery?)?.delivery.from);
-        let brought: Vec<_> =
-            together.candidates.iter().map(|candidate| (&candidate.transaction, by(candidate))).collect();
-        let verdicts = self.known.verify_brought(self.reader.chain(), &brought, &self.metrics);
-        self.known.checked(brought.iter().map(|(transaction, _)| *transaction));
-        let new = brought.iter().zip(&verdicts).filter(|(_, verdict)| **verdict == Verdict::New);
+    pub(super) fn verify(&self, group: &VerificationGroup) -> Vec<Verdict> {
+        let by = |candidate: &Candidate| Some(group.deliveries.get(candidate.delivery?)?.delivery.from);
+        let with_origins: Vec<_> =
+            group.candidates.iter().map(|candidate| (&candidate.transaction, by(candidate))).collect();
+        let verdicts = self.known.verify_with_origins(self.reader.chain(), &with_origins, &self.metrics);
+        self.known.checked(with_origins.iter().map(|(transaction, _)| *transaction));
+        let new = with_origins.iter().zip(&verdicts).filter(|(_, verdict)| **verdict == Verdict::New);
         new.for_each(|((transaction, _), _)| prefetch(&self.reader, transaction));
         verdicts
     }
 
     /// Passes the valid transactions to the mempool, rejects the others, and judges the peers that brought them.
-    pub(super) fn deliver(&self, together: VerificationGroup, verdicts: &[Verdict], room: Reservation) {
-        let VerificationGroup { candidates, mut deliveries, .. } = together;
+    pub(super) fn deliver(&self, group: VerificationGroup, verdicts: &[Verdict], room: Reservation) {
+        let VerificationGroup { candidates, mut deliveries, .. } = group;
         let forged = verdicts.iter().filter(|verdict| **verdict == Verdict::Forged).count();
         self.metrics.incoming(Outcome::Forged, forged);
         let mut insert: Vec<Insertion> = Vec::with_capacity(candidates.len());
         for (candidate, verdict) in candidates.into_iter().zip(verdicts) {
-            transaction_trace::tell_one(candidate.transaction.id(), verdict.name(), None);
+            transaction_trace::trace_one(candidate.transaction.id(), verdict.name(), None);
             if *verdict == Verdict::Forged {
                 VerificationGroup::blame(&mut deliveries, &candidate, &InvalidTransaction::Signature);
                 candidate.refuse(InvalidTransaction::Signature.into());
@@ -136,7 +136,7 @@ impl Verification {
                 match verdict {
                     // After a few rejections, the peer's gossip is ignored for a while.
                     Some(verdict) => verdict.handle.reject(),
-                    None => self.courier.network().refuse(
+                    None => self.forwarder.network().refuse(
                         delivery.from,
                         "it forwarded invalid transactions, which a correct node never does",
                     ),

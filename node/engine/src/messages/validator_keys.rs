@@ -10,7 +10,7 @@ pub(crate) struct ValidatorKeys(Arc<[NetworkKey]>);
 
 impl ValidatorKeys {
     pub(crate) fn of(set: &ValidatorSet) -> Self {
-        set.validators().iter().map(|seat| NetworkKey(seat.network.0)).collect()
+        set.validators().iter().map(|validator| NetworkKey(validator.network.0)).collect()
     }
 
     /// All keys, by index.
@@ -18,12 +18,12 @@ impl ValidatorKeys {
         &self.0
     }
 
-    pub(crate) fn key(&self, seat: ValidatorIndex) -> Option<NetworkKey> {
-        self.0.get(usize::from(seat.0)).copied()
+    pub(crate) fn key(&self, validator: ValidatorIndex) -> Option<NetworkKey> {
+        self.0.get(usize::from(validator.0)).copied()
     }
 
-    pub(crate) fn seat_of(&self, key: NetworkKey) -> Option<ValidatorIndex> {
-        self.iter().find(|(_, other)| *other == key).map(|(seat, _)| seat)
+    pub(crate) fn index_of(&self, key: NetworkKey) -> Option<ValidatorIndex> {
+        self.iter().find(|(_, other)| *other == key).map(|(validator, _)| validator)
     }
 
     pub(crate) fn iter(&self) -> impl Iterator<Item = (ValidatorIndex, NetworkKey)> {

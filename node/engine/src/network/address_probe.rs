@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 use tokio::sync::watch;
 
 /// The interval between two searches for validator addresses that are due for a test dial.
-const LOOK_EVERY: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// The interval between two test dials of a validator's address that works.
 const AFTER_SUCCESS: Duration = Duration::from_secs(60);
 /// The interval between two test dials of a validator's address that is reported as failing.
@@ -39,11 +39,11 @@ pub(crate) async fn run(
     let mut targets: BTreeMap<(NetworkKey, String), Target> = BTreeMap::new();
     let probing = async {
         loop {
-            tokio::time::sleep(LOOK_EVERY).await;
-            let seats = core.borrow().seats.clone();
+            tokio::time::sleep(POLL_INTERVAL).await;
+            let keys = core.borrow().validators.clone();
             let connected = network.connected();
             let now = Instant::now();
-            let validators = network.admitted().into_iter().filter(|peer| seats.seat_of(peer.key).is_some());
+            let validators = network.admitted().into_iter().filter(|peer| keys.index_of(peer.key).is_some());
             let wanted: Vec<_> =
                 validators.filter_map(|peer| Some((peer.key, peer.dialable()?.to_owned()))).collect();
             targets.retain(|target, _| wanted.contains(target) && connected.contains(&target.0));
@@ -73,7 +73,7 @@ async fn check(key: NetworkKey, address: &str, target: &mut Target) {
         }
         Err(reason) => {
             (target.failures, target.reason) = (target.failures.saturating_add(1), reason);
-            if target.failures == 1 { LOOK_EVERY } else { AFTER_FAILURE }
+            if target.failures == 1 { POLL_INTERVAL } else { AFTER_FAILURE }
         }
     };
     target.due = Instant::now() + pause;

@@ -27,9 +27,9 @@ use tokio::sync::watch;
 /// have learned of the change yet.
 const FORMER_MS: u64 = 600_000;
 /// The maximum number of files in `HOME/peers/` that are read.
-const CARDS_MAX: usize = 64;
+const PEER_FILES_MAX: usize = 64;
 /// The interval at which `HOME/peers/` is checked for changes.
-const LOOK_EVERY: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The state from which the peer allowlist is computed.
 pub(crate) struct Admission {
@@ -47,7 +47,7 @@ pub(crate) struct Admission {
     present: Vec<PeerConfig>,
     /// The validators' network keys of earlier epochs, each with the time at which its last epoch ended.
     former: BTreeMap<PublicKey, TimestampMs>,
-    newcomers: Newcomers,
+    peer_files: PeerFiles,
     former_keys: FormerKeys,
     /// The keys in settings and files that belonged to a validator, and that the chain no longer admits.
     outdated: watch::Sender<BTreeMap<PublicKey, FormerKey>>,
@@ -55,10 +55,12 @@ pub(crate) struct Admission {
 
 impl Admission {
     pub(crate) fn new(config: &NodeConfig, reader: Reader) -> Self {
-        let cards = config.genesis.members().iter();
-        let genesis = cards.map(|card| (card.validator.identity, card.address.to_string())).collect();
+        let descriptors = config.genesis.members().iter();
+        let genesis = descriptors
+            .map(|descriptor| (descriptor.validator.identity, descriptor.address.to_string()))
+            .collect();
         let configured = config.configured.clone();
-        let folder = newcomers_folder(&config.home);
+        let directory = newcomers_folder(&config.home);
         let watcher = config.peer_watcher.clone();
         let audit = config.audit.clone();
         Self {
@@ -67,11 +69,11 @@ impl Admission {
             audit,
             clean: config.clean.clone(),
             genesis,
-            ..Self::of_chain(folder, reader)
+            ..Self::of_chain(directory, reader)
         }
     }
 
-    fn of_chain(folder: PathBuf, reader: Reader) -> Self {
+    fn of_chain(directory: PathBuf, reader: Reader) -> Self {
         Self {
             configured: Vec::new(),
             watcher: None,
@@ -82,7 +84,7 @@ impl Admission {
             epoch: None,
             present: Vec::new(),
             former: BTreeMap::new(),
-            newcomers: Newcomers { folder, ..Newcomers::default() },
+            peer_files: PeerFiles { directory, ..PeerFiles::default() },
             former_keys: FormerKeys::default(),
             outdated: watch::channel(BTreeMap::new()).0,
         }
@@ -102,7 +104,7 @@ impl Admission {
         }
         // Read the descriptors before the tip, so that a validator that joins in between is found in one of
         // them.
-        let cards: Vec<_> = self.newcomers.look(&self.reader).collect();
+        let descriptors: Vec<_> = self.peer_files.poll(&self.reader).collect();
         let tip = self.reader.tip();
         if self.epoch != Some(tip.epoch) {
             self.enter(&tip, now);
@@ -111,7 +113,7 @@ impl Admission {
         if !tip.ends_epoch {
             self.former.retain(|_, ended| is_recent(*ended, now));
         }
-        let listed = self.configured.iter().chain(&cards).map(|peer| peer.network).collect();
+        let listed = self.configured.iter().chain(&descriptors).map(|peer| peer.network).collect();
         let mut outdated = self.former_keys.among(listed, &self.reader, tip.epoch);
         outdated.retain(|key, _| {
             !self.former.contains_key(key) && self.present.iter().all(|peer| peer.network != *key)
@@ -119,7 +121,12 @@ impl Admission {
         // Nobody dials them: at their address another key may answer by now.
         let former = self.former.keys().map(|network| PeerConfig { network: *network, address: None });
         let mut peers = self.configured.clone();
-        self.present.iter().cloned().chain(cards).chain(former).for_each(|peer| add_peer(&mut peers, peer));
+        self.present
+            .iter()
+            .cloned()
+            .chain(descriptors)
+            .chain(former)
+            .for_each(|peer| add_peer(&mut peers, peer));
         // A removed member's last key stays, because the operator may have listed it as an observer.
         peers.retain(|peer| outdated.get(&peer.network).is_none_or(|key| !key.is_rotated));
         self.outdated.send_replace(outdated);
@@ -137,12 +144,12 @@ impl Admission {
     /// Updates the current and former validators for the tip's epoch. Epochs end by block time, so a node
     /// that is catching up does not admit keys that expired long ago.
     fn enter(&mut self, tip: &Tip, now: TimestampMs) {
-        let peer = |seat: &Validator| {
-            let entry = self.reader.seat_entry(seat.identity).ok().flatten();
+        let peer = |validator: &Validator| {
+            let entry = self.reader.validator_entry(validator.identity).ok().flatten();
             let address = entry.map(|entry| entry.address.to_string());
             PeerConfig {
-                network: seat.network,
-                address: address.or(self.genesis.get(&seat.identity).cloned()),
+                network: validator.network,
+                address: address.or(self.genesis.get(&validator.identity).cloned()),
             }
         };
         self.present = tip.validators.validators().iter().map(peer).collect();
@@ -158,8 +165,8 @@ impl Admission {
             if !is_recent(ended, now) && epoch.next() != tip.epoch {
                 break;
             }
-            for seat in set.validators() {
-                let last = self.former.entry(seat.network).or_default();
+            for validator in set.validators() {
+                let last = self.former.entry(validator.network).or_default();
                 *last = ended.max(*last);
             }
         }
@@ -167,14 +174,14 @@ impl Admission {
 
     /// Sends each change of the allowlist to the network layer, until the consensus core stops.
     pub(crate) async fn run(mut self, network: Network, mut context: watch::Receiver<Arc<EpochContext>>) {
-        let mut told = Vec::new();
+        let mut reported = Vec::new();
         loop {
             let admitted = self.admitted(clock::now());
-            if admitted != told {
+            if admitted != reported {
                 network.set_peers(admitted.clone());
-                told = admitted;
+                reported = admitted;
             }
-            if let Ok(Err(_)) = tokio::time::timeout(LOOK_EVERY, context.changed()).await {
+            if let Ok(Err(_)) = tokio::time::timeout(POLL_INTERVAL, context.changed()).await {
                 return;
             }
         }
@@ -183,7 +190,7 @@ impl Admission {
 
 /// Returns the peers that the settings or a `.peer` file admit.
 pub(crate) fn named_by_operator(config: &NodeConfig) -> BTreeSet<NetworkKey> {
-    let mut directory = Newcomers { folder: newcomers_folder(&config.home), ..Newcomers::default() };
+    let mut directory = PeerFiles { directory: newcomers_folder(&config.home), ..PeerFiles::default() };
     directory.refresh();
     let from_files =
         directory.admitted.values().filter(|file| file.consensus.is_none()).map(|file| &file.peer);
@@ -213,14 +220,17 @@ impl PeerFile {
             let text = read_text(path).map_err(|error| error.to_string())?;
             return Ok(Self { peer: text.trim().parse()?, consensus: None, modified });
         }
-        let card = member::load_card(path).map_err(|error| error.to_string())?;
-        let peer = PeerConfig { network: card.validator.network, address: Some(card.address.to_string()) };
-        Ok(Self { peer, consensus: Some(card.validator.consensus), modified })
+        let descriptor = member::load_card(path).map_err(|error| error.to_string())?;
+        let peer = PeerConfig {
+            network: descriptor.validator.network,
+            address: Some(descriptor.address.to_string()),
+        };
+        Ok(Self { peer, consensus: Some(descriptor.validator.consensus), modified })
     }
 
     /// Checks whether the file is a descriptor whose approval has expired at `block_time` (R53). The node's clock
     /// is not used, because a node that is behind may need a newcomer that has joined since.
-    fn has_lapsed(&self, block_time: TimestampMs) -> bool {
+    fn has_expired(&self, block_time: TimestampMs) -> bool {
         let written = self.modified.duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
         self.consensus.is_some() && u128::from(block_time.0) >= written.as_millis() + u128::from(APPROVAL_MS)
     }
@@ -228,13 +238,13 @@ impl PeerFile {
 
 /// The peers that the files in `HOME/peers/` admit. The files are read again when they change.
 #[derive(Default)]
-struct Newcomers {
-    folder: PathBuf,
+struct PeerFiles {
+    directory: PathBuf,
     files: Vec<(PathBuf, u64, SystemTime)>,
     admitted: BTreeMap<PathBuf, PeerFile>,
 }
 
-impl Newcomers {
+impl PeerFiles {
     /// Reads the files again if any has changed.
     fn refresh(&mut self) {
         let file = |entry: std::io::Result<std::fs::DirEntry>| {
@@ -243,7 +253,7 @@ impl Newcomers {
             let file = path.metadata().ok()?;
             Some((path, file.len(), file.modified().ok()?))
         };
-        let listed = match std::fs::read_dir(&self.folder) {
+        let listed = match std::fs::read_dir(&self.directory) {
             Ok(entries) => Some(entries.filter_map(file).collect::<Vec<_>>()),
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => Some(Vec::new()),
             // A passing lack of file descriptors must not disconnect anybody.
@@ -264,41 +274,41 @@ impl Newcomers {
         }
     }
 
-    fn look(&mut self, reader: &Reader) -> impl Iterator<Item = PeerConfig> {
+    fn poll(&mut self, reader: &Reader) -> impl Iterator<Item = PeerConfig> {
         self.refresh();
         let block_time = reader.tip().timestamp_ms;
         // Ignore a descriptor once its validator has joined. It would otherwise admit those keys forever.
         self.admitted.retain(|path, file| {
-            let seated =
+            let in_set =
                 file.consensus.is_some_and(|key| matches!(reader.get(&StateKey::Seated(key)), Ok(Some(_))));
-            if seated {
+            if in_set {
                 let _ = std::fs::remove_file(path);
                 return false;
             }
-            let has_lapsed = file.has_lapsed(block_time);
-            if has_lapsed {
+            let has_expired = file.has_expired(block_time);
+            if has_expired {
                 tracing::warn!(
                     file = %path.display(),
                     "a validator descriptor in the peers/ directory is more than 30 days old, so it no longer \
                      admits its node. Remove the file, or approve the validator again"
                 );
             }
-            !has_lapsed
+            !has_expired
         });
         self.admitted.values().map(|file| file.peer.clone())
     }
 
     fn read(&mut self) {
-        if self.files.len() > CARDS_MAX {
+        if self.files.len() > PEER_FILES_MAX {
             tracing::warn!(
                 cards = self.files.len(),
-                most = CARDS_MAX,
+                most = PEER_FILES_MAX,
                 "the peers/ directory has too many files, so the node ignores those beyond the limit. \
                  Remove the files that are no longer needed"
             );
         }
         let mut before = std::mem::take(&mut self.admitted);
-        for (path, _, modified) in self.files.iter().take(CARDS_MAX) {
+        for (path, _, modified) in self.files.iter().take(PEER_FILES_MAX) {
             let loaded = PeerFile::load(path, *modified).inspect_err(|problem| {
                 let file = path.display();
                 tracing::warn!(

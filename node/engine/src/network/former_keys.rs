@@ -41,10 +41,15 @@ impl FormerKeys {
             let Ok(after) = reader.validators_of(self.next_epoch.next()) else { break };
             self.next_epoch = self.next_epoch.next();
             let Some((before, after)) = before.zip(after) else { continue };
-            for seat in before.validators().iter().filter(|seat| self.listed.contains(&seat.network)) {
-                if after.validators().iter().all(|next| next.network != seat.network) {
-                    let is_rotated = after.seat_of(seat.identity).is_some();
-                    self.found.insert(seat.network, FormerKey { name: seat.name.to_string(), is_rotated });
+            for validator in
+                before.validators().iter().filter(|validator| self.listed.contains(&validator.network))
+            {
+                if after.validators().iter().all(|next| next.network != validator.network) {
+                    let is_rotated = after.find_by_identity(validator.identity).is_some();
+                    self.found.insert(
+                        validator.network,
+                        FormerKey { name: validator.name.to_string(), is_rotated },
+                    );
                 }
             }
         }

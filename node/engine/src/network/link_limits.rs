@@ -23,15 +23,15 @@ pub(crate) struct ValidatorLinks {
 }
 
 impl ValidatorLinks {
-    pub(crate) fn of(network: &Network, seats: &ValidatorKeys) -> Self {
-        let links = seats
+    pub(crate) fn of(network: &Network, validators: &ValidatorKeys) -> Self {
+        let links = validators
             .keys()
             .iter()
             .filter_map(|key| network.link(*key))
             .filter(|link| !link.is_stalled)
             .collect();
-        let is_validator = seats.seat_of(network.present_key()).is_some();
-        let needed = if is_validator { Quorum::of(seats.keys().len()).q() - 1 } else { 1 };
+        let is_validator = validators.index_of(network.present_key()).is_some();
+        let needed = if is_validator { Quorum::of(validators.keys().len()).q() - 1 } else { 1 };
         Self { links, needed }
     }
 

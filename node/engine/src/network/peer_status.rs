@@ -1,9 +1,9 @@
 //! Polls every connected peer for its height, clock, program version and report.
 
 use super::peer_reports::Reports;
-use super::wire_format::{Report, Request, Routes, Said};
+use super::wire_format::{Report, Request, Routes, StatusResponse};
 #[cfg(test)]
-use crate::injected_bugs::{Mistake, makes};
+use crate::injected_bugs::{InjectedBug, is_injected};
 use crate::runtime::clock::{now, wall_time_of};
 use crate::runtime::failure::Fatal;
 use quorate_p2p::{Network, NetworkKey};
@@ -20,7 +20,7 @@ use tokio::time::timeout;
 /// The interval at which each peer is polled for its status.
 const ASK_EVERY: Duration = Duration::from_millis(500);
 /// The timeout of a status request.
-const PATIENCE: Duration = Duration::from_secs(2);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
 /// The maximum number of concurrent status requests. It is more than the number of peers that may be
 /// unresponsive, and less than the node's limit on open requests.
 const ASKED_MAX: usize = 48;
@@ -36,33 +36,33 @@ pub(crate) type PeerStatuses = BTreeMap<NetworkKey, Received>;
 /// A peer's status, with the monotonic time of its arrival.
 #[derive(Clone, Debug)]
 pub(crate) struct Received {
-    said: PeerSaid,
+    status: PeerSaid,
     at: Instant,
 }
 
 impl Received {
     /// Records a status that has just arrived.
-    pub(crate) fn new(said: PeerSaid) -> Self {
-        Self { said, at: Instant::now() }
+    pub(crate) fn new(status: PeerSaid) -> Self {
+        Self { status, at: Instant::now() }
     }
 
     pub(crate) fn version(&self) -> &str {
-        &self.said.version
+        &self.status.version
     }
 
     /// Returns the status in terms of the current wall clock, so that a step of that clock changes neither the age of the
     /// status nor the time that it implies for the peer.
-    pub(crate) fn said(&self) -> PeerSaid {
-        self.said_if_arrived_at(wall_time_of(self.at))
+    pub(crate) fn status(&self) -> PeerSaid {
+        self.status_as_of(wall_time_of(self.at))
     }
 
-    fn said_if_arrived_at(&self, at_ms: TimestampMs) -> PeerSaid {
-        let said = self.said.clone();
-        let step_ms = at_ms.0.wrapping_sub(said.at_ms.0).cast_signed();
+    fn status_as_of(&self, at_ms: TimestampMs) -> PeerSaid {
+        let response = self.status.clone();
+        let step_ms = at_ms.0.wrapping_sub(response.at_ms.0).cast_signed();
         if step_ms.unsigned_abs() < CLOCK_STEP_MS {
-            return said;
+            return response;
         }
-        PeerSaid { at_ms, clock_ahead_ms: said.clock_ahead_ms.saturating_sub(step_ms), ..said }
+        PeerSaid { at_ms, clock_ahead_ms: response.clock_ahead_ms.saturating_sub(step_ms), ..response }
     }
 }
 
@@ -72,34 +72,37 @@ pub(crate) fn start(
     network: Network,
     fatal: &Fatal,
 ) -> (watch::Receiver<PeerStatuses>, watch::Receiver<Reports>) {
-    let (said, neighbours) = watch::channel(PeerStatuses::new());
+    let (response, neighbours) = watch::channel(PeerStatuses::new());
     let (reported, reports) = watch::channel(Reports::new());
-    tokio::spawn(fatal.task("peer-status", run(network, said, reported)));
+    tokio::spawn(fatal.task("peer-status", run(network, response, reported)));
     (neighbours, reports)
 }
 
 /// Returns the statuses that were received recently enough to count.
 pub(crate) fn recent(neighbours: &PeerStatuses) -> impl Iterator<Item = (NetworkKey, PeerSaid)> {
-    neighbours.iter().map(|(peer, received)| (*peer, received.said())).filter(|(_, said)| is_recent(said))
+    neighbours
+        .iter()
+        .map(|(peer, received)| (*peer, received.status()))
+        .filter(|(_, response)| is_recent(response))
 }
 
 /// Returns whether a status was received recently enough to count.
-pub(crate) fn is_recent(said: &PeerSaid) -> bool {
-    // If the clock was set back after `Received::said`, the status seems to come from the future.
-    now().0.abs_diff(said.at_ms.0) <= SILENT_AFTER_MS
+pub(crate) fn is_recent(response: &PeerSaid) -> bool {
+    // If the clock was set back after `Received::status`, the status seems to come from the future.
+    now().0.abs_diff(response.at_ms.0) <= SILENT_AFTER_MS
 }
 
 /// Returns a height that at least one honest validator has reached, which is the (f+1)-th highest that the
 /// connected validators report. Returns `None` if fewer have reported. Neither f Byzantine validators nor any
 /// observer can inflate it.
-pub(crate) fn reached(words: impl Iterator<Item = Height>, seats: usize) -> Option<Height> {
-    let mut words: Vec<_> = words.collect();
-    words.sort_unstable_by(|one, other| other.cmp(one));
+pub(crate) fn reached(claims: impl Iterator<Item = Height>, validators: usize) -> Option<Height> {
+    let mut claims: Vec<_> = claims.collect();
+    claims.sort_unstable_by(|one, other| other.cmp(one));
     #[cfg(test)]
-    if makes(Mistake::HighestWordCounts) {
-        return words.first().copied();
+    if is_injected(InjectedBug::HighestWordCounts) {
+        return claims.first().copied();
     }
-    words.get(Quorum::of(seats.max(1)).f()).copied()
+    claims.get(Quorum::of(validators.max(1)).f()).copied()
 }
 
 /// The order in which peers are polled for their status.
@@ -131,7 +134,7 @@ impl Round {
     }
 }
 
-async fn run(network: Network, said: watch::Sender<PeerStatuses>, reported: watch::Sender<Reports>) {
+async fn run(network: Network, response: watch::Sender<PeerStatuses>, reported: watch::Sender<Reports>) {
     let mut connections = network.watch_connected();
     let mut connected = Vec::new();
     let mut round = Round::default();
@@ -151,10 +154,10 @@ async fn run(network: Network, said: watch::Sender<PeerStatuses>, reported: watc
                 round.asked.remove(&peer);
                 if let Some((answer, report)) = answer {
                     reported.send_modify(|all| all.entry(peer).or_default().update(report, Instant::now()));
-                    said.send_modify(|all| drop(all.insert(peer, Received::new(answer))));
+                    response.send_modify(|all| drop(all.insert(peer, Received::new(answer))));
                 }
             }
-            () = said.closed() => return,
+            () = response.closed() => return,
         }
         while let Some(peer) = round.next() {
             asking.spawn(poll(network.clone(), peer));
@@ -167,19 +170,20 @@ async fn run(network: Network, said: watch::Sender<PeerStatuses>, reported: watc
 async fn poll(network: Network, peer: NetworkKey) -> (NetworkKey, Option<(PeerSaid, Option<Report>)>) {
     let began = Instant::now();
     let sent = now();
-    let Ok(answer) = timeout(PATIENCE, network.request(peer, encode(&Request::Routes).into())).await else {
+    let Ok(answer) = timeout(REQUEST_TIMEOUT, network.request(peer, encode(&Request::Routes).into())).await
+    else {
         return (peer, None);
     };
-    if let Some((said, report)) = answer.ok().and_then(|answer| decode_report(&answer)) {
-        return (peer, Some((judge(said, sent, began.elapsed()), Some(report))));
+    if let Some((response, report)) = answer.ok().and_then(|answer| decode_report(&answer)) {
+        return (peer, Some((to_peer_status(response, sent, began.elapsed()), Some(report))));
     }
-    (peer, ask(network, peer).await.1.map(|said| (said, None)))
+    (peer, ask(network, peer).await.1.map(|response| (response, None)))
 }
 
 /// Decodes the response to [`Request::Routes`], which has no routes if the peer does not relay.
-fn decode_report(answer: &[u8]) -> Option<(Said, Report)> {
-    match decode::<(Said, Report, Routes)>(answer) {
-        Ok((said, report, routes)) => Some((said, Report { routes: Some(routes), ..report })),
+fn decode_report(answer: &[u8]) -> Option<(StatusResponse, Report)> {
+    match decode::<(StatusResponse, Report, Routes)>(answer) {
+        Ok((response, report, routes)) => Some((response, Report { routes: Some(routes), ..report })),
         Err(_) => decode(answer).ok(),
     }
 }
@@ -188,22 +192,22 @@ fn decode_report(answer: &[u8]) -> Option<(Said, Report)> {
 pub(crate) async fn ask(network: Network, peer: NetworkKey) -> (NetworkKey, Option<PeerSaid>) {
     let began = Instant::now();
     let sent = now();
-    let answer = timeout(PATIENCE, network.request(peer, encode(&Request::Hello).into())).await;
+    let answer = timeout(REQUEST_TIMEOUT, network.request(peer, encode(&Request::Hello).into())).await;
     let round_trip = began.elapsed();
-    let said = answer.ok().and_then(Result::ok).and_then(|answer| decode::<Said>(&answer).ok());
-    (peer, said.map(|said| judge(said, sent, round_trip)))
+    let response = answer.ok().and_then(Result::ok).and_then(|answer| decode::<StatusResponse>(&answer).ok());
+    (peer, response.map(|response| to_peer_status(response, sent, round_trip)))
 }
 
 /// Converts a status response into the peer's recorded status. The clock offset assumes that the peer read
 /// its clock half a round trip after the request was sent.
-fn judge(said: Said, sent: TimestampMs, round_trip: Duration) -> PeerSaid {
+fn to_peer_status(response: StatusResponse, sent: TimestampMs, round_trip: Duration) -> PeerSaid {
     let round_trip_us = u64::try_from(round_trip.as_micros()).unwrap_or(u64::MAX);
     let middle = sent.0.saturating_add(round_trip_us / 2_000);
-    let ahead = i128::from(said.clock.0) - i128::from(middle);
+    let ahead = i128::from(response.clock.0) - i128::from(middle);
     PeerSaid {
         at_ms: TimestampMs(sent.0.saturating_add(round_trip_us / 1_000)),
-        height: said.height,
-        version: said.version.to_string(),
+        height: response.height,
+        version: response.version.to_string(),
         round_trip_us,
         clock_ahead_ms: i64::try_from(ahead).unwrap_or(if ahead > 0 { i64::MAX } else { i64::MIN }),
     }
@@ -216,8 +220,9 @@ mod tests {
 
     #[test]
     fn f_validators_together_change_nothing() {
-        let reached =
-            |words: &[u64], seats| reached(words.iter().copied().map(Height), seats).map(|height| height.0);
+        let reached = |claims: &[u64], validators| {
+            reached(claims.iter().copied().map(Height), validators).map(|height| height.0)
+        };
         assert_eq!(reached(&[u64::MAX, 12, 10], 4), Some(12));
         assert_eq!(reached(&[12, 0, 10], 4), Some(10), "who says too little is as good as silent");
         assert_eq!(reached(&[u64::MAX, 9, u64::MAX, 8, 7, 6], 7), Some(9));
@@ -244,25 +249,38 @@ mod tests {
 
     #[test]
     fn a_step_of_the_own_clock_changes_neither_the_age_of_a_status_nor_the_time_of_the_peer() {
-        let said = Said { clock: TimestampMs(100_000), height: Height(7), version: Text::new("1").unwrap() };
-        let received = Received::new(judge(said, TimestampMs(100_000), Duration::ZERO));
+        let response = StatusResponse {
+            clock: TimestampMs(100_000),
+            height: Height(7),
+            version: Text::new("1").unwrap(),
+        };
+        let received = Received::new(to_peer_status(response, TimestampMs(100_000), Duration::ZERO));
         let seen = |arrival_ms| {
-            let said = received.said_if_arrived_at(TimestampMs(arrival_ms));
-            (said.at_ms.0, said.clock_ahead_ms)
+            let response = received.status_as_of(TimestampMs(arrival_ms));
+            (response.at_ms.0, response.clock_ahead_ms)
         };
         assert_eq!(seen(100_001), (100_000, 0), "rounding is no step");
         assert_eq!(seen(10_000), (10_000, 90_000));
         assert_eq!(seen(190_000), (190_000, -90_000));
-        assert!(received.said().at_ms.0 > 190_000, "the arrival is dated by the current wall clock");
+        assert!(received.status().at_ms.0 > 190_000, "the arrival is dated by the current wall clock");
     }
 
     #[test]
     fn a_clock_is_compared_with_the_middle_of_the_round_trip() {
-        let said =
-            |clock| Said { clock: TimestampMs(clock), height: Height(7), version: Text::new("1").unwrap() };
-        let judge = |clock| judge(said(clock), TimestampMs(10_000), Duration::from_millis(40));
-        assert_eq!((judge(10_020).clock_ahead_ms, judge(10_020).round_trip_us), (0, 40_000));
-        assert_eq!((judge(12_020).clock_ahead_ms, judge(20).clock_ahead_ms), (2_000, -10_000));
-        assert_eq!(judge(u64::MAX).clock_ahead_ms, i64::MAX, "nothing overflows");
+        let response = |clock| StatusResponse {
+            clock: TimestampMs(clock),
+            height: Height(7),
+            version: Text::new("1").unwrap(),
+        };
+        let judge = |clock| to_peer_status(status(clock), TimestampMs(10_000), Duration::from_millis(40));
+        assert_eq!(
+            (to_peer_status(10_020).clock_ahead_ms, to_peer_status(10_020).round_trip_us),
+            (0, 40_000)
+        );
+        assert_eq!(
+            (to_peer_status(12_020).clock_ahead_ms, to_peer_status(20).clock_ahead_ms),
+            (2_000, -10_000)
+        );
+        assert_eq!(to_peer_status(u64::MAX).clock_ahead_ms, i64::MAX, "nothing overflows");
     }
 }

@@ -46,7 +46,7 @@ impl Readers {
     /// Checks whether this validator and those that can decode transactions of the release generation `since`
     /// (from `readable_since`, which is not a protocol version) form a quorum.
     pub(crate) fn make_quorum(&self, set: &ValidatorSet, since: u16) -> bool {
-        let others = set.validators().iter().map(|seat| NetworkKey(seat.network.0));
+        let others = set.validators().iter().map(|validator| NetworkKey(validator.network.0));
         1 + others.filter(|key| self.can(*key, since)).count() >= set.quorum().q()
     }
 }
@@ -88,12 +88,12 @@ impl TransactionSender {
 
     /// Sends these transactions directly to the other validators (R33), or only their ids if the batch
     /// exceeds `WHOLE_BYTES`. A validator with a send backlog is skipped.
-    pub(crate) fn relay(&self, seats: &ValidatorKeys, transactions: Vec<Transaction>) {
-        let Ok(batch) = Batch::new(self.send_late(transactions, seats.keys())) else { return };
+    pub(crate) fn relay(&self, validators: &ValidatorKeys, transactions: Vec<Transaction>) {
+        let Ok(batch) = Batch::new(self.send_late(transactions, validators.keys())) else { return };
         let ids: Vec<_> = batch.iter().map(Transaction::id).collect();
         let own = self.network.present_key();
         let whole: Bytes = encode(&Frame::Transactions(batch)).into();
-        for peer in seats.keys().iter().copied().filter(|key| *key != own) {
+        for peer in validators.keys().iter().copied().filter(|key| *key != own) {
             if whole.len() > WHOLE_BYTES {
                 self.announce([peer], ids.iter().copied());
             } else {
@@ -121,9 +121,9 @@ impl TransactionSender {
     }
 
     /// Sends a frame to all other validators.
-    pub(crate) fn to_all(&self, seats: &ValidatorKeys, frame: &Bytes) {
+    pub(crate) fn to_all(&self, validators: &ValidatorKeys, frame: &Bytes) {
         let own = self.network.present_key();
-        for key in seats.keys().iter().filter(|key| **key != own) {
+        for key in validators.keys().iter().filter(|key| **key != own) {
             self.network.send(*key, frame.clone());
         }
     }
@@ -166,7 +166,7 @@ fn batches(transactions: Vec<Transaction>) -> Vec<Batch> {
 mod tests {
     use super::*;
     use crate::network::peer_status::Received;
-    use crate::test_support::{lone, outlet, transactions};
+    use crate::test_support::{broadcaster, lone, transactions};
     use quorate_types::validator::fixture::validator_set;
     use quorate_types::{Height, TimestampMs};
 
@@ -195,7 +195,7 @@ mod tests {
     #[tokio::test]
     async fn a_quorum_of_programs_must_be_able_to_read_a_decision() {
         let set = validator_set(4);
-        let key = |seat: usize| NetworkKey(set.validators()[seat].network.0);
+        let key = |validator: usize| NetworkKey(set.validators()[validator].network.0);
         let said = |version: &str| quorate_rpc_client::types::node::PeerSaid {
             at_ms: TimestampMs(1),
             height: Height(1),
@@ -216,6 +216,6 @@ mod tests {
         assert!(able());
         // While no peer has reported its version, the transaction is held back and not gossiped.
         let network = lone().await.0;
-        assert_eq!(outlet(&network).send_late(transactions(0..2, 200), &[]).len(), 2);
+        assert_eq!(broadcaster(&network).send_late(transactions(0..2, 200), &[]).len(), 2);
     }
 }

@@ -3,7 +3,7 @@
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_consensus::Message;
 use quorate_consensus::message::CompactProposal;
-use quorate_ledger::state_sync::Ask;
+use quorate_ledger::state_sync::SnapshotRequest;
 use quorate_types::block::BLOCK_TRANSACTIONS_MAX;
 use quorate_types::certificate::PATH_HEADERS_MAX;
 use quorate_types::codec::{List, Text};
@@ -83,7 +83,7 @@ pub(crate) enum Request {
     Body(BlockHash) = 2,
     /// Requests transactions of a block that the peer has proposed or relayed, by their positions in the
     /// block.
-    Transactions(BlockHash, Places) = 3,
+    Transactions(BlockHash, Positions) = 3,
     /// Requests the peer's status: its committed height, clock and program version.
     Hello = 4,
     /// Requests a range of certified blocks. The response ends with the block that exceeds `bytes`.
@@ -96,7 +96,7 @@ pub(crate) enum Request {
         bytes: u32,
     } = 5,
     /// Requests information about a state snapshot, or a part of one.
-    Base(Ask) = 6,
+    Snapshot(SnapshotRequest) = 6,
     /// Requests the peer's proactive recovery status as JSON, which is `null` if no supervisor process
     /// (`quorate supervise`) runs the peer.
     Recovery = 7,
@@ -167,7 +167,7 @@ pub(crate) enum Role {
 
 /// A node's status, which is the response to [`Request::Hello`].
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
-pub(crate) struct Said {
+pub(crate) struct StatusResponse {
     /// The responding node's wall clock.
     pub(crate) clock: TimestampMs,
     /// The responding node's committed height.
@@ -180,10 +180,10 @@ pub(crate) struct Said {
 pub(crate) const VERSION_BYTES_MAX: usize = 64;
 
 /// Zero-based positions of transactions in a block.
-pub(crate) type Places = List<u16, 1, BLOCK_TRANSACTIONS_MAX>;
+pub(crate) type Positions = List<u16, 1, BLOCK_TRANSACTIONS_MAX>;
 
 /// The response to [`Request::Transactions`], with all requested transactions in the requested order.
-pub(crate) type Found = Option<List<Transaction, 1, BLOCK_TRANSACTIONS_MAX>>;
+pub(crate) type TransactionsResponse = Option<List<Transaction, 1, BLOCK_TRANSACTIONS_MAX>>;
 
 /// A block with the certificate that proves that it was committed.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
@@ -229,12 +229,12 @@ mod tests {
         let range = Request::Range { from: Height(5), to: Height(6), bytes: 7 };
         assert_eq!(encode(&range), [5, 5, 0, 0, 0, 0, 0, 0, 0, 6, 0, 0, 0, 0, 0, 0, 0, 7, 0, 0, 0]);
         assert_eq!(
-            encode(&Request::Base(Ask::Range(Height(5), 2))),
+            encode(&Request::Snapshot(SnapshotRequest::Range(Height(5), 2))),
             [6, 7, 5, 0, 0, 0, 0, 0, 0, 0, 2, 0, 0, 0]
         );
         let said = |length: usize| encode(&(TimestampMs(1), Height(2), "v".repeat(length)));
-        assert!(decode::<Said>(&said(VERSION_BYTES_MAX)).is_ok());
-        assert!(decode::<Said>(&said(VERSION_BYTES_MAX + 1)).is_err());
+        assert!(decode::<StatusResponse>(&said(VERSION_BYTES_MAX)).is_ok());
+        assert!(decode::<StatusResponse>(&said(VERSION_BYTES_MAX + 1)).is_err());
         assert!(decode::<Frame>(&[2, 0, 0, 0, 0]).is_err(), "an empty batch");
         assert!(decode::<Request>(&[3]).is_err());
     }

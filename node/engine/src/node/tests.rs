@@ -35,10 +35,10 @@ struct Home(TempDir);
 impl Home {
     fn new() -> Self {
         let home = tempfile::tempdir().unwrap();
-        let card = member::create(home.path(), "solo", "127.0.0.1:1", None).unwrap();
+        let descriptor = member::create(home.path(), "solo", "127.0.0.1:1", None).unwrap();
         let accounts = [1, 2].map(|number| GenesisAccount::member(account(number), BALANCE));
         let genesis =
-            Genesis::merge(vec![card], accounts.into(), Parameters::default(), "test", now()).unwrap();
+            Genesis::merge(vec![descriptor], accounts.into(), Parameters::default(), "test", now()).unwrap();
         std::fs::write(home.path().join("genesis.json"), genesis.to_json().unwrap()).unwrap();
         Self(home)
     }
@@ -134,8 +134,9 @@ async fn a_node_that_cannot_keep_its_memory_budget_empties_its_caches_reports_it
 /// Commits transfers until the node has made a snapshot above its present height. The node prunes before each snapshot.
 async fn commit_until_snapshot(node: &Node) {
     let before = node.height().unwrap();
-    let has_snapshot =
-        |node: &Running| node.view.reader.shelf().status().bases.iter().any(|(id, _)| id.height > before);
+    let has_snapshot = |node: &Running| {
+        node.view.reader.snapshot_catalog().status().bases.iter().any(|(id, _)| id.height > before)
+    };
     let commit_all = async {
         while !node.ledger().with(has_snapshot).unwrap() {
             commit(node, node.height().unwrap().0).await;

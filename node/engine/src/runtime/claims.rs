@@ -71,9 +71,9 @@ impl<K: Eq + Hash> Claim<K> {
     }
 
     /// Waits until the tasks that claimed the same data earlier have finished fetching it, but no longer than
-    /// `patience` for each.
-    pub(crate) async fn turn(&self, patience: Duration) {
-        let deadline = Instant::now() + patience * u32::try_from(self.ahead()).unwrap_or(TURNS).min(TURNS);
+    /// `timeout` for each.
+    pub(crate) async fn turn(&self, timeout: Duration) {
+        let deadline = Instant::now() + timeout * u32::try_from(self.ahead()).unwrap_or(TURNS).min(TURNS);
         loop {
             let released = self.shared.released.notified();
             if self.ahead() == 0 || timeout_at(deadline, released).await.is_err() {

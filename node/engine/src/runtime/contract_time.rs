@@ -38,7 +38,7 @@ impl ContractTime {
     }
 
     /// Returns the time since `origin` that was not spent executing contracts.
-    pub(crate) fn rest_since(&self, origin: Instant) -> Duration {
+    pub(crate) fn elapsed_outside_contracts(&self, origin: Instant) -> Duration {
         let stopwatch = self.stopwatch();
         let until = stopwatch.running_since.unwrap_or_else(monotonic);
         until.saturating_duration_since(origin).saturating_sub(stopwatch.finished)
@@ -54,12 +54,12 @@ fn the_remaining_time_is_paused_during_execution_and_never_goes_back() {
         while monotonic() < began + Duration::from_millis(2) {}
     };
     let (first, last) = time.count(|| {
-        let first = time.rest_since(origin);
+        let first = time.elapsed_outside_contracts(origin);
         spin();
-        (first, time.rest_since(origin))
+        (first, time.elapsed_outside_contracts(origin))
     });
     assert_eq!(first, last);
     spin();
-    let after = time.rest_since(origin);
+    let after = time.elapsed_outside_contracts(origin);
     assert!(after > last && after + Duration::from_millis(2) <= monotonic() - origin);
 }

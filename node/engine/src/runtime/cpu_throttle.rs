@@ -25,7 +25,7 @@ pub(crate) enum CoreShare {
 
 impl CoreShare {
     /// Returns the length of a sleep as a multiple of the work time before it.
-    const fn rests(self) -> u32 {
+    const fn sleep_factor(self) -> u32 {
         match self {
             Self::ThirtySecond => 31,
             Self::Eighth => 7,
@@ -36,7 +36,7 @@ impl CoreShare {
     }
 }
 
-pub(crate) struct Rest {
+pub(crate) struct CpuThrottle {
     stop: Receiver<()>,
     /// The thread's CPU time at its last sleep.
     worked: Duration,
@@ -46,7 +46,7 @@ fn worked() -> Duration {
     clock_gettime(ClockId::ThreadCPUTime).try_into().unwrap_or_default()
 }
 
-impl Rest {
+impl CpuThrottle {
     /// Creates a throttle and its stop handle. Once the sender is dropped, every call on the throttle tells
     /// the thread to stop.
     pub(crate) fn new() -> (Sender<()>, Self) {
@@ -76,6 +76,6 @@ impl Rest {
         if since < SLICE {
             return ControlFlow::Continue(());
         }
-        self.sleep(since.min(50 * SLICE) * share().rests())
+        self.sleep(since.min(50 * SLICE) * share().sleep_factor())
     }
 }

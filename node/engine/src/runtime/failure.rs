@@ -24,7 +24,7 @@ struct Shared {
     /// Whether the node is stopping, so that a task that ends is not reported as a failure.
     stopping: AtomicBool,
     /// Whether the process must restart once the node has stopped.
-    anew: AtomicBool,
+    must_restart: AtomicBool,
     /// The resource shortage for which the node has paused, if any.
     shortage: watch::Sender<Option<Shortage>>,
     /// The first storage error, even if it only paused the node or came during its shutdown.
@@ -41,7 +41,7 @@ impl Fatal {
                 reasons,
                 starting: AtomicBool::new(false),
                 stopping: AtomicBool::new(false),
-                anew: AtomicBool::new(false),
+                must_restart: AtomicBool::new(false),
                 shortage,
                 storage_error: OnceLock::new(),
             })),
@@ -61,13 +61,13 @@ impl Fatal {
     pub(crate) fn request_restart(&self, reason: &str) {
         if !self.0.stopping.swap(true, Ordering::SeqCst) {
             tracing::info!(reason, "the node is restarting to reopen its ledger");
-            self.0.anew.store(true, Ordering::SeqCst);
+            self.0.must_restart.store(true, Ordering::SeqCst);
             let _ = self.0.reasons.try_send(reason.to_owned());
         }
     }
 
-    pub(crate) fn begins_anew(&self) -> bool {
-        self.0.anew.load(Ordering::SeqCst)
+    pub(crate) fn must_restart(&self) -> bool {
+        self.0.must_restart.load(Ordering::SeqCst)
     }
 
     /// Reports a storage failure in a part of the node, which stops the node. If the cause is a temporary
@@ -136,8 +136,8 @@ impl Fatal {
     }
 
     /// Returns a guard that stops the node when it is dropped.
-    pub(crate) fn watch(&self, name: &'static str) -> Watched {
-        Watched { name, fatal: self.clone() }
+    pub(crate) fn watch(&self, name: &'static str) -> ExitGuard {
+        ExitGuard { name, fatal: self.clone() }
     }
 
     /// Starts a thread that must live as long as the node. If it ends earlier, the node stops.
@@ -176,12 +176,12 @@ impl Fatal {
 }
 
 /// A guard that stops the node when its thread or task ends, including by a panic.
-pub(crate) struct Watched {
+pub(crate) struct ExitGuard {
     name: &'static str,
     fatal: Fatal,
 }
 
-impl Drop for Watched {
+impl Drop for ExitGuard {
     fn drop(&mut self) {
         let has_panicked = std::thread::panicking();
         let how = if has_panicked { "panicked" } else { "exited unexpectedly" };

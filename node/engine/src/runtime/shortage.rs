@@ -5,17 +5,17 @@
 //! resource is available again.
 
 use quorate_journal::{Disk, FsDisk};
-use quorate_ledger::{Lack, LedgerError};
+use quorate_ledger::{LedgerError, ResourceShortage};
 use quorate_signer::SignerError;
 use std::io;
 use std::path::PathBuf;
 use std::time::Duration;
 
 /// The minimum pause before a restart, because the resource may run out again immediately.
-const REST: Duration = Duration::from_millis(if cfg!(test) { 1 } else { 3_000 });
+const RESTART_PAUSE: Duration = Duration::from_millis(if cfg!(test) { 1 } else { 3_000 });
 
 /// The interval at which a paused node checks for free disk space.
-const LOOK_EVERY: Duration = Duration::from_millis(if cfg!(test) { 1 } else { 1_000 });
+const POLL_INTERVAL: Duration = Duration::from_millis(if cfg!(test) { 1 } else { 1_000 });
 
 /// The free disk space that reopening the ledger needs in addition to the space for the failed write, in
 /// bytes.
@@ -32,9 +32,9 @@ pub(crate) trait FreeSpace: Send + Sync + 'static {
 
 /// The file systems that hold a data directory. Its store and its journal may be on their own disks, and the fullest counts.
 #[derive(Debug)]
-pub(crate) struct FolderDisk(pub(crate) PathBuf);
+pub(crate) struct DataDisks(pub(crate) PathBuf);
 
-impl FreeSpace for FolderDisk {
+impl FreeSpace for DataDisks {
     fn free_bytes(&self) -> io::Result<u64> {
         let parts = ["state", "journal/chain"]
             .into_iter()
@@ -47,7 +47,7 @@ impl FreeSpace for FolderDisk {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Shortage {
     /// The missing system resource, or `None` if the remote signer is missing.
-    lack: Option<Lack>,
+    resource: Option<ResourceShortage>,
     /// A human-readable description of the shortage.
     pub(crate) why: String,
     /// The free disk space that the failed write needs, or 0 if that is unknown.
@@ -60,13 +60,13 @@ impl Shortage {
     /// Derives the shortage from an error in a part of the node. Returns `None` if waiting cannot resolve the
     /// error.
     pub(crate) fn of(part: &str, error: &LedgerError) -> Option<Self> {
-        let lack = error.lack().filter(|lack| lack.passes())?;
+        let resource = error.resource_shortage().filter(|resource| resource.is_temporary())?;
         let why = format!(
             "{part} failed: {error}. This node has paused voting and rejects transactions. Once the cause \
              is fixed, it restarts and goes on by itself"
         );
         Some(Self {
-            lack: Some(lack),
+            resource: Some(resource),
             why,
             needed_bytes: error.needed_free_bytes().unwrap_or(0),
             over: false,
@@ -76,7 +76,7 @@ impl Shortage {
     /// Describes the loss of the remote signer. The node restarts and then waits for the signer.
     pub(crate) fn of_signer(error: &SignerError) -> Self {
         Self {
-            lack: None,
+            resource: None,
             why: format!("{error}. This node restarts and waits until the signer is available"),
             needed_bytes: 0,
             over: false,
@@ -89,14 +89,14 @@ impl Shortage {
             .needed_bytes
             .saturating_add(OPENING_BYTES)
             .max(reserve_bytes.saturating_add(reserve_bytes / 8));
-        self.lack != Some(Lack::Space) || source.free_bytes().is_ok_and(|free| free >= enough)
+        self.resource != Some(ResourceShortage::Space) || source.free_bytes().is_ok_and(|free| free >= enough)
     }
 
     /// Waits until the resource may be available again.
     pub(crate) async fn pass(&self, source: &impl FreeSpace, reserve_bytes: u64) {
-        tokio::time::sleep(REST).await;
+        tokio::time::sleep(RESTART_PAUSE).await;
         while !self.is_over(source, reserve_bytes) {
-            tokio::time::sleep(LOOK_EVERY).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
 
@@ -152,6 +152,6 @@ mod tests {
 
     #[test]
     fn the_disk_of_a_folder_has_some_space() {
-        assert!(FolderDisk(std::env::temp_dir()).free_bytes().is_ok_and(|free| free > 0));
+        assert!(DataDisks(std::env::temp_dir()).free_bytes().is_ok_and(|free| free > 0));
     }
 }

@@ -3,7 +3,7 @@
 use super::failure::Fatal;
 use crate::error::EngineError;
 #[cfg(test)]
-use crate::injected_bugs::{Mistake, makes};
+use crate::injected_bugs::{InjectedBug, is_injected};
 use crossbeam_channel::{Receiver, RecvTimeoutError, Sender, bounded};
 use std::convert::Infallible;
 use std::time::Duration;
@@ -40,7 +40,7 @@ impl WorkerPool {
         let task = move || {
             let result = compute();
             #[cfg(test)]
-            let previous = if makes(Mistake::ResultsOutOfOrder) { bounded(0).1 } else { previous };
+            let previous = if is_injected(InjectedBug::ResultsOutOfOrder) { bounded(0).1 } else { previous };
             let _ = previous.recv();
             deliver(result);
             drop(running);
@@ -68,7 +68,7 @@ mod tests {
 
     #[test]
     fn r63_tasks_run_in_parallel_and_deliver_in_order() {
-        let mut pool = WorkerPool::start("test", 3, &Fatal::new().0).unwrap();
+        let mut mempool = WorkerPool::start("test", 3, &Fatal::new().0).unwrap();
         let (release, released) = bounded::<()>(0);
         let (computed, count) = bounded(3);
         let (deliver, delivered) = bounded(3);
@@ -81,17 +81,17 @@ mod tests {
                 (number == 0).then(|| released.recv());
                 number
             };
-            pool.run(compute, move |number| deliver.send(number).unwrap());
+            mempool.run(compute, move |number| deliver.send(number).unwrap());
         }
         let all_started = (0..3).all(|_| count.recv_timeout(PATIENCE).is_ok());
         // A pool that does not wait for the first task is idle as soon as the last one has ended.
-        let was_idle = pool.is_idle_within(if makes(Mistake::ResultsOutOfOrder) {
+        let was_idle = mempool.is_idle_within(if is_injected(InjectedBug::ResultsOutOfOrder) {
             PATIENCE
         } else {
             Duration::from_millis(20)
         });
         drop(release);
-        assert!(all_started && !was_idle && pool.is_idle_within(PATIENCE));
+        assert!(all_started && !was_idle && mempool.is_idle_within(PATIENCE));
         assert_eq!(delivered.try_iter().collect::<Vec<_>>(), [0, 1, 2]);
     }
 }

@@ -27,7 +27,7 @@ use quorate_consensus::message::EpochContext;
 use quorate_consensus::{Input, SealedBlock};
 use quorate_p2p::Network;
 use quorate_types::{BlockHash, Epoch, Height};
-use scheduler::Plan;
+use scheduler::Scheduler;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -40,7 +40,7 @@ const JOBS_WAITING_MAX: usize = 64;
 const BODIES_MAX: usize = 8;
 /// The interval at which block sync checks for overdue responses and for peers that may be retried, while
 /// blocks are missing.
-const LOOK_EVERY: Duration = Duration::from_millis(100);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// The interval at which the peers' reported heights are checked. A validator uses them only after this long
 /// without a commit.
 const FOLLOW_EVERY: Duration = Duration::from_millis(250);
@@ -164,12 +164,12 @@ impl Fetcher {
     async fn run(mut self, mut jobs: mpsc::Receiver<SyncJob>) {
         let mut asking = JoinSet::new();
         let mut bodies = Bodies::default();
-        let mut look = tokio::time::interval(LOOK_EVERY);
-        look.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+        let mut interval = tokio::time::interval(POLL_INTERVAL);
+        interval.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         let mut follow = tokio::time::interval(FOLLOW_EVERY);
         follow.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         let mut last_commit = Instant::now();
-        let mut plan = Plan::new(*self.committed.borrow_and_update(), Instant::now());
+        let mut plan = Scheduler::new(*self.committed.borrow_and_update(), Instant::now());
         loop {
             let tip = *self.committed.borrow_and_update();
             if plan.committed(tip, Instant::now()) {
@@ -179,7 +179,7 @@ impl Fetcher {
             tokio::select! {
                 job = jobs.recv() => match job {
                     Some(SyncJob::Body(hash)) => bodies.fetch(&self, hash),
-                    Some(SyncJob::Blocks { peer, to }) => plan.says(peer, to, Instant::now()),
+                    Some(SyncJob::Blocks { peer, to }) => plan.note_claim(peer, to, Instant::now()),
                     None => return,
                 },
                 Some(Ok(answer)) = asking.join_next() => plan.answered(answer, Instant::now()),
@@ -192,7 +192,7 @@ impl Fetcher {
                 // A node that is up to date is not woken for each block.
                 Ok(()) = self.committed.changed(), if plan.wants() || self.is_supervised => {}
                 Ok(()) = self.context.changed() => plan.epoch_began(),
-                _ = look.tick(), if plan.wants() => {}
+                _ = interval.tick(), if plan.wants() => {}
                 _ = follow.tick() => self.note_heights(&mut plan, last_commit),
             }
         }
@@ -210,22 +210,22 @@ impl Fetcher {
     ///
     /// Validators tell each other their heights through the consensus core. While no block is committed they also follow
     /// observers, which have the latest blocks after all validators were restored from disk images.
-    fn note_heights(&self, plan: &mut Plan<Certified>, last_commit: Instant) {
-        let (seats, is_observer) = {
+    fn note_heights(&self, plan: &mut Scheduler<Certified>, last_commit: Instant) {
+        let (validators, is_observer) = {
             let status = self.status.borrow();
-            (status.seats.clone(), status.me.is_none())
+            (status.validators.clone(), status.me.is_none())
         };
         let is_idle = last_commit.elapsed() >= FOLLOW_EVERY;
-        for (peer, said) in peer_status::recent(&self.neighbours.borrow()) {
-            if is_observer || is_idle && (self.is_supervised || seats.seat_of(peer).is_none()) {
-                plan.says(Some(peer), said.height, Instant::now());
+        for (peer, claimed) in peer_status::recent(&self.neighbours.borrow()) {
+            if is_observer || is_idle && (self.is_supervised || validators.index_of(peer).is_none()) {
+                plan.note_claim(Some(peer), claimed.height, Instant::now());
             }
         }
     }
 
     /// Sends requests to all available peers, and passes the consensus core as many blocks as it has room
     /// for.
-    fn go_on(&self, plan: &mut Plan<Certified>, asking: &mut JoinSet<scheduler::Answer<Certified>>) {
+    fn go_on(&self, plan: &mut Scheduler<Certified>, asking: &mut JoinSet<scheduler::Answer<Certified>>) {
         let now = Instant::now();
         plan.connected(&self.network.connected(), now);
         let links = self.network.links();
@@ -235,7 +235,7 @@ impl Fetcher {
         {
             asking.spawn(requests::range(self.network.clone(), self.context.clone(), ask, self.verify_all));
         }
-        for (block, certificate) in plan.hand(now) {
+        for (block, certificate) in plan.next_blocks(now) {
             let _ = self.core.send(Input::Certified { block, certificate });
         }
         let validators = ValidatorKeys::of(&self.context.borrow().set);

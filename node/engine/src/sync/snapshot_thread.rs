@@ -18,15 +18,15 @@ use super::state_transfer::Sources;
 use crate::error::EngineError;
 use crate::messages::CoreStatus;
 use crate::network::peer_status::PeerStatuses;
-use crate::runtime::cpu_throttle::{CoreShare, Rest};
+use crate::runtime::cpu_throttle::{CoreShare, CpuThrottle};
 use crate::runtime::failure::Fatal;
 use backfill_state::Backfilling;
 use journal_repair::JournalRepairs;
 use missing_block::MissingBlock;
 use pacing::Pacer;
 use quorate_config::{NodeConfig, Retention};
-use quorate_ledger::state_sync::Need;
-use quorate_ledger::{JournalRepair, LedgerError, Reader, Upkeep};
+use quorate_ledger::state_sync::SyncReason;
+use quorate_ledger::{JournalRepair, LedgerError, Maintenance, Reader};
 use quorate_p2p::Network;
 use quorate_types::Height;
 use std::ops::ControlFlow;
@@ -37,11 +37,11 @@ use std::time::{Duration, Instant};
 use tokio::sync::watch;
 
 /// The interval at which the snapshot thread checks for work.
-const LOOK_EVERY: Duration = Duration::from_millis(250);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// The shorter interval at which the snapshot thread checks for work while a node that has just started finds out
 /// whether it needs state sync.
-const LOOK_AT_START_EVERY: Duration = Duration::from_millis(25);
-/// The time for which [`LOOK_AT_START_EVERY`] applies. It covers a handshake and a request on a long link.
+const STARTUP_POLL_INTERVAL: Duration = Duration::from_millis(25);
+/// The time for which [`STARTUP_POLL_INTERVAL`] applies. It covers a handshake and a request on a long link.
 const STARTING_FOR: Duration = Duration::from_secs(2);
 /// The interval between two requests for the lists of state snapshots that peers offer.
 pub(crate) const ASK_EVERY: Duration = Duration::from_secs(1);
@@ -52,7 +52,7 @@ const AGAIN_AFTER: Duration = Duration::from_secs(10);
 
 /// The handles and settings that the snapshot thread uses.
 pub(crate) struct SnapshotService {
-    upkeep: Upkeep,
+    maintenance: Maintenance,
     journal: JournalRepairs,
     reader: Reader,
     network: Network,
@@ -77,7 +77,7 @@ impl SnapshotThread {
 struct Thread {
     with: SnapshotService,
     sources: Sources,
-    rest: Rest,
+    throttle: CpuThrottle,
     started_at: Instant,
     pacer: Pacer,
     retention: Retention,
@@ -101,7 +101,7 @@ struct Thread {
     make_at: Instant,
     scrub_at: Option<Instant>,
     /// The tip and the time at the last progress message in the log.
-    told: (Height, Instant),
+    last_logged: (Height, Instant),
     /// The reason why the node cannot catch up with its peers, if any.
     stuck: Option<String>,
     /// The reason why no state snapshot can be created, if any.
@@ -110,7 +110,7 @@ struct Thread {
 
 impl SnapshotService {
     pub(crate) fn new(
-        upkeep: Upkeep,
+        maintenance: Maintenance,
         repair: JournalRepair,
         reader: Reader,
         neighbours: watch::Receiver<PeerStatuses>,
@@ -119,21 +119,21 @@ impl SnapshotService {
     ) -> Self {
         let Fetcher { network, status: core, is_transferring, .. } = blocks.clone();
         let journal = JournalRepairs::new(repair, reader.clone(), blocks);
-        Self { upkeep, journal, reader, network, neighbours, core, turn, is_transferring }
+        Self { maintenance, journal, reader, network, neighbours, core, turn, is_transferring }
     }
 
     pub(crate) fn start(self, config: &NodeConfig, fatal: &Fatal) -> Result<SnapshotThread, EngineError> {
-        let (stop, rest) = Rest::new();
+        let (stop, throttle) = CpuThrottle::new();
         let now = Instant::now();
-        let told = fatal.clone();
+        let last_logged = fatal.clone();
         let scrub_interval = config.ledger.scrub_interval;
         let mut thread = Thread {
             sources: Sources::new(self.network.clone(), config),
-            told: (self.reader.tip().height, now),
+            last_logged: (self.reader.tip().height, now),
             is_joining: self.reader.tip().height == Height::ZERO
                 && self.reader.journal_damage().set_aside_up_to.is_none(),
             with: self,
-            rest,
+            throttle,
             started_at: now,
             pacer: Pacer::new(config.workers, getrandom::u32().unwrap_or_default() as u8),
             retention: config.retention,
@@ -154,7 +154,7 @@ impl SnapshotService {
         };
         // The API and the index of lists and history read its report from their start on.
         thread.start_backfill();
-        Ok(SnapshotThread(stop, fatal.thread("snapshots", move || thread.run(&told))?))
+        Ok(SnapshotThread(stop, fatal.thread("snapshots", move || thread.run(&last_logged))?))
     }
 }
 
@@ -184,12 +184,12 @@ impl Thread {
         let mut is_busy = false;
         while self.pause(is_busy).is_continue() {
             // Work that was interrupted by a shutdown has not failed.
-            if self.rest.none().is_break() {
+            if self.throttle.none().is_break() {
                 return;
             }
             let waits =
                 self.stuck.clone().filter(|_| self.is_surely_behind()).or_else(|| self.failed.clone());
-            self.with.reader.shelf().wait(waits);
+            self.with.reader.snapshot_catalog().wait(waits);
             // On an idle chain, no other task would notice the damage.
             if self.with.reader.is_store_damaged() {
                 return fatal.failed(
@@ -197,7 +197,7 @@ impl Thread {
                     &LedgerError::Failed(self.with.reader.failure().unwrap_or_default()),
                 );
             }
-            self.with.journal.step(&mut self.rest);
+            self.with.journal.step(&mut self.throttle);
             if self.catch_up() {
                 return fatal.request_restart(
                     "state sync has downloaded a snapshot, which the node loads at startup",
@@ -208,38 +208,39 @@ impl Thread {
                     "the node has fetched earlier blocks, which it adds to its ledger at startup",
                 );
             }
-            self.mend();
-            is_busy = self.make() | self.scrub();
+            self.repair_snapshots();
+            is_busy = self.build_snapshot() | self.scrub();
         }
     }
 
     fn pause(&mut self, is_busy: bool) -> ControlFlow<()> {
         if is_busy {
-            return self.rest.share(|| CoreShare::ThirtySecond);
+            return self.throttle.share(|| CoreShare::ThirtySecond);
         }
         // The first pause is a long one, so that a nearby archive node can connect before any decision.
-        let is_starting = (LOOK_EVERY..STARTING_FOR).contains(&self.started_at.elapsed());
-        self.rest.sleep(if is_starting { LOOK_AT_START_EVERY } else { LOOK_EVERY })
+        let is_starting = (POLL_INTERVAL..STARTING_FOR).contains(&self.started_at.elapsed());
+        self.throttle.sleep(if is_starting { STARTUP_POLL_INTERVAL } else { POLL_INTERVAL })
     }
 
     /// Repairs damaged snapshots from peers. A snapshot that no peer can repair is rebuilt from the previous
     /// one.
-    fn mend(&mut self) {
-        let shelf = self.with.reader.shelf();
+    fn repair_snapshots(&mut self) {
+        let catalog = self.with.reader.snapshot_catalog();
         let tip = self.with.reader.tip();
         if is_due(&mut self.files_at, FILES_EVERY)
-            && let Err(error) = shelf.look_for_deleted_files()
+            && let Err(error) = catalog.look_for_deleted_files()
         {
             tracing::warn!(%error, "cannot check that the files of the state snapshots exist. This is tried again");
         }
-        let is_damaged = shelf.is_bare() || shelf.status().bases.iter().any(|(_, damage)| damage.is_some());
+        let is_damaged =
+            catalog.is_bare() || catalog.status().bases.iter().any(|(_, damage)| damage.is_some());
         if !is_damaged || !is_due(&mut self.repair_at, AGAIN_AFTER) {
             return;
         }
-        let witnesses = self.sources.witnesses((tip.epoch, &tip.validators));
-        let offers = self.sources.offers(&witnesses, &self.rest);
-        let choices = witnesses.choices(shelf, Need::Mend(Some(tip.height)), &offers);
-        match self.sources.take(shelf, choices, (tip.epoch, &tip.validators), &self.rest, |_, _| true) {
+        let trusted_peers = self.sources.trusted_peers((tip.epoch, &tip.validators));
+        let offers = self.sources.offers(&trusted_peers, &self.throttle);
+        let choices = trusted_peers.choices(catalog, SyncReason::Repair(Some(tip.height)), &offers);
+        match self.sources.take(catalog, choices, (tip.epoch, &tip.validators), &self.throttle, |_, _| true) {
             Ok(Ok(())) => self.repair_at = Instant::now(),
             Ok(Err(why)) => {
                 tracing::debug!(why, "a damaged state snapshot could not be repaired from peers yet")
@@ -248,11 +249,12 @@ impl Thread {
         }
     }
 
-    fn make(&mut self) -> bool {
+    fn build_snapshot(&mut self) -> bool {
         if !is_due(&mut self.make_at, Duration::ZERO) || self.with.reader.failure().is_some() {
             return false;
         }
-        let made = self.with.upkeep.step(&mut || self.rest.share(|| self.pacer.share(&self.with.reader)));
+        let made =
+            self.with.maintenance.step(&mut || self.throttle.share(|| self.pacer.share(&self.with.reader)));
         if matches!(made, Ok(false)) {
             self.pacer.caught_up();
         }
@@ -260,7 +262,7 @@ impl Thread {
         self.failed = made.as_ref().err().filter(|error| !error.is_under_repair()).map(reason);
         if made.is_err() {
             self.make_at = Instant::now() + AGAIN_AFTER;
-        } else if self.with.reader.shelf().is_bare() {
+        } else if self.with.reader.snapshot_catalog().is_bare() {
             self.failed = Some(
                 "no local state snapshot is intact and no peer has sent one, so pruning is paused and no backup can be \
                  created. Without peers, follow docs/operating/ledger-tools.md#recover-a-node-without-snapshots-or-peers".to_owned(),
@@ -273,7 +275,7 @@ impl Thread {
         if self.scrub_at.is_none_or(|at| at > Instant::now()) {
             return false;
         }
-        let pause = match self.with.upkeep.scrub() {
+        let pause = match self.with.maintenance.scrub() {
             Ok(true) => return true,
             Ok(false) => self.scrub_interval,
             Err(error) => {

@@ -15,13 +15,13 @@ use std::time::{Duration, Instant};
 use tokio::sync::{oneshot, watch};
 
 /// The time that observers get to connect or to deliver their next block. It exceeds their longest pause between two dials.
-const PATIENCE: Duration = Duration::from_secs(6);
+const CHECK_TIMEOUT: Duration = Duration::from_secs(6);
 /// The startup check, which fetches blocks from observers before the validator votes, ends after this time
 /// even if blocks keep arriving.
 const GIVE_UP_AFTER: Duration = Duration::from_secs(600);
 /// A validator that has run this many seconds longer than this one did not start together with it.
 const ESTABLISHED_AFTER_S: u64 = 10;
-const LOOK_EVERY: Duration = Duration::from_millis(20);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 pub(crate) struct StartupCheck {
     pub(crate) own: NetworkKey,
@@ -58,7 +58,7 @@ impl StartupCheck {
         loop {
             let tip = self.reader.tip();
             let heights: Vec<_> = peer_status::recent(&self.neighbours.borrow())
-                .filter_map(|(peer, said)| self.observers.contains(&peer).then_some(said.height))
+                .filter_map(|(peer, reported)| self.observers.contains(&peer).then_some(reported.height))
                 .collect();
             let is_any_ahead = heights.iter().any(|theirs| *theirs > tip.height);
             // Blocks that the other validators commit now must not extend the wait for an observer that lies.
@@ -78,13 +78,13 @@ impl StartupCheck {
             if !is_any_ahead && (heights.len() == self.observers.len() || has_new_block || is_established()) {
                 return;
             }
-            if progress_at.elapsed() >= PATIENCE || began.elapsed() >= GIVE_UP_AFTER {
+            if progress_at.elapsed() >= CHECK_TIMEOUT || began.elapsed() >= GIVE_UP_AFTER {
                 return tracing::info!(
                     "this validator starts voting, although not all configured observers have confirmed \
                      that it has the latest block"
                 );
             }
-            tokio::time::sleep(LOOK_EVERY).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
 }
@@ -92,18 +92,18 @@ impl StartupCheck {
 /// Checks whether an honest validator has been running for longer than this one, with a quorum that does not
 /// need it. Waiting for observers' blocks before voting protects nothing then.
 fn is_network_established(
-    seats: &ValidatorKeys,
+    validators: &ValidatorKeys,
     own: NetworkKey,
     reports: &Reports,
     uptime: Duration,
 ) -> bool {
-    let size = Quorum::of(seats.keys().len());
-    let own = seats.seat_of(own);
+    let size = Quorum::of(validators.keys().len());
+    let own = validators.index_of(own);
     let is_established = |report: &&Report| {
         report.uptime_s >= uptime.as_secs() + ESTABLISHED_AFTER_S
             && report.voting.iter().filter(|voter| Some(**voter) != own).count() >= size.q()
     };
-    let latest = seats.keys().iter().filter_map(|key| reports.get(key)?.latest.as_ref());
+    let latest = validators.keys().iter().filter_map(|key| reports.get(key)?.latest.as_ref());
     latest.filter(is_established).count() >= size.one_honest()
 }
 

@@ -2,14 +2,14 @@
 
 use crate::messages::ValidatorKeys;
 use crate::network::wire_format::Request;
-use crate::runtime::cpu_throttle::Rest;
+use crate::runtime::cpu_throttle::CpuThrottle;
 use bytes::Bytes;
 use quorate_config::NodeConfig;
-use quorate_ledger::state_sync::{Ask, Need, Offer, Transfer, choose};
-use quorate_ledger::{LedgerError, Shelf};
+use quorate_ledger::state_sync::{Offer, SnapshotRequest, SyncReason, Transfer, choose};
+use quorate_ledger::{LedgerError, SnapshotCatalog};
 use quorate_p2p::{Network, NetworkKey};
 use quorate_types::codec::{decode, encode};
-use quorate_types::proof::Pin;
+use quorate_types::proof::TrustedCheckpoint;
 use quorate_types::{Epoch, Header, Height, ValidatorSet};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -18,14 +18,14 @@ use std::time::{Duration, Instant};
 use tokio::runtime::Handle;
 
 /// The timeout for peers' snapshot offers.
-const PATIENCE: Duration = Duration::from_secs(5);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 /// The remaining wait for snapshot offers once enough have arrived that one must be from an honest peer.
 const GRACE: Duration = Duration::from_millis(300);
 /// The pause before a download learns of a failed request, and repeats it. It gives a peer time to reconnect,
 /// which can take three seconds, before the last request that it gets.
 const FAILURE_PAUSE: Duration = Duration::from_secs(2);
 /// The interval at which a state snapshot download checks for overdue requests.
-const LOOK_EVERY: Duration = Duration::from_millis(50);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// The interval at which a running state snapshot download is checked for whether it is still needed.
 const REVIEW_EVERY: Duration = Duration::from_secs(10);
 /// The minimum rate of a download from all its sources together, in bytes per second. Without it, one source could occupy the
@@ -39,11 +39,11 @@ const IGNORED_FOR: Duration = Duration::from_secs(300);
 pub(crate) type Choice = quorate_ledger::state_sync::Choice<NetworkKey>;
 pub(crate) type Offers = BTreeMap<NetworkKey, Offer>;
 /// The channel for responses to snapshot requests. It is bounded by the number of open requests.
-type Answers = Sender<((NetworkKey, Ask), Option<Bytes>)>;
+type Answers = Sender<((NetworkKey, SnapshotRequest), Option<Bytes>)>;
 
 /// The peers whose offers of state snapshots count as evidence that a snapshot is genuine or that blocks are
 /// pruned.
-pub(crate) struct Witnesses {
+pub(crate) struct TrustedPeers {
     peers: BTreeSet<NetworkKey>,
     /// The smallest number of these peers among which at least one must be honest.
     enough: usize,
@@ -51,18 +51,23 @@ pub(crate) struct Witnesses {
     is_validator: bool,
 }
 
-impl Witnesses {
+impl TrustedPeers {
     fn count<'a>(&self, peers: impl Iterator<Item = &'a NetworkKey>) -> usize {
         peers.filter(|peer| self.peers.contains(peer)).count()
     }
 
     /// Returns the offered state snapshots that suit the reason why this node needs one, the best first.
-    pub(crate) fn choices(&self, shelf: &Shelf, need: Need, offers: &Offers) -> Vec<Choice> {
-        choose(shelf, need, offers, self.enough, |peer| self.peers.contains(peer))
+    pub(crate) fn choices(
+        &self,
+        catalog: &SnapshotCatalog,
+        need: SyncReason,
+        offers: &Offers,
+    ) -> Vec<Choice> {
+        choose(catalog, need, offers, self.enough, |peer| self.peers.contains(peer))
     }
 
     /// Checks whether an honest peer is among the sources of a snapshot.
-    pub(crate) fn vouch_for(&self, choice: &Choice) -> bool {
+    pub(crate) fn has_honest_source(&self, choice: &Choice) -> bool {
         self.count(choice.sources.iter()) >= self.enough
     }
 
@@ -90,7 +95,7 @@ impl Witnesses {
         fresh_offers: impl FnOnce() -> Offers,
         is_wanted: impl Fn(&Offers) -> bool,
     ) -> bool {
-        self.vouch_for(choice) && is_wanted(&Offers::new()) || is_wanted(&fresh_offers())
+        self.has_honest_source(choice) && is_wanted(&Offers::new()) || is_wanted(&fresh_offers())
     }
 
     /// Checks whether the block after `tip` cannot be obtained. An archive node may not have connected yet, so a node that has
@@ -115,9 +120,9 @@ impl Witnesses {
 }
 
 /// Sends a request and returns its response. A failure is delayed by [`FAILURE_PAUSE`], except for an offer.
-async fn request(network: &Network, peer: NetworkKey, ask: Ask) -> Option<Bytes> {
-    let answer = network.request(peer, encode(&Request::Base(ask)).into()).await.ok();
-    if answer.is_none() && ask != Ask::Offer {
+async fn request(network: &Network, peer: NetworkKey, ask: SnapshotRequest) -> Option<Bytes> {
+    let answer = network.request(peer, encode(&Request::Snapshot(ask)).into()).await.ok();
+    if answer.is_none() && ask != SnapshotRequest::Offer {
         tokio::time::sleep(FAILURE_PAUSE).await;
     }
     answer
@@ -126,7 +131,7 @@ async fn request(network: &Network, peer: NetworkKey, ask: Ask) -> Option<Bytes>
 pub(crate) struct Sources {
     network: Network,
     runtime: Handle,
-    trust: Option<Pin>,
+    trust: Option<TrustedCheckpoint>,
     reserve_bytes: u64,
     /// The peers that are configured with an address.
     named: Vec<NetworkKey>,
@@ -147,7 +152,7 @@ impl Sources {
         }
     }
 
-    fn ask(&self, (peer, ask): (NetworkKey, Ask), answers: &Answers) {
+    fn ask(&self, (peer, ask): (NetworkKey, SnapshotRequest), answers: &Answers) {
         let network = self.network.clone();
         let answers = answers.clone();
         self.runtime.spawn(async move {
@@ -161,32 +166,35 @@ impl Sources {
     ///
     /// The peers that the operator has named with an address also count if this node is an observer, or has not reached the
     /// trusted epoch. It may then know none of the current validators.
-    pub(crate) fn witnesses(&self, (epoch, validators): (Epoch, &ValidatorSet)) -> Witnesses {
-        let seats = ValidatorKeys::of(validators);
-        let is_validator = seats.seat_of(self.network.present_key()).is_some();
-        let mut peers: BTreeSet<_> = seats.keys().iter().copied().collect();
+    pub(crate) fn trusted_peers(&self, (epoch, validators): (Epoch, &ValidatorSet)) -> TrustedPeers {
+        let keys = ValidatorKeys::of(validators);
+        let is_validator = keys.index_of(self.network.present_key()).is_some();
+        let mut peers: BTreeSet<_> = keys.keys().iter().copied().collect();
         if !is_validator || self.trust.is_some_and(|pin| pin.epoch > epoch) {
             peers.extend(&self.named);
         }
-        Witnesses { peers, enough: validators.quorum().one_honest(), is_validator }
+        TrustedPeers { peers, enough: validators.quorum().one_honest(), is_validator }
     }
 
     /// Requests the state snapshot offers of all connected peers, and returns those that arrive in time.
-    pub(crate) fn offers(&self, witnesses: &Witnesses, rest: &Rest) -> Offers {
+    pub(crate) fn offers(&self, trusted_peers: &TrustedPeers, throttle: &CpuThrottle) -> Offers {
         let (answers, answered) = channel();
-        self.network.connected().into_iter().for_each(|peer| self.ask((peer, Ask::Offer), &answers));
+        self.network
+            .connected()
+            .into_iter()
+            .for_each(|peer| self.ask((peer, SnapshotRequest::Offer), &answers));
         drop(answers);
         let mut offers = Offers::new();
-        let mut until = Instant::now() + PATIENCE;
-        while Instant::now() < until && rest.none().is_continue() {
-            match answered.recv_timeout(LOOK_EVERY) {
+        let mut until = Instant::now() + REQUEST_TIMEOUT;
+        while Instant::now() < until && throttle.none().is_continue() {
+            match answered.recv_timeout(POLL_INTERVAL) {
                 Ok(((peer, _), answer)) => {
                     offers.extend(answer.and_then(|bytes| Some((peer, decode(&bytes).ok()?))))
                 }
                 Err(RecvTimeoutError::Timeout) => {}
                 Err(RecvTimeoutError::Disconnected) => break,
             }
-            if witnesses.count(offers.keys()) >= witnesses.enough {
+            if trusted_peers.count(offers.keys()) >= trusted_peers.enough {
                 until = until.min(Instant::now() + GRACE);
             }
         }
@@ -201,25 +209,27 @@ impl Sources {
     /// abandoned.
     pub(crate) fn take(
         &self,
-        shelf: &Shelf,
+        catalog: &SnapshotCatalog,
         choices: Vec<Choice>,
         (epoch, validators): (Epoch, &ValidatorSet),
-        rest: &Rest,
+        throttle: &CpuThrottle,
         mut is_wanted: impl FnMut(&Choice, Option<&Header>) -> bool,
     ) -> Result<Result<(), Option<String>>, LedgerError> {
-        let trust =
-            self.trust.filter(|pin| pin.epoch > epoch).unwrap_or(Pin { epoch, set: validators.hash() });
-        let witnesses = self.witnesses((epoch, validators));
+        let trust = self
+            .trust
+            .filter(|pin| pin.epoch > epoch)
+            .unwrap_or(TrustedCheckpoint { epoch, set: validators.hash() });
+        let trusted_peers = self.trusted_peers((epoch, validators));
         let mut failed = None;
         for choice in choices {
-            let is_vouched = witnesses.vouch_for(&choice);
+            let is_vouched = trusted_peers.has_honest_source(&choice);
             if !is_vouched && self.are_all_slow(&choice) || !is_wanted(&choice, None) {
                 continue;
             }
             let height = choice.id.height.0;
             let began = Instant::now();
-            let transfer = Transfer::new(shelf, choice.clone(), Some(trust), self.reserve_bytes);
-            let why = match self.run(transfer, rest, |header| is_wanted(&choice, header))? {
+            let transfer = Transfer::new(catalog, choice.clone(), Some(trust), self.reserve_bytes);
+            let why = match self.run(transfer, throttle, |header| is_wanted(&choice, header))? {
                 Outcome::Done => {
                     tracing::info!(
                         height,
@@ -254,11 +264,11 @@ impl Sources {
     fn run(
         &self,
         mut transfer: Transfer<'_, NetworkKey>,
-        rest: &Rest,
+        throttle: &CpuThrottle,
         mut is_wanted: impl FnMut(Option<&Header>) -> bool,
     ) -> Result<Outcome, LedgerError> {
         let (answers, answered) = channel();
-        let pace = &mut || rest.none();
+        let pace = &mut || throttle.none();
         let mut meter = RateMeter::default();
         let mut reviewed_at = Instant::now();
         let mut was_proven = false;
@@ -288,7 +298,7 @@ impl Sources {
                 });
             }
             let began = Instant::now();
-            let answer = answered.recv_timeout(LOOK_EVERY);
+            let answer = answered.recv_timeout(POLL_INTERVAL);
             let waited = began.elapsed();
             if let Ok((asked, answer)) = answer {
                 transfer.answered(asked, answer.as_deref(), Instant::now(), pace)?;
@@ -335,7 +345,7 @@ impl RateMeter {
 mod tests {
     use super::*;
     use crate::test_support::{Chain, lone};
-    use quorate_ledger::BaseId;
+    use quorate_ledger::SnapshotId;
     use quorate_types::codec::List;
 
     #[test]
@@ -357,20 +367,24 @@ mod tests {
     async fn a_disconnected_source_gets_time_to_reconnect() {
         let (network, _events) = lone().await;
         let began = Instant::now();
-        assert_eq!(request(&network, NetworkKey([9; 32]), Ask::Range(Height(1), 0)).await, None);
+        assert_eq!(request(&network, NetworkKey([9; 32]), SnapshotRequest::Range(Height(1), 0)).await, None);
         assert!(began.elapsed() >= FAILURE_PAUSE);
     }
 
     /// Peers 0 to 3 are the validators, and all others are observers.
-    fn witnesses(is_validator: bool) -> Witnesses {
-        Witnesses { peers: (0..4).map(|number| NetworkKey([number; 32])).collect(), enough: 2, is_validator }
+    fn trusted_peers(is_validator: bool) -> TrustedPeers {
+        TrustedPeers {
+            peers: (0..4).map(|number| NetworkKey([number; 32])).collect(),
+            enough: 2,
+            is_validator,
+        }
     }
 
     /// Offers of one snapshot at height 500 by these peers, each with the first block that it has.
     fn offers(peers: &[(u8, u64)]) -> Offers {
         let height = Height(500);
         let table = [0; 32];
-        let base = BaseId { height, epoch: Epoch::ZERO, bytes: 1, ranges: 1, table, ends: table };
+        let base = SnapshotId { height, epoch: Epoch::ZERO, bytes: 1, ranges: 1, table, ends: table };
         let offer = |first| Offer { first: Height(first), bases: List::new(vec![base]).unwrap() };
         peers.iter().map(|(peer, first)| (NetworkKey([*peer; 32]), offer(*first))).collect()
     }
@@ -378,9 +392,11 @@ mod tests {
     #[test]
     fn observers_do_not_count_towards_the_agreeing_offers() {
         let chain = Chain::open();
-        let witnesses = witnesses(true);
+        let trusted_peers = trusted_peers(true);
         let chosen = |peers: &[(u8, u64)]| {
-            witnesses.choices(chain.reader.shelf(), Need::Behind(Height::ZERO), &offers(peers)).len()
+            trusted_peers
+                .choices(chain.reader.snapshot_catalog(), SyncReason::Behind(Height::ZERO), &offers(peers))
+                .len()
         };
         assert_eq!((chosen(&[(1, 400), (8, 400), (9, 400)]), chosen(&[(1, 400), (2, 400)])), (0, 1));
     }
@@ -391,7 +407,7 @@ mod tests {
         let mut enough_since = None;
         let mut are_connected = |peers: &[u8], after: Duration| {
             let peers: Vec<_> = peers.iter().map(|peer| NetworkKey([*peer; 32])).collect();
-            witnesses(true).are_connected(&peers, &mut enough_since, start + after)
+            trusted_peers(true).are_connected(&peers, &mut enough_since, start + after)
         };
         assert!(!are_connected(&[1, 8, 9], Duration::ZERO), "observers do not count");
         assert!(!are_connected(&[1, 2], GRACE), "one of the two may offer only an old snapshot");
@@ -407,21 +423,23 @@ mod tests {
         let one = offers(&[(1, 400)]);
         let two = offers(&[(1, 400), (2, 400)]);
         let with_archive = offers(&[(1, 400), (2, 400), (9, 1)]);
-        for witnesses in [witnesses(true), witnesses(false)] {
-            let choose = |offers: &Offers| witnesses.choices(chain.reader.shelf(), Need::Stuck(tip), offers);
+        for trusted_peers in [trusted_peers(true), trusted_peers(false)] {
+            let choose = |offers: &Offers| {
+                trusted_peers.choices(chain.reader.snapshot_catalog(), SyncReason::Stuck(tip), offers)
+            };
             let unvouched = choose(&one).remove(0);
             let vouched = choose(&two).remove(0);
-            assert!(witnesses.review(&vouched, || panic!("a needless round trip"), |_| true));
-            let is_stranded = |offers: &Offers| witnesses.is_stranded(offers, tip, false);
-            assert!(witnesses.review(&vouched, || two.clone(), is_stranded));
-            assert!(!witnesses.review(&vouched, || with_archive.clone(), is_stranded));
-            assert!(!witnesses.review(&unvouched, || two.clone(), Offers::is_empty), "it may be outdone");
+            assert!(trusted_peers.review(&vouched, || panic!("a needless round trip"), |_| true));
+            let is_stranded = |offers: &Offers| trusted_peers.is_stranded(offers, tip, false);
+            assert!(trusted_peers.review(&vouched, || two.clone(), is_stranded));
+            assert!(!trusted_peers.review(&vouched, || with_archive.clone(), is_stranded));
+            assert!(!trusted_peers.review(&unvouched, || two.clone(), Offers::is_empty), "it may be outdone");
         }
     }
 
     #[test]
     fn peers_are_ahead_only_on_the_word_of_enough_validators() {
-        let ahead = |peers: &[(u8, u64)], tip| witnesses(true).are_ahead(&offers(peers), Height(tip));
+        let ahead = |peers: &[(u8, u64)], tip| trusted_peers(true).are_ahead(&offers(peers), Height(tip));
         assert!(ahead(&[(1, 1), (2, 1)], 4) && !ahead(&[(1, 1), (9, 1)], 4));
         assert!(!ahead(&[(1, 1), (2, 1)], u64::MAX), "no snapshot is above the tip");
     }
@@ -429,7 +447,7 @@ mod tests {
     #[test]
     fn a_validator_is_stranded_only_on_the_word_of_enough_validators() {
         let stranded = |is_validator, peers: &[(u8, u64)], is_stuck| {
-            witnesses(is_validator).is_stranded(&offers(peers), Height(100), is_stuck)
+            trusted_peers(is_validator).is_stranded(&offers(peers), Height(100), is_stuck)
         };
         assert!(
             !stranded(true, &[(9, 400)], true) && !stranded(false, &[(9, 400)], true),
@@ -437,7 +455,7 @@ mod tests {
         );
         assert!(!stranded(true, &[(1, 400), (9, 400)], true) && stranded(true, &[(1, 400), (2, 400)], true));
         assert!(!stranded(true, &[(1, 400), (2, 400)], false), "an archive node may still connect");
-        assert!(witnesses(true).is_stranded(&offers(&[(1, 400), (2, 400)]), Height::ZERO, false));
+        assert!(trusted_peers(true).is_stranded(&offers(&[(1, 400), (2, 400)]), Height::ZERO, false));
         let with_archive = [(1, 400), (2, 400), (9, 101)];
         assert!(!stranded(true, &with_archive, false) && stranded(true, &with_archive, true));
         assert!(stranded(false, &[(1, 400)], true), "an observer behind a single validator");

@@ -11,18 +11,18 @@ use std::time::Duration;
 const GATHER_MAX: Duration = Duration::from_millis(10);
 /// The minimum time for which a transaction is sent only to the primary before it is gossiped. It allows for
 /// one slow commit among fast ones.
-const ALONE_FOR_MIN: Duration = Duration::from_millis(50);
+const DIRECT_PERIOD_MIN: Duration = Duration::from_millis(50);
 /// The maximum time for which a transaction is sent only to the primary before it is gossiped. A failed or
 /// censoring primary gains this time before the backups' timers start.
-const ALONE_FOR_MAX: Duration = Duration::from_millis(400);
+const DIRECT_PERIOD_MAX: Duration = Duration::from_millis(400);
 const UNKNOWN: u64 = u64::MAX;
 
 /// A cloneable handle to the current committed height, commit latency and round-trip time.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct CommitLatency(Arc<Said>);
+pub(crate) struct CommitLatency(Arc<Measurements>);
 
 #[derive(Debug, Default)]
-struct Said {
+struct Measurements {
     tip: AtomicU64,
     commit_ms: AtomicU64,
     /// The round trip to a quorum if the validators are distant, and otherwise zero.
@@ -32,7 +32,7 @@ struct Said {
 impl CommitLatency {
     /// Creates the initial value, which holds until the consensus driver first updates it.
     pub(crate) fn at(tip: Height) -> Self {
-        Self(Arc::new(Said { tip: tip.0.into(), ..Said::default() }))
+        Self(Arc::new(Measurements { tip: tip.0.into(), ..Measurements::default() }))
     }
 
     /// Records the tip and the latest commit latency. `commit_ms` is `None` on a node that does not vote and
@@ -83,15 +83,15 @@ impl CommitLatency {
     /// block in flight and the next one. Returns `None` if it should be gossiped at once, because the wait
     /// would delay the backups' timers too much, or because the validators are distant and the primary's link
     /// would carry everything.
-    pub(crate) fn alone_for(&self) -> Option<Duration> {
-        let commit = self.commit().filter(|commit| *commit <= ALONE_FOR_MAX / 2 && !self.is_distant())?;
-        Some((4 * commit).clamp(ALONE_FOR_MIN, ALONE_FOR_MAX))
+    pub(crate) fn direct_period(&self) -> Option<Duration> {
+        let commit = self.commit().filter(|commit| *commit <= DIRECT_PERIOD_MAX / 2 && !self.is_distant())?;
+        Some((4 * commit).clamp(DIRECT_PERIOD_MIN, DIRECT_PERIOD_MAX))
     }
 
     /// Returns how long another node may have withheld a transaction from gossip after sending it only to the
     /// primary. That node need not agree with this one on whether to do so.
-    pub(crate) fn untold_for(&self) -> Duration {
-        self.alone_for().unwrap_or(ALONE_FOR_MAX)
+    pub(crate) fn gossip_delay_max(&self) -> Duration {
+        self.direct_period().unwrap_or(DIRECT_PERIOD_MAX)
     }
 }
 
@@ -102,22 +102,22 @@ mod tests {
     #[test]
     fn waits_follow_what_a_commit_takes_within_their_bounds() {
         let waits = |commit_ms| {
-            let tempo = CommitLatency::default();
-            tempo.set(Height(1), commit_ms);
-            (tempo.gather_for(), tempo.alone_for())
+            let commit_latency = CommitLatency::default();
+            commit_latency.set(Height(1), commit_ms);
+            (commit_latency.gather_for(), commit_latency.direct_period())
         };
         let ms = Duration::from_millis;
-        assert_eq!(waits(Some(0)), (ms(0), Some(ALONE_FOR_MIN)));
+        assert_eq!(waits(Some(0)), (ms(0), Some(DIRECT_PERIOD_MIN)));
         assert_eq!(waits(Some(20)), (ms(5), Some(ms(80))));
-        assert_eq!(waits(Some(200)), (GATHER_MAX, Some(ALONE_FOR_MAX)));
+        assert_eq!(waits(Some(200)), (GATHER_MAX, Some(DIRECT_PERIOD_MAX)));
         assert_eq!(waits(Some(201)), (GATHER_MAX, None));
         assert_eq!(waits(None), (GATHER_MAX, None));
         let distant = CommitLatency::default();
         distant.set(Height(1), Some(237));
         distant.set_distance(Some(ms(150)));
         assert_eq!(
-            (distant.gather_for(), distant.alone_for(), distant.untold_for()),
-            (ms(3), None, ALONE_FOR_MAX)
+            (distant.gather_for(), distant.direct_period(), distant.gossip_delay_max()),
+            (ms(3), None, DIRECT_PERIOD_MAX)
         );
     }
 }

@@ -35,7 +35,7 @@ pub(crate) enum Part {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, EncodeLabelSet)]
-struct OfPart {
+struct PartLabel {
     part: Part,
 }
 
@@ -44,8 +44,8 @@ struct OfPart {
 pub(crate) struct MemoryMetrics {
     budget: Gauge,
     resident: Gauge,
-    used: Family<OfPart, Gauge>,
-    limits: Family<OfPart, Gauge>,
+    used: Family<PartLabel, Gauge>,
+    limits: Family<PartLabel, Gauge>,
     mempool_bytes: Gauge,
     mempool_transactions: Gauge,
     /// Whether the process handles private records.
@@ -86,7 +86,7 @@ impl MemoryMetrics {
 
     /// Records the current memory limit of a part of the node, in bytes.
     pub(crate) fn set_limit(&self, part: Part, bytes: u64) {
-        set(&self.limits.get_or_create(&OfPart { part }), bytes);
+        set(&self.limits.get_or_create(&PartLabel { part }), bytes);
     }
 
     /// Rounds the resident memory from now on, because it grows with the private records in use. No part other
@@ -101,7 +101,7 @@ impl MemoryMetrics {
         let other = resident.saturating_sub(parts.iter().map(|(_, bytes)| bytes).sum());
         set(&self.resident, resident);
         for (part, bytes) in parts.iter().copied().chain([(Part::Other, other)]) {
-            set(&self.used.get_or_create(&OfPart { part }), bytes);
+            set(&self.used.get_or_create(&PartLabel { part }), bytes);
         }
     }
 }
@@ -111,7 +111,7 @@ fn the_memory_of_a_node_with_a_vault_does_not_show_the_size_of_a_record() {
     let metrics = MemoryMetrics::default();
     let shown = |resident: u64| {
         metrics.set_use(resident, &[(Part::Mempool, 1_000)]);
-        (metrics.resident.get(), metrics.used.get_or_create_owned(&OfPart { part: Part::Other }).get())
+        (metrics.resident.get(), metrics.used.get_or_create_owned(&PartLabel { part: Part::Other }).get())
     };
     assert_eq!(shown(5_000), (5_000, 4_000));
     metrics.hide_private_records();

@@ -50,7 +50,7 @@ pub(crate) enum Stage {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, EncodeLabelSet)]
-struct OfStage {
+struct StageLabel {
     stage: Stage,
 }
 
@@ -72,7 +72,7 @@ struct Incoming {
 
 /// The outcome of reconstructing a compact proposal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, EncodeLabelValue)]
-pub(crate) enum Arrived {
+pub(crate) enum Reconstruction {
     /// All of the proposal's transactions were available locally.
     Filled,
     /// The missing transactions were fetched from peers.
@@ -84,14 +84,14 @@ pub(crate) enum Arrived {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, EncodeLabelSet)]
 struct Proposals {
-    outcome: Arrived,
+    outcome: Reconstruction,
 }
 
 /// Counters, gauges and histograms. A clone shares them.
 #[derive(Clone, Debug)]
 pub(crate) struct Metrics {
     registry: Arc<Registry>,
-    stages: Family<OfStage, Histogram, fn() -> Histogram>,
+    stages: Family<StageLabel, Histogram, fn() -> Histogram>,
     incoming: Family<Incoming, Counter>,
     /// Signatures that were verified.
     pub(crate) verified: Counter,
@@ -131,7 +131,7 @@ pub(crate) struct Metrics {
     pub(crate) disk_free: Gauge,
     /// The free disk space below which the node pauses, in bytes.
     pub(crate) disk_reserve: Gauge,
-    consumer_lag: Family<OfConsumer, Gauge>,
+    consumer_lag: Family<ConsumerLabel, Gauge>,
     pub(crate) memory: MemoryMetrics,
     pub(crate) store: StoreMetrics,
     pub(crate) damage: DamageMetrics,
@@ -142,7 +142,7 @@ pub(crate) struct Metrics {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, EncodeLabelSet)]
-struct OfConsumer {
+struct ConsumerLabel {
     consumer: String,
 }
 
@@ -279,7 +279,7 @@ impl Metrics {
 
     /// Records the duration of a stage that started at `began` and has just ended.
     pub(crate) fn stage(&self, stage: Stage, began: Instant) {
-        self.stages.get_or_create(&OfStage { stage }).observe(began.elapsed().as_secs_f64());
+        self.stages.get_or_create(&StageLabel { stage }).observe(began.elapsed().as_secs_f64());
     }
 
     /// Counts incoming transactions with the given outcome.
@@ -288,7 +288,7 @@ impl Metrics {
     }
 
     /// Counts a compact proposal with the given outcome.
-    pub(crate) fn proposal(&self, outcome: Arrived) {
+    pub(crate) fn proposal(&self, outcome: Reconstruction) {
         self.proposals.get_or_create(&Proposals { outcome }).inc();
     }
 
@@ -309,7 +309,7 @@ impl Metrics {
         self.consumer_lag.clear();
         for consumer in consumers.iter().filter(|consumer| !quorate_webhooks::is_webhook(consumer)) {
             let lag = i64::try_from(tip.next().0.saturating_sub(consumer.next.0)).unwrap_or(i64::MAX);
-            self.consumer_lag.get_or_create(&OfConsumer { consumer: consumer.name.clone() }).set(lag);
+            self.consumer_lag.get_or_create(&ConsumerLabel { consumer: consumer.name.clone() }).set(lag);
         }
     }
 
@@ -318,9 +318,9 @@ impl Metrics {
         let mut text = String::new();
         // Writing to a String cannot fail.
         let _ = text::encode_registry(&mut text, &self.registry);
-        let mut beside = Registry::with_prefix("quorate");
-        beside.register_collector(Box::new(network.map(NetworkMetrics::of).unwrap_or_default()));
-        let _ = text::encode_registry(&mut text, &beside);
+        let mut network_registry = Registry::with_prefix("quorate");
+        network_registry.register_collector(Box::new(network.map(NetworkMetrics::of).unwrap_or_default()));
+        let _ = text::encode_registry(&mut text, &network_registry);
         text
     }
 }
@@ -353,9 +353,10 @@ mod tests {
         let metrics = Metrics::new();
         metrics.stage(Stage::Commit, Instant::now());
         metrics.incoming(Outcome::Taken, 3);
-        metrics.proposal(Arrived::Filled);
-        metrics.consumer_lag.get_or_create(&OfConsumer { consumer: "indexer".to_owned() }).set(0);
-        let text = metrics.text(None) + &crate::vault::metrics::text(&quorate_vault::Figures::default(), 0);
+        metrics.proposal(Reconstruction::Filled);
+        metrics.consumer_lag.get_or_create(&ConsumerLabel { consumer: "indexer".to_owned() }).set(0);
+        let text =
+            metrics.text(None) + &crate::vault::metrics::text(&quorate_vault::VaultMetrics::default(), 0);
         let sso = r#"{ "issuer": "https://login.example", "audience": "node", "rule": [{ "when": {} }] }"#;
         let sso = quorate_rpc::Sso::new(&serde_json::from_str(sso).unwrap(), std::path::Path::to_path_buf);
         let text = text + &sso.unwrap().metrics();

@@ -16,26 +16,26 @@ pub(crate) fn span(stage: Stage, height: Option<Height>) -> Span {
 
 /// Records that these transactions have reached the given stage. `height` is that of their block, if they are
 /// in one.
-pub(crate) fn tell<'a>(
+pub(crate) fn trace<'a>(
     transactions: impl IntoIterator<Item = &'a Transaction>,
     stage: &'static str,
     height: Option<Height>,
 ) {
     if tracing::enabled!(target: "quorate::way", Level::TRACE) {
         for transaction in transactions {
-            tell_one(transaction.id(), stage, height);
+            trace_one(transaction.id(), stage, height);
         }
     }
 }
 
 /// Records that one transaction has reached the given stage.
-pub(crate) fn tell_one(id: TransactionId, stage: &'static str, height: Option<Height>) {
+pub(crate) fn trace_one(id: TransactionId, stage: &'static str, height: Option<Height>) {
     let height = height.map(|height| height.0);
     tracing::trace!(target: "quorate::way", transaction = %id, stage, height);
 }
 
 /// Emits a trace event for an input of the consensus core that concerns a block.
-pub(crate) fn tell_input(input: &Input) {
+pub(crate) fn trace_input(input: &Input) {
     let stage = match input {
         Input::Batch { .. } => "batch made",
         Input::Message(message) if matches!(message.get(), Message::Proposal(_)) => "Proposal heard",
@@ -48,7 +48,7 @@ pub(crate) fn tell_input(input: &Input) {
 }
 
 /// Emits a trace event for an effect of the consensus core that concerns a block.
-pub(crate) fn tell_effect(effect: &Effect) {
+pub(crate) fn trace_effect(effect: &Effect) {
     let (stage, height) = match effect {
         Effect::RequestBatch { height, .. } => ("batch wanted", *height),
         Effect::Broadcast(Outgoing::Own(Unsigned::Proposal(_, _, block))) => {

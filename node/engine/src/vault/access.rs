@@ -9,7 +9,7 @@ use quorate_rpc_client::types::private::{
 };
 use quorate_types::private::{CONTENTS_BYTES_MAX, Contents, ContentsError};
 use quorate_types::{CollectionId, OrganisationId, Rejection};
-use quorate_vault::{Figures, Vault, VaultError};
+use quorate_vault::{Vault, VaultError, VaultMetrics};
 use serde_json::json;
 
 /// The node's vault (its store of private records), or the reason why it did not start.
@@ -20,7 +20,7 @@ pub(crate) struct NodeVault {
 }
 
 impl NodeVault {
-    pub(super) fn figures(&self) -> Figures {
+    pub(super) fn figures(&self) -> VaultMetrics {
         self.vault.as_ref().map(Vault::figures).unwrap_or_default()
     }
 

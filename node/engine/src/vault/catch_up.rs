@@ -19,7 +19,7 @@ const MORE_PEERS_TIME: Duration = Duration::from_secs(3);
 
 /// A summary of the peers' recently reported heights, from which the node decides whether it has caught up.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Seen {
+pub(super) struct PeerHeights {
     /// The height to reach, or `None` if no peer responds. One peer cannot raise it while another one responds.
     target: Option<Height>,
     /// Whether a quorum of the validators has responded, counting this node.
@@ -29,10 +29,10 @@ pub(super) struct Seen {
     is_fetching: bool,
 }
 
-impl Seen {
+impl PeerHeights {
     pub(super) fn of(status: &NodeStatus) -> Self {
         let responding = status.peers.iter().filter_map(|peer| {
-            Some((peer.validator, peer.said.as_ref().filter(|said| is_recent(said))?.height))
+            Some((peer.validator, peer.said.as_ref().filter(|reported| is_recent(reported))?.height))
         });
         let own = usize::from(status.me.is_some());
         let validators = own + responding.clone().filter(|(validator, _)| validator.is_some()).count();
@@ -61,7 +61,7 @@ pub(super) struct CatchUp {
 
 impl CatchUp {
     /// Returns whether a node at the height `tip` is current. After falling behind, it must catch up completely.
-    pub(super) fn is_current(&mut self, seen: Seen, tip: Height, now: Instant) -> bool {
+    pub(super) fn is_current(&mut self, seen: PeerHeights, tip: Height, now: Instant) -> bool {
         self.responding_since = seen.target.and(self.responding_since.or(Some(now)));
         let Some(target) = seen.target else { return self.is_current };
         let unreached = self.trailing.filter(|(height, _)| *height > tip);
@@ -88,21 +88,21 @@ mod tests {
 
     /// Returns whether the node counts as caught up after each step, which is a time in seconds, the peers'
     /// reports and the node's own height.
-    fn verdicts<const N: usize>(steps: [(u64, Seen, u64); N]) -> [bool; N] {
+    fn verdicts<const N: usize>(steps: [(u64, PeerHeights, u64); N]) -> [bool; N] {
         let mut catch_up = CatchUp::default();
         let start = Instant::now();
         steps.map(|(at, seen, tip)| catch_up.is_current(seen, Height(tip), start + Duration::from_secs(at)))
     }
 
-    const NOBODY: Seen = Seen { target: None, has_quorum: false, is_fetching: false };
+    const NOBODY: PeerHeights = PeerHeights { target: None, has_quorum: false, is_fetching: false };
 
-    const fn quorum(height: u64) -> Seen {
-        Seen { target: Some(Height(height)), has_quorum: true, is_fetching: false }
+    const fn quorum(height: u64) -> PeerHeights {
+        PeerHeights { target: Some(Height(height)), has_quorum: true, is_fetching: false }
     }
 
     #[test]
     fn p22_an_old_backup_is_not_current_before_it_has_reached_its_peers() {
-        let fetching = Seen { is_fetching: true, ..quorum(9) };
+        let fetching = PeerHeights { is_fetching: true, ..quorum(9) };
         let steps =
             [(0, NOBODY, 5), (99, NOBODY, 5), (99, quorum(9), 8), (99, fetching, 9), (99, quorum(9), 9)];
         assert_eq!(verdicts(steps), [false, false, false, false, true]);
@@ -110,7 +110,7 @@ mod tests {
 
     #[test]
     fn the_first_peer_to_respond_is_not_trusted_at_once() {
-        let lone = Seen { has_quorum: false, ..quorum(5) };
+        let lone = PeerHeights { has_quorum: false, ..quorum(5) };
         assert_eq!(verdicts([(0, lone, 5), (2, quorum(9), 5), (4, quorum(9), 5)]), [false; 3]);
         assert_eq!(verdicts([(0, lone, 5), (2, lone, 5), (3, lone, 5)]), [false, false, true]);
     }
@@ -143,7 +143,7 @@ mod tests {
             let validators = vec![Presence::default(); validators];
             let me = me.map(ValidatorIndex);
             let highest = Height(highest);
-            Seen::of(&NodeStatus { validators, me, highest, peers, ..NodeStatus::default() }).target
+            PeerHeights::of(&NodeStatus { validators, me, highest, peers, ..NodeStatus::default() }).target
         };
         let outdated = peer(1, TimestampMs(0));
         assert_eq!(target(0, None, 0, vec![]), None);

@@ -6,11 +6,11 @@ use prometheus_client::encoding::text::encode_registry;
 use prometheus_client::metrics::counter::ConstCounter;
 use prometheus_client::metrics::gauge::ConstGauge;
 use prometheus_client::registry::Registry;
-use quorate_vault::Figures;
+use quorate_vault::VaultMetrics;
 
 /// Returns the metrics in the OpenMetrics text format, without its end marker.
 #[rustfmt::skip]
-pub(crate) fn text(figures: &Figures, writer_bytes_max: u64) -> String {
+pub(crate) fn text(figures: &VaultMetrics, writer_bytes_max: u64) -> String {
     let gauges = [
         ("ready", figures.ready.into(), "Whether the vault has caught up with the chain and its storage works (1) or not (0)"),
         ("key_published", figures.key_published.into(), "Whether the vault's key is in its organisation's vault descriptor (1) or not (0)"),
@@ -52,7 +52,8 @@ pub(crate) fn text(figures: &Figures, writer_bytes_max: u64) -> String {
 #[test]
 fn the_size_of_a_record_does_not_show() {
     let with = |bytes| {
-        let figures = Figures { stored_bytes: bytes, largest_writer_bytes: bytes, ..Figures::default() };
+        let figures =
+            VaultMetrics { stored_bytes: bytes, largest_writer_bytes: bytes, ..VaultMetrics::default() };
         text(&figures, 0)
     };
     let largest = quorate_types::private::CONTENTS_BYTES_MAX as u64;

@@ -98,7 +98,7 @@ fn host(config: &Arc<NodeConfig>, view: &NodeView) -> LedgerHost {
     let status = view.status.clone();
     let catch_up = Mutex::new(CatchUp::default());
     let is_current = move || {
-        let seen = catch_up::Seen::of(&status.borrow());
+        let seen = catch_up::PeerHeights::of(&status.borrow());
         let mut catch_up = catch_up.lock().unwrap_or_else(PoisonError::into_inner);
         catch_up.is_current(seen, reader.tip().height, Instant::now())
     };

@@ -1,13 +1,13 @@
 //! The notes about the private data vault in the node's health report. They do not change its status, because
 //! consensus is unaffected.
 
-use quorate_vault::Figures;
+use quorate_vault::VaultMetrics;
 
 /// The vault's deletion of an erased private record is overdue after this time, in milliseconds (P22).
 const OVERDUE_MS: u64 = 60_000;
 
 /// Returns a note for the health report about each problem of a running private data vault.
-pub(super) fn notes(figures: &Figures) -> Vec<String> {
+pub(super) fn notes(figures: &VaultMetrics) -> Vec<String> {
     if !figures.ready {
         let note = "This node's vault serves no private records, because it is catching up with the chain or its storage \
                     has failed. If this lasts, check the node's peers and its log.";
@@ -42,7 +42,7 @@ mod tests {
 
     #[test]
     fn each_problem_has_a_note_and_a_healthy_vault_has_none() {
-        let mut figures = Figures::default();
+        let mut figures = VaultMetrics::default();
         assert!(notes(&figures).concat().contains("catching up"));
         figures.ready = true;
         assert!(notes(&figures).concat().contains("vaults set"));

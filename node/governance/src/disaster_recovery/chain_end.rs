@@ -4,7 +4,7 @@
 use super::inputs::{Inputs, OldChain};
 use crate::epoch;
 use crate::error::GovernanceError;
-use quorate_consensus::seal::{Count, Ending, SealError, Survivors};
+use quorate_consensus::disaster_recovery::{FinalBlocks, FinalStatementError, StatementCount, Survivors};
 use quorate_genesis::{Inheritance, Predecessor};
 use quorate_ledger::tools::{self, End, LastBlock, PastBlock, Progress};
 use quorate_ledger::{LedgerError, Tip};
@@ -21,7 +21,7 @@ use quorate_types::{Height, TimestampMs, ValidatorSet};
 pub struct SealPolicy {
     /// The number of surviving validators that may omit blocks from their final signed statements (their
     /// reports of their last blocks).
-    liars: u16,
+    byzantine: u16,
     /// Whether to continue although fewer validators have signed a statement of their last blocks than a safe
     /// disaster recovery requires (R49).
     too_few: bool,
@@ -45,7 +45,7 @@ pub struct ChainEnd {
     /// The time of the last block.
     pub timestamp_ms: TimestampMs,
     /// The height of a higher prepared or committed block that was abandoned because a block is missing. See
-    /// [`Ending::given_up`].
+    /// [`FinalBlocks::given_up`].
     pub given_up: Option<Height>,
 }
 
@@ -63,14 +63,14 @@ impl ChainEnd {
         progress: &mut dyn Progress,
     ) -> Result<Self, GovernanceError> {
         let tip = old.opened.ledger.tip().clone();
-        let liars = usize::from(terms.liars);
+        let byzantine = usize::from(terms.byzantine);
         let mut survivors = Survivors::new(old.context()?, &epoch::committed(&tip));
-        for (path, seal) in &remains.seals {
+        for (path, statement) in &remains.seals {
             survivors
-                .add(seal, strict)
+                .add(statement, strict)
                 .map_err(|error| GovernanceError::in_file(path, explain(&error, &tip)))?;
         }
-        let own = survivors.counts(None, liars).remove(0);
+        let own = survivors.counts(None, byzantine).remove(0);
         terms.admit(&own, &tip.validators, "")?;
         let ending = if own.is_enough() { survivors.ending() } else { survivors.salvage() };
         let ending = ending.map_err(|error| GovernanceError::Invalid(explain(&error, &tip)))?;
@@ -85,7 +85,7 @@ impl ChainEnd {
         let (epoch, validators) = state.validators_entry().map_err(LedgerError::from)?;
         let mut worst = (own, &*tip.validators);
         if epoch > tip.epoch {
-            let next = survivors.counts(Some(&validators), liars).remove(1);
+            let next = survivors.counts(Some(&validators), byzantine).remove(1);
             terms.admit(
                 &next,
                 &validators,
@@ -97,7 +97,7 @@ impl ChainEnd {
             }
         }
         let (count, set) = worst;
-        let names = count.sealed.iter().filter_map(|seat| Some(set.get(*seat)?.name.clone()));
+        let names = count.sealed.iter().filter_map(|validator| Some(set.get(*validator)?.name.clone()));
         let unfit = |DecodeError(why)| GovernanceError::Invalid(why);
         let predecessor = Predecessor {
             chain: old.genesis.chain_id(),
@@ -109,7 +109,7 @@ impl ChainEnd {
             rules: old.opened.ledger.version_at(block),
             sealed_by: List::new(names.collect()).map_err(unfit)?,
             seals_needed: u16::try_from(count.needed).unwrap_or(u16::MAX),
-            liars: terms.liars,
+            byzantine: terms.byzantine,
         };
         let inheritance = Inheritance::new(&predecessor, entries).map_err(|_| {
             GovernanceError::LedgerDamaged(
@@ -131,7 +131,11 @@ impl ChainEnd {
     }
 }
 
-fn execute(old: &mut OldChain, ending: &Ending, progress: &mut dyn Progress) -> Result<End, GovernanceError> {
+fn execute(
+    old: &mut OldChain,
+    ending: &FinalBlocks,
+    progress: &mut dyn Progress,
+) -> Result<End, GovernanceError> {
     let blocks = ending.blocks.iter().map(|block| &**block.block());
     let end = tools::end(&mut old.opened.ledger, blocks, progress)
         .map_err(|error| GovernanceError::LedgerTool(Box::new(error)))?;
@@ -143,15 +147,15 @@ fn execute(old: &mut OldChain, ending: &Ending, progress: &mut dyn Progress) -> 
 
 /// Describes an error in the validators' signed statements of their last blocks, from which disaster recovery
 /// starts, together with the next step for the members.
-fn explain(error: &SealError, tip: &Tip) -> String {
+fn explain(error: &FinalStatementError, tip: &Tip) -> String {
     match error {
-        SealError::Ahead { .. } | SealError::Missing { .. } => format!(
+        FinalStatementError::Ahead { .. } | FinalStatementError::Missing { .. } => format!(
             "{error}. Ask the surviving member with the longest ledger to run `quorate ledger export --home \
              HOME --from {} --to rest.archive`, and pass that archive together with the final signed \
              statements",
             tip.height.next()
         ),
-        SealError::Fork(_) => format!(
+        FinalStatementError::Fork(_) => format!(
             "{error}. The old chain has forked, because more validators were Byzantine than it tolerates. \
              The members must choose one branch and omit the files of the other branch"
         ),
@@ -162,23 +166,26 @@ fn explain(error: &SealError, tip: &Tip) -> String {
 }
 
 impl SealPolicy {
-    /// Tolerates `liars` validators whose final signed statements omit blocks. With `too_few`, it accepts
+    /// Tolerates `byzantine` validators whose final signed statements omit blocks. With `too_few`, it accepts
     /// fewer statements than a safe disaster recovery requires (R49).
-    pub const fn new(liars: u16, too_few: bool) -> Self {
-        Self { liars, too_few }
+    pub const fn new(byzantine: u16, too_few: bool) -> Self {
+        Self { byzantine, too_few }
     }
 
-    fn admit(self, count: &Count, set: &ValidatorSet, because: &str) -> Result<(), GovernanceError> {
+    fn admit(self, count: &StatementCount, set: &ValidatorSet, because: &str) -> Result<(), GovernanceError> {
         if count.is_enough() || self.too_few {
             return Ok(());
         }
-        let others =
-            set.seats().filter(|(seat, _)| !count.sealed.contains(seat)).map(|(_, seat)| &*seat.name);
+        let others = set
+            .enumerate()
+            .filter(|(validator, _)| !count.sealed.contains(validator))
+            .map(|(_, validator)| &*validator.name);
         let others = Some(others.collect::<Vec<_>>().join(", ")).filter(|names| !names.is_empty());
-        let liars = if self.liars > 0 { format!(" (--liars {})", self.liars) } else { String::new() };
+        let byzantine =
+            if self.byzantine > 0 { format!(" (--liars {})", self.byzantine) } else { String::new() };
         Err(GovernanceError::Invalid(format!(
             "too few final signed statements (seals): {because}{} of the {} validators of epoch {} provided \
-             one, but {} must do so{liars}. No statement from: {}.\n\
+             one, but {} must do so{byzantine}. No statement from: {}.\n\
              A quorum may have committed blocks that these statements do not include.\n\
              If the disk of a missing validator is still readable, run `quorate validator seal` on it.\n\
              Otherwise, pass all remaining observer directories and archives together with the statements, \

@@ -16,7 +16,9 @@
 use super::inputs::{OldChain, begins_with, read_seal};
 use crate::error::GovernanceError;
 use quorate_consensus::SealedBlock;
-use quorate_consensus::seal::{LastWord, SEAL_BLOCKS_MAX, SEAL_MAGIC, Seal, SealError};
+use quorate_consensus::disaster_recovery::{
+    FinalMessage, FinalStatement, FinalStatementError, SEAL_BLOCKS_MAX, SEAL_MAGIC,
+};
 use quorate_genesis::{HotKeyFiles, KeyKind, SecretFile, StoredKey};
 use quorate_ledger::LedgerError;
 use quorate_platform::ErrorContext;
@@ -70,7 +72,7 @@ pub fn seal_keys(old: &OldChain, keys: &Path) -> Result<Vec<String>, GovernanceE
         let bodies = bodies(old, state.highest_prepared.as_ref().map(|prepared| prepared.vote.block))?;
         let key = MemberKey::open(hot.consensus(), &SecretSource::default())?;
         let mut failure = None;
-        let word = LastWord::sign(&context, tip, &state, key.public(), |claims| {
+        let word = FinalMessage::sign(&context, tip, &state, key.public(), |claims| {
             key.sign(Domain::ViewChange, context.chain, claims).unwrap_or_else(|error| {
                 failure = Some(error);
                 Signature([0; 64])
@@ -82,7 +84,7 @@ pub fn seal_keys(old: &OldChain, keys: &Path) -> Result<Vec<String>, GovernanceE
         match word {
             // The journal's lock keeps node and signer away until the key is gone.
             Ok(word) => sealed.push((seal_of(context.chain, vec![word], bodies)?, hot, journal)),
-            Err(error @ SealError::Lost) => left.push(lost(&error.to_string())),
+            Err(error @ FinalStatementError::Lost) => left.push(lost(&error.to_string())),
             Err(error) => {
                 return Err(GovernanceError::Invalid(format!(
                     "cannot create a final signed statement from the vote log {}: {error}. First import the \
@@ -92,13 +94,13 @@ pub fn seal_keys(old: &OldChain, keys: &Path) -> Result<Vec<String>, GovernanceE
             }
         }
     }
-    for (seal, hot, _journal) in sealed {
-        replace_key(&hot, &seal)?;
+    for (statement, hot, _journal) in sealed {
+        replace_key(&hot, &statement)?;
     }
     Ok(left)
 }
 
-fn replace_key(hot: &HotKeyFiles, seal: &Seal) -> Result<(), GovernanceError> {
+fn replace_key(hot: &HotKeyFiles, statement: &FinalStatement) -> Result<(), GovernanceError> {
     let path = hot.path(KeyKind::Consensus);
     let record = hot.record();
     if hot.consensus().reference().is_some() {
@@ -106,7 +108,7 @@ fn replace_key(hot: &HotKeyFiles, seal: &Seal) -> Result<(), GovernanceError> {
         SecretFile::erase(&copy)?;
         hot.consensus().write_new(&copy)?;
     }
-    take_place(&path, &seal.to_bytes())
+    replace_with_statement(&path, &statement.to_bytes())
         .map_err(GovernanceError::file("write the final signed statement over the key file", &path))?;
     // Without its vote log, a restored copy of the key cannot vote here either.
     fs::remove_dir_all(&record).map_err(GovernanceError::file("remove", &record))
@@ -153,12 +155,12 @@ fn bodies(old: &OldChain, prepared: Option<BlockHash>) -> Result<Vec<SealedBlock
     Ok(bodies.into_values().filter_map(SealedBlock::new).collect())
 }
 
-fn take_place(key: &Path, seal: &[u8]) -> io::Result<()> {
+fn replace_with_statement(key: &Path, statement: &[u8]) -> io::Result<()> {
     let secret = SecretFile::open(key)?;
     let unfinished = key.with_extension("sealing");
     let mut file =
         OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(&unfinished)?;
-    file.write_all(seal)?;
+    file.write_all(statement)?;
     file.sync_all()?;
     rename(&unfinished, key)?;
     secret.overwrite()?;
@@ -168,7 +170,7 @@ fn take_place(key: &Path, seal: &[u8]) -> io::Result<()> {
 /// Renames a file within one directory, and makes the rename durable.
 fn rename(from: &Path, to: &Path) -> io::Result<()> {
     fs::rename(from, to)?;
-    to.parent().map_or(Ok(()), |folder| File::open(folder)?.sync_all())
+    to.parent().map_or(Ok(()), |directory| File::open(directory)?.sync_all())
 }
 
 /// Returns the final signed statements (reports of the last blocks, for disaster recovery) of all consensus
@@ -176,22 +178,28 @@ fn rename(from: &Path, to: &Path) -> io::Result<()> {
 ///
 /// # Errors
 /// Fails if a statement cannot be read.
-pub fn kept_seal(keys: &Path, chain: ChainId) -> Result<Option<Seal>, GovernanceError> {
+pub fn kept_seal(keys: &Path, chain: ChainId) -> Result<Option<FinalStatement>, GovernanceError> {
     let mut words = Vec::new();
     let mut blocks = BTreeMap::new();
     for path in consensus_files(keys, "seal")? {
-        let seal = read_seal(&path)?;
-        if seal.chain == chain {
-            words.extend(seal.words.into_inner());
-            blocks.extend(seal.blocks.iter().map(|block| ((block.height(), block.hash()), block.clone())));
+        let statement = read_seal(&path)?;
+        if statement.chain == chain {
+            words.extend(statement.words.into_inner());
+            blocks
+                .extend(statement.blocks.iter().map(|block| ((block.height(), block.hash()), block.clone())));
         }
     }
     (!words.is_empty()).then(|| seal_of(chain, words, blocks.into_values().collect())).transpose()
 }
 
-fn seal_of(chain: ChainId, words: Vec<LastWord>, blocks: Vec<SealedBlock>) -> Result<Seal, GovernanceError> {
-    let seal = List::new(words).and_then(|words| Ok(Seal { chain, words, blocks: List::new(blocks)? }));
-    seal.map_err(|error| {
+fn seal_of(
+    chain: ChainId,
+    words: Vec<FinalMessage>,
+    blocks: Vec<SealedBlock>,
+) -> Result<FinalStatement, GovernanceError> {
+    let statement =
+        List::new(words).and_then(|words| Ok(FinalStatement { chain, words, blocks: List::new(blocks)? }));
+    statement.map_err(|error| {
         GovernanceError::Invalid(format!(
             "the final signed statements of this validator's keys are too large to merge into one file \
              ({}). Send the files keys/*.seal to the other members instead",
@@ -202,9 +210,10 @@ fn seal_of(chain: ChainId, words: Vec<LastWord>, blocks: Vec<SealedBlock>) -> Re
 
 /// Returns the files `keys/consensus*.ENDING`, sorted by name.
 fn consensus_files(keys: &Path, ending: &str) -> Result<Vec<PathBuf>, GovernanceError> {
-    let folder = keys.join("keys");
-    let listed = fs::read_dir(&folder).and_then(|entries| entries.map(|entry| Ok(entry?.path())).collect());
-    let mut paths: Vec<PathBuf> = listed.map_err(GovernanceError::file("list", &folder))?;
+    let directory = keys.join("keys");
+    let listed =
+        fs::read_dir(&directory).and_then(|entries| entries.map(|entry| Ok(entry?.path())).collect());
+    let mut paths: Vec<PathBuf> = listed.map_err(GovernanceError::file("list", &directory))?;
     paths.retain(|path| {
         path.extension().is_some_and(|found| found == ending)
             && path.file_name().is_some_and(|name| name.as_encoded_bytes().starts_with(b"consensus"))

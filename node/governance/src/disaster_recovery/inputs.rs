@@ -3,7 +3,7 @@
 use crate::epoch;
 use crate::error::GovernanceError;
 use quorate_consensus::EpochContext;
-use quorate_consensus::seal::{SEAL_BLOCKS_MAX, SEAL_MAGIC, Seal};
+use quorate_consensus::disaster_recovery::{FinalStatement, SEAL_BLOCKS_MAX, SEAL_MAGIC};
 use quorate_evm::EvmExecutor;
 use quorate_genesis::{Genesis, member};
 use quorate_input::FileKind;
@@ -33,11 +33,11 @@ pub struct Inputs {
     pub cards: Vec<Card>,
     /// The surviving validators' signed statements of their last blocks, with their paths. They are not
     /// verified yet.
-    pub(super) seals: Vec<(PathBuf, Seal)>,
+    pub(super) seals: Vec<(PathBuf, FinalStatement)>,
     /// The block archives, ordered by their first height.
     archives: Vec<(Height, PathBuf)>,
     /// The home directories of other nodes.
-    folders: Vec<PathBuf>,
+    directories: Vec<PathBuf>,
 }
 
 impl Inputs {
@@ -50,7 +50,7 @@ impl Inputs {
         for path in paths {
             let is_named = |ending| path.extension().is_some_and(|found| found == ending);
             if path.is_dir() {
-                remains.folders.push(path.clone());
+                remains.directories.push(path.clone());
             } else if is_named("seal") || begins_with(path, SEAL_MAGIC)? {
                 remains.seals.push((path.clone(), read_seal(path)?));
             } else if begins_with(path, ARCHIVE_MAGIC)? {
@@ -67,13 +67,13 @@ impl Inputs {
 
     /// Returns the directories of other nodes, whose ledgers [`OldChain::open`] opens too.
     pub fn homes(&self) -> impl Iterator<Item = &Path> {
-        self.folders.iter().map(PathBuf::as_path)
+        self.directories.iter().map(PathBuf::as_path)
     }
 
     /// Returns whether all files given for the disaster recovery are validator descriptors (signed names,
     /// addresses and public keys).
-    pub const fn are_only_cards(&self) -> bool {
-        self.seals.is_empty() && self.archives.is_empty() && self.folders.is_empty()
+    pub const fn are_only_descriptors(&self) -> bool {
+        self.seals.is_empty() && self.archives.is_empty() && self.directories.is_empty()
     }
 }
 
@@ -92,11 +92,11 @@ pub(super) fn begins_with(path: &Path, magic: &[u8]) -> Result<bool, GovernanceE
     Ok(path.is_file() && beginning(path, magic.len() as u64)? == magic)
 }
 
-pub(super) fn read_seal(path: &Path) -> Result<Seal, GovernanceError> {
+pub(super) fn read_seal(path: &Path) -> Result<FinalStatement, GovernanceError> {
     let bytes = SEAL_FILE
         .read_if_it_starts_with(&open(path)?, SEAL_MAGIC)
         .map_err(GovernanceError::file("read", path))?;
-    Seal::from_bytes(&bytes).map_err(|error| {
+    FinalStatement::from_bytes(&bytes).map_err(|error| {
         GovernanceError::in_file(
             path,
             format!(
@@ -135,34 +135,36 @@ impl OldChain {
         let state = genesis.load_state(&document)?;
         let mut old =
             Self { genesis, opened: ledger(home, &state)?, first_result: epoch::first_result(&state)? };
-        for folder in
-            remains.folders.iter().filter(|folder| folder.canonicalize().ok() != home.canonicalize().ok())
+        for directory in remains
+            .directories
+            .iter()
+            .filter(|directory| directory.canonicalize().ok() != home.canonicalize().ok())
         {
-            if !folder.join("data/chain").is_file() {
+            if !directory.join("data/chain").is_file() {
                 return Err(GovernanceError::in_file(
-                    folder,
+                    directory,
                     "this directory has no ledger (data/chain is missing). Pass the directory of a node \
                      that has run on the old chain",
                 ));
             }
-            let other = ledger(folder, &state)?;
+            let other = ledger(directory, &state)?;
             // From a block that both have, so that a fork shows.
             let from = other.ledger.tip().height.min(old.opened.ledger.tip().height).max(Height(1));
             let mut file = tempfile::tempfile_in(home)
                 .map_err(GovernanceError::file("create a temporary file in", home))?;
             let exported =
                 export(&other.reader, &state, &file, Range { from: Some(from), to: None }, progress);
-            exported.map_err(|error| GovernanceError::in_file(folder, error))?;
+            exported.map_err(|error| GovernanceError::in_file(directory, error))?;
             file.rewind().map_err(GovernanceError::file("read a temporary file in", home))?;
-            report(&old.take_in(file, folder, progress)?);
+            report(&old.add_file(file, directory, progress)?);
         }
         for (_, path) in &remains.archives {
-            report(&old.take_in(open(path)?, path, progress)?);
+            report(&old.add_file(open(path)?, path, progress)?);
         }
         Ok(old)
     }
 
-    fn take_in(
+    fn add_file(
         &mut self,
         archive: File,
         name: &Path,

@@ -9,28 +9,29 @@ const OWNER: Owner = Owner::Votes([7; 16]);
 
 #[test]
 fn a_key_that_has_voted_stays_on_its_chain() {
-    let folder = tempfile::tempdir().unwrap();
-    let mut votes = VoteJournal::open(folder.path(), OWNER).unwrap();
+    let directory = tempfile::tempdir().unwrap();
+    let mut votes = VoteJournal::open(directory.path(), OWNER).unwrap();
     let [wrong, right] = [ChainId([1; 32]), ChainId([2; 32])];
     votes.write([Record::Start(1)]).unwrap();
-    votes.belong_to(folder.path(), wrong, true).unwrap();
-    votes.belong_to(folder.path(), right, true).unwrap();
+    votes.belong_to(directory.path(), wrong, true).unwrap();
+    votes.belong_to(directory.path(), right, true).unwrap();
     let vote = PrepareVote { epoch: Epoch(0), view: View(0), height: Height(1), block: BlockHash([1; 32]) };
     votes.write([Record::Prepare(vote)]).unwrap();
-    votes.belong_to(folder.path(), right, true).unwrap();
-    let refused =
-        |new| matches!(votes.belong_to(folder.path(), wrong, new), Err(SignerError::VotedElsewhere { .. }));
+    votes.belong_to(directory.path(), right, true).unwrap();
+    let refused = |new| {
+        matches!(votes.belong_to(directory.path(), wrong, new), Err(SignerError::VotedElsewhere { .. }))
+    };
     assert!(refused(true) && refused(false));
-    let marker = folder.path().join("CHAIN");
+    let marker = directory.path().join("CHAIN");
     std::fs::write(&marker, b"\x80202").unwrap();
-    let advice = votes.belong_to(folder.path(), right, false).unwrap_err().to_string();
+    let advice = votes.belong_to(directory.path(), right, false).unwrap_err().to_string();
     assert!(advice.ends_with(&format!("write the second into {}", marker.display())), "{advice}");
     std::fs::write(&marker, format!("{right}\n")).unwrap();
-    votes.belong_to(folder.path(), right, false).unwrap();
+    votes.belong_to(directory.path(), right, false).unwrap();
     // Simulate a vote log that does not name its chain.
-    std::fs::remove_file(folder.path().join("CHAIN")).unwrap();
+    std::fs::remove_file(directory.path().join("CHAIN")).unwrap();
     assert!(refused(true));
-    votes.belong_to(folder.path(), right, false).unwrap();
+    votes.belong_to(directory.path(), right, false).unwrap();
     assert!(refused(false));
 }
 
@@ -69,8 +70,8 @@ fn an_unreadable_vote_log_counts_as_damaged_but_a_failed_sync_does_not() {
 
 #[test]
 fn r42_a_local_vote_log_discards_no_vote_above_its_highest_commit() {
-    let folder = tempfile::tempdir().unwrap();
-    let mut votes = VoteJournal::open(folder.path(), OWNER).unwrap();
+    let directory = tempfile::tempdir().unwrap();
+    let mut votes = VoteJournal::open(directory.path(), OWNER).unwrap();
     votes.write((1..=300).map(prepare)).unwrap();
     votes.snapshot().unwrap();
     assert_eq!(votes.state().prepares.len(), 300);
@@ -78,8 +79,8 @@ fn r42_a_local_vote_log_discards_no_vote_above_its_highest_commit() {
 
 #[test]
 fn what_is_said_to_be_durable_is_there_again_and_snapshots_keep_it() {
-    let folder = tempfile::tempdir().unwrap();
-    let mut votes = VoteJournal::open(folder.path(), OWNER).unwrap();
+    let directory = tempfile::tempdir().unwrap();
+    let mut votes = VoteJournal::open(directory.path(), OWNER).unwrap();
     let vote = |height| PrepareVote {
         epoch: Epoch(0),
         view: View(0),
@@ -91,7 +92,7 @@ fn what_is_said_to_be_durable_is_there_again_and_snapshots_keep_it() {
     votes.write([Record::Prepare(vote(2))]).unwrap();
     let state = votes.state();
     drop(votes);
-    let again = VoteJournal::open(folder.path(), OWNER).unwrap();
+    let again = VoteJournal::open(directory.path(), OWNER).unwrap();
     assert_eq!(again.state(), state);
     assert_eq!((again.state().starts, again.state().prepares.len()), (1, 2));
 }
@@ -101,8 +102,8 @@ fn prepare(height: u64) -> Record {
     Record::Prepare(PrepareVote { epoch: Epoch(0), view: View(0), height: Height(height), block })
 }
 
-fn segment(folder: &Path) -> PathBuf {
-    let mut paths = std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
+fn segment(directory: &Path) -> PathBuf {
+    let mut paths = std::fs::read_dir(directory).unwrap().map(|entry| entry.unwrap().path());
     paths.find(|path| path.extension().is_some_and(|extension| extension == "journal")).unwrap()
 }
 
@@ -115,12 +116,12 @@ fn flip(path: &Path, offset: usize) {
 #[test]
 fn r47_an_open_vote_log_writes_damaged_and_deleted_files_again() {
     let damages: [fn(&Path); 6] = [
-        |folder| flip(&segment(folder), 570),
-        |folder| flip(&folder.join("CHAIN"), 0),
-        |folder| std::fs::remove_file(segment(folder)).unwrap(),
-        |folder| std::fs::remove_file(folder.join("RECORD")).unwrap(),
-        |folder| std::fs::remove_dir_all(folder).unwrap(),
-        |folder| std::fs::remove_dir_all(folder.parent().unwrap()).unwrap(),
+        |directory| flip(&segment(directory), 570),
+        |directory| flip(&directory.join("CHAIN"), 0),
+        |directory| std::fs::remove_file(segment(directory)).unwrap(),
+        |directory| std::fs::remove_file(directory.join("RECORD")).unwrap(),
+        |directory| std::fs::remove_dir_all(directory).unwrap(),
+        |directory| std::fs::remove_dir_all(directory.parent().unwrap()).unwrap(),
     ];
     let home = tempfile::tempdir().unwrap();
     let keys = HotKeys::make(home.path()).unwrap().files().clone();

@@ -16,7 +16,7 @@ mod raw_peer;
 
 use chain::{CHAIN, READER, SyntheticChain, WRITER, address, contents, organisation, vault_key};
 use quorate_rpc_types::private::{Fields, PrivateList};
-use quorate_vault::{Figures, RunningVault, Settings, Vault};
+use quorate_vault::{RunningVault, Settings, Vault, VaultMetrics};
 use std::error::Error;
 use std::fs::{self, File};
 use std::os::unix::fs::FileExt;
@@ -94,7 +94,7 @@ async fn measure(chain: SyntheticChain, directory: &Path, base_port: u16, whole_
     Ok(())
 }
 
-async fn wait_for(vault: &Vault, is_done: impl Fn(&Figures) -> bool) -> Result {
+async fn wait_for(vault: &Vault, is_done: impl Fn(&VaultMetrics) -> bool) -> Result {
     let started = Instant::now();
     while !is_done(&vault.figures()) {
         if started.elapsed() > DEADLINE {

@@ -2,7 +2,7 @@
 
 use super::database::{Store, integer};
 use super::records::Record;
-use crate::checked::Checked;
+use crate::checked::CheckedContents;
 use crate::error::Result;
 use rusqlite::params;
 use zeroize::Zeroizing;
@@ -17,7 +17,7 @@ pub(crate) const fn charged_bytes(contents: usize) -> u64 {
 
 impl Store {
     /// Stores the contents of a record that has none or damaged ones, and saves the record.
-    pub(crate) fn save_with_contents(&self, record: &mut Record, contents: &Checked) -> Result<()> {
+    pub(crate) fn save_with_contents(&self, record: &mut Record, contents: &CheckedContents) -> Result<()> {
         let slot = record.slot.map_or_else(|| self.take_slot(), Ok)?;
         self.needs_stamp.set(true);
         let sealed = self.keys.seal(slot, &contents.commitment().0, contents.encoded())?;

@@ -12,7 +12,7 @@ use quorate_types::codec::{Bytes, List, Text};
 use quorate_types::crypto::SecretKey;
 use quorate_types::instruction::Instruction;
 use quorate_types::parameters::Parameters;
-use quorate_types::rules::{RULES_LATEST, Rules};
+use quorate_types::rules::{ProtocolVersion, RULES_LATEST};
 use quorate_types::state::{
     Account, AccountKey, AccountStatus, AssetRules, DataHead, Roles, RulesEntry, StateKey, StateValue,
     asset_id,
@@ -279,7 +279,7 @@ fn measure(ledger: &mut Ledger, nonces: &mut u64, kind: &Kind) -> (f64, f64) {
 
 pub(crate) fn run(options: &Options, table: &mut Table) {
     let folder = options.temporary();
-    let rules = Rules::of(RULES_LATEST).unwrap();
+    let rules = ProtocolVersion::of(RULES_LATEST).unwrap();
     let settings = LedgerOptions { background: false, ..options.ledger() };
     let mut ledger = settings.open(folder.path(), &genesis()).unwrap().ledger;
     let mut nonces = 0;

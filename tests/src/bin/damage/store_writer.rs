@@ -1,7 +1,7 @@
 //! The processes that the tests of power loss run on a simulated host, and kill at a chosen disk operation.
 
 use quorate_journal::Position;
-use quorate_ledger::{Applied, IndexLevel, Manifest, SledStore, Store, StoreBug, Table};
+use quorate_ledger::{IndexLevel, Manifest, SledStore, Store, StoreBug, StoreCheckpoint, Table};
 use quorate_tests::damage::{Failure, small_ledger};
 use quorate_types::Height;
 use std::path::PathBuf;
@@ -48,8 +48,11 @@ pub(crate) fn write(arguments: &Writing) -> Result<bool, Failure> {
             store.set(Table::State, blake3::hash(&number.to_le_bytes()).as_bytes(), Some(&value))?;
         }
         if round % ROUNDS == 0 {
-            let applied =
-                Applied { height: Height(round), scan_from: Position::default(), index: IndexLevel::None };
+            let applied = StoreCheckpoint {
+                height: Height(round),
+                scan_from: Position::default(),
+                index: IndexLevel::None,
+            };
             store.checkpoint(applied, &Manifest::default())?;
             println!("{round}");
         }

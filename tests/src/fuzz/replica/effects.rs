@@ -118,7 +118,7 @@ impl World {
         let is_own =
             message.signer(self.nodes[node].context()).is_some_and(|signer| usize::from(signer.0) == seat);
         // A node that is not a validator makes no commitments, so it may relay data that it has not stored.
-        let has_seat = self.nodes[node].replica.seat().is_some();
+        let has_seat = self.nodes[node].replica.own_index().is_some();
         if is_own || has_seat && matches!(message, Message::NewView(_)) {
             let allowed = self.nodes[node].disk.allows(&message);
             assert!(allowed, "R10–R12: {node} sends before it is durable: {message:?}");

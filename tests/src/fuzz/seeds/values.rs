@@ -3,7 +3,7 @@
 use super::votes::{EPOCH, HEIGHT, VIEW, block, committed, prepared};
 use crate::fuzz::genuine::CHAIN;
 use quorate_genesis::{Genesis, GenesisAccount};
-use quorate_ledger::{Applied, IndexLevel, journal::Position};
+use quorate_ledger::{IndexLevel, StoreCheckpoint, journal::Position};
 use quorate_types::block::BlockResult;
 use quorate_types::certificate::CertifiedHeader;
 use quorate_types::codec::{Bytes, List, Text, encode};
@@ -153,7 +153,7 @@ pub(super) fn chain_values() -> Vec<Vec<u8>> {
         (18, encode(&change_seat(CHAIN, &validator_set(4), Some(1), Some((5, 5)), TimestampMs(1)))),
         (19, encode(&body)),
         (20, encode(&position)),
-        (21, encode(&Applied { height: HEIGHT, scan_from: position, index: IndexLevel::Full })),
+        (21, encode(&StoreCheckpoint { height: HEIGHT, scan_from: position, index: IndexLevel::Full })),
         (22, encode(&(key, StateValue::Data(data)))),
     ];
     parts.into_iter().map(|(kind, bytes)| [&[kind][..], &bytes].concat()).collect()

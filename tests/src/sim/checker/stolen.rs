@@ -16,7 +16,7 @@ impl Checker {
     /// Returns whether these signers and the holders of stolen keys together form a quorum.
     fn are_enough(&self, set: &ValidatorSet, signers: Nodes) -> bool {
         let seats = set
-            .seats()
+            .enumerate()
             .filter(|(index, seat)| signers >> index.0 & 1 == 1 || self.stolen.contains(&seat.consensus));
         seats.count() >= set.quorum().q()
     }

@@ -1,5 +1,5 @@
 //! A mobile attacker that compromises one validator after another, against proactive recovery (a restart from
-//! clean software with new keys) on the product's real schedule, [`Rota`] (R54, R55, R58).
+//! clean software with new keys) on the product's real schedule, [`RecoverySchedule`] (R54, R55, R58).
 //!
 //! The attacker breaks in as often as the window of vulnerability allows, and keeps every key and signature.
 //! Its nodes falsely report a missing validator to delay their recovery. Validators recover only on the
@@ -12,7 +12,7 @@ use crate::sim::settings::TIMEOUT_BASE_MS;
 use crate::sim::slip::Slip;
 use crate::sim::world::World;
 use quorate_consensus::Replica;
-use quorate_consensus::rota::Rota;
+use quorate_consensus::recovery_schedule::RecoverySchedule;
 use quorate_types::quorum::Quorum;
 use quorate_types::{TimestampMs, ValidatorIndex};
 
@@ -39,7 +39,7 @@ impl World {
         let n = self.seated().len();
         let mut leapt = 0;
         let mut break_ins = Vec::new();
-        let rota = Rota { began: TimestampMs::ZERO, every_ms: EVERY_MS, seats: n };
+        let rota = RecoverySchedule { began: TimestampMs::ZERO, every_ms: EVERY_MS, seats: n };
         let f = Quorum::of(n).f();
         let window = rota.window_ms(RECOVERY_MS) / if self.slips(Slip::HalfWindow) { 2 } else { 1 };
         // For each validator: the time of its last recovery, and whether a peer will really be missing at its

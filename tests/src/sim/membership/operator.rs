@@ -8,9 +8,9 @@ use crate::sim::node::SimNode;
 use crate::sim::roster::Change;
 use crate::sim::slip::Slip;
 use crate::sim::world::{Event, World};
-use quorate_consensus::roll_call::{Reply, roll_call};
+use quorate_consensus::readiness::{ValidatorState, check_readiness};
 use quorate_types::codec::List;
-use quorate_types::decision::{APPROVAL_MS, Decision};
+use quorate_types::decision::{APPROVAL_MS, GovernanceProposal};
 use quorate_types::validator::fixture::{consensus_key, identity_key};
 use quorate_types::validator::{KEYS_KEPT_MS, PRESENCE_MS, ValidatorSet};
 use quorate_types::{Instruction, TimestampMs, Transaction};
@@ -70,10 +70,17 @@ impl World {
         let set = self.roster.set(epoch);
         let attended = paper.attended.unwrap_or_else(|| self.time_at(0));
         let instruction = paper.change.with(|change| {
-            let seats =
-                set.seats().zip(self.roster.nodes(epoch)).filter(|(_, node)| paper.approvers.contains(node));
+            let seats = set
+                .enumerate()
+                .zip(self.roster.nodes(epoch))
+                .filter(|(_, node)| paper.approvers.contains(node));
             let approvals = seats.take(set.quorum().q()).map(|((seat, _), node)| {
-                Decision::Seat(change).approve(CHAIN, seat, paper.approved, &identity_key(node as u16))
+                GovernanceProposal::Seat(change).approve(
+                    CHAIN,
+                    seat,
+                    paper.approved,
+                    &identity_key(node as u16),
+                )
             });
             Some(Instruction::ChangeSeat {
                 leaves: change.leaves,
@@ -154,14 +161,17 @@ impl World {
         let newcomer = change.joins.map(|(node, _)| node).filter(|_| change.renewed().is_none());
         let runs = |node: usize| self.nodes[node].process.is_some();
         let reply = |(node, key): (usize, u16)| match newcomer {
-            _ if self.is_byzantine(node) => Reply::Up,
-            _ if !runs(node) || !self.nodes[node].storage.keys.contains_key(&key) => Reply::Down,
-            Some(newcomer) if !runs(newcomer) || self.members.links.is_walled(newcomer, node) => Reply::Deaf,
-            _ => Reply::Up,
+            _ if self.is_byzantine(node) => ValidatorState::Up,
+            _ if !runs(node) || !self.nodes[node].storage.keys.contains_key(&key) => ValidatorState::Down,
+            Some(newcomer) if !runs(newcomer) || self.members.links.is_walled(newcomer, node) => {
+                ValidatorState::Deaf
+            }
+            _ => ValidatorState::Up,
         };
         let seats = self.roster.after(change);
-        roll_call(next, |seat| {
-            next.index_of(seat.consensus).map_or(Reply::Down, |index| reply(seats[usize::from(index.0)]))
+        check_readiness(next, |seat| {
+            next.index_of(seat.consensus)
+                .map_or(ValidatorState::Down, |index| reply(seats[usize::from(index.0)]))
         })
         .is_ok()
     }

@@ -6,16 +6,18 @@ use crate::sim::clients::CHAIN;
 use crate::sim::roster::public_key;
 use crate::sim::signing::{check, sign_claims};
 use crate::sim::world::World;
-use quorate_consensus::seal::{Count, LastWord, Seal, SealError, Survivors};
+use quorate_consensus::disaster_recovery::{
+    FinalMessage, FinalStatement, FinalStatementError, StatementCount, Survivors,
+};
 use quorate_consensus::{CommittedTip, SealedBlock};
 use quorate_types::ValidatorSet;
 use quorate_types::codec::List;
-use quorate_types::decision::Decision;
+use quorate_types::decision::GovernanceProposal;
 
 /// Returns the next validator set, if the block ends its epoch.
 fn set_after(block: &SealedBlock, present: &ValidatorSet) -> Option<ValidatorSet> {
     match block.block().transactions.first()?.body().instructions.first()?.instruction.decision()? {
-        (Decision::Seat(change), _) => change.apply(present).ok(),
+        (GovernanceProposal::Seat(change), _) => change.apply(present).ok(),
         _ => None,
     }
 }
@@ -23,7 +25,7 @@ fn set_after(block: &SealedBlock, present: &ValidatorSet) -> Option<ValidatorSet
 impl World {
     /// Returns the signed statement of its last blocks that a running node would write with its uncompromised
     /// keys, from which disaster recovery starts a new chain.
-    fn seal(&self, node: usize) -> Option<Seal> {
+    fn seal(&self, node: usize) -> Option<FinalStatement> {
         let one = &self.nodes[node];
         let executor = self.nodes[node].executor()?;
         let context = &self.contexts[executor.tip().epoch.0 as usize];
@@ -34,9 +36,9 @@ impl World {
             let record =
                 one.journal().filter(|journal| journal.key == *key).map(|journal| journal.recall(None));
             let sign = |claims: &_| sign_claims(self.settings.verify, *key, claims);
-            LastWord::sign(context, certificate, &record.unwrap_or_default(), public_key(*key), sign).ok()
+            FinalMessage::sign(context, certificate, &record.unwrap_or_default(), public_key(*key), sign).ok()
         });
-        Some(Seal {
+        Some(FinalStatement {
             chain: CHAIN,
             words: List::new(words.collect()).ok()?,
             blocks: List::new(executor.uncommitted.clone()).ok()?,
@@ -56,13 +58,15 @@ impl World {
             timestamp_ms: longest.timestamp_ms,
             certificate: longest.certificate.clone(),
         };
-        let unusable = |error: SealError| Violation(format!("S3: honest seals make no successor: {error}"));
+        let unusable =
+            |error: FinalStatementError| Violation(format!("S3: honest seals make no successor: {error}"));
         let mut survivors = Survivors::new(context.clone(), &tip);
         for seal in nodes.iter().filter_map(|node| self.seal(*node)) {
             survivors.add(&seal, check(self.settings.verify)).map_err(unusable)?;
         }
-        let are_enough =
-            |next: Option<ValidatorSet>| survivors.counts(next.as_ref(), 0).iter().all(Count::is_enough);
+        let are_enough = |next: Option<ValidatorSet>| {
+            survivors.counts(next.as_ref(), 0).iter().all(StatementCount::is_enough)
+        };
         if !are_enough(None) {
             return Ok(false);
         }

@@ -84,7 +84,7 @@ impl World {
         self.until_level()?;
         let seated = self.seated();
         let is_mute = |node: &&SimNode| {
-            seated.contains(&node.index) && node.replica().and_then(Replica::seat).is_none()
+            seated.contains(&node.index) && node.replica().and_then(Replica::own_index).is_none()
         };
         if let Some(node) = self.up().find(is_mute) {
             return Err(self.stall(&format!("node {} has a seat and is locked out", node.index)));

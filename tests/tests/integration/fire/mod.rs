@@ -10,7 +10,7 @@
 mod world;
 
 use quorate_consensus::CommittedTip;
-use quorate_consensus::seal::{Ending, Survivors};
+use quorate_consensus::disaster_recovery::{FinalBlocks, Survivors};
 use quorate_tests::sim::Random;
 use quorate_types::BlockHash;
 use world::{Disk, SEATS, World};
@@ -66,7 +66,7 @@ fn survivors(world: &World, disks: &[Disk], seats: &[u16], ledger: &CommittedTip
     survivors
 }
 
-fn last(ending: &Ending, ledger: &CommittedTip) -> BlockHash {
+fn last(ending: &FinalBlocks, ledger: &CommittedTip) -> BlockHash {
     ending.blocks.last().map_or(ledger.block, |block| block.hash())
 }
 
@@ -154,6 +154,6 @@ fn r22_r49_a_ledger_that_lacks_the_block_of_its_certificate_still_has_a_successo
     let given_up = Some(above.height);
     assert_eq!(
         survivors(&world, &[], &[], &ledger).salvage(),
-        Ok(Ending { blocks: Vec::new(), certified, given_up })
+        Ok(FinalBlocks { blocks: Vec::new(), certified, given_up })
     );
 }

@@ -1,7 +1,7 @@
 //! Four real consensus cores, for which each message delivery, executor response and journal sync is a
 //! separate step.
 
-use quorate_consensus::seal::{LastWord, Seal};
+use quorate_consensus::disaster_recovery::{FinalMessage, FinalStatement};
 use quorate_consensus::{
     CommittedTip, Config, DurableState, Effect, EpochContext, Input, Message, Now, Outgoing, Pending, Record,
     Replica, SealedBlock, Time, Unsigned, Verified,
@@ -236,12 +236,13 @@ impl World {
 
     /// Builds a validator's statement of its last blocks, the input to disaster recovery, from a disk. It is
     /// left unsigned, because the tests build millions.
-    pub(crate) fn seal(&self, seat: u16, disk: &Disk) -> Seal {
+    pub(crate) fn seal(&self, seat: u16, disk: &Disk) -> FinalStatement {
         let key = self.context.set.get(ValidatorIndex(seat)).unwrap().consensus;
-        let word = LastWord::sign(&self.context, disk.tip.certificate.as_ref(), &disk.record, key, |_| {
-            Signature([0; 64])
-        });
-        Seal {
+        let word =
+            FinalMessage::sign(&self.context, disk.tip.certificate.as_ref(), &disk.record, key, |_| {
+                Signature([0; 64])
+            });
+        FinalStatement {
             chain: CHAIN,
             words: List::new(vec![word.unwrap()]).unwrap(),
             blocks: List::new(disk.bodies.clone()).unwrap(),

@@ -4,7 +4,7 @@
 //! none. D loses its chain but keeps its vote log. The Byzantine Z, still the primary, then offers B and D a
 //! different first block.
 
-use quorate_consensus::Mistake;
+use quorate_consensus::InjectedBug;
 use quorate_tests::schedule::{Kind, Setup, Stage, all, of};
 
 const Z: usize = 0;
@@ -15,7 +15,7 @@ const D: usize = 3;
 /// Number of blocks to commit. It exceeds the number of votes that the log keeps below the last Commit.
 const BLOCKS: u64 = 131;
 
-fn schedule(mistakes: &[Mistake]) -> Stage {
+fn schedule(mistakes: &[InjectedBug]) -> Stage {
     let mut stage = Stage::new(Setup::of(4).byzantine(Z).mistakes(mistakes));
     let mut last = None;
     for height in 1..=BLOCKS {
@@ -51,7 +51,7 @@ fn r08_what_a_short_record_has_forgotten_is_not_voted_on_again() {
 
 #[test]
 fn r08_forks_if_what_is_forgotten_counts_as_unvoted() {
-    let stage = schedule(&[Mistake::VotesWhereForgotten]);
+    let stage = schedule(&[InjectedBug::VotesWhereForgotten]);
     assert_eq!(stage.forks(), [1]);
     let deviation = stage.deviation();
     assert!(deviation.is_some_and(|text| text.contains("R8:")), "{deviation:?}");

@@ -12,7 +12,7 @@
 //! commit certificate by height. And B, which adopts that certificate from the NewView, must be re-executing
 //! b3 after a restart.
 
-use quorate_consensus::Mistake;
+use quorate_consensus::InjectedBug;
 use quorate_tests::schedule::{Kind, Setup, Stage, all, of};
 
 const A: usize = 0;
@@ -20,7 +20,7 @@ const B: usize = 1;
 const Z: usize = 2;
 const D: usize = 3;
 
-fn schedule(mistakes: &[Mistake]) -> Stage {
+fn schedule(mistakes: &[InjectedBug]) -> Stage {
     let mut stage = Stage::new(Setup::of(4).byzantine(Z).mistakes(mistakes));
     stage.submit(&[A]);
     stage.run(&all());
@@ -112,13 +112,13 @@ fn r19_p_is_never_lowered() {
 
 #[test]
 fn r19_forks_if_p_is_lowered_at_commit_and_the_anchor_has_no_floor() {
-    let stage = schedule(&[Mistake::LowersPAtCommit, Mistake::NoHeightFloor]);
+    let stage = schedule(&[InjectedBug::LowersPAtCommit, InjectedBug::NoHeightFloor]);
     assert_eq!(stage.forks(), [3]);
 }
 
 #[test]
 fn r19_the_floor_alone_and_p_alone_hold() {
-    for mistake in [Mistake::LowersPAtCommit, Mistake::NoHeightFloor] {
+    for mistake in [InjectedBug::LowersPAtCommit, InjectedBug::NoHeightFloor] {
         assert_eq!(schedule(&[mistake]).violations(), [], "{mistake:?}");
     }
 }

@@ -5,7 +5,7 @@
 //! different b2. D restarts. If it has forgotten which NewView it used, it enters the view by the second, and
 //! B then certifies the original b2 with D and Z.
 
-use quorate_consensus::{Effect, Evidence, Mistake};
+use quorate_consensus::{Effect, Evidence, InjectedBug};
 use quorate_tests::schedule::{Kind, Setup, Slip, Stage, all, of};
 
 const A: usize = 0;
@@ -13,7 +13,7 @@ const Z: usize = 1;
 const B: usize = 2;
 const D: usize = 3;
 
-fn schedule(slips: &[Slip], mistakes: &[Mistake]) -> Stage {
+fn schedule(slips: &[Slip], mistakes: &[InjectedBug]) -> Stage {
     let mut stage = Stage::new(Setup::of(4).byzantine(Z).slips(slips).mistakes(mistakes));
     stage.submit(&[A]);
     stage.run(&all());
@@ -71,6 +71,6 @@ fn r12_a_restarted_replica_knows_by_which_new_view_it_entered() {
 fn r12_forks_if_the_entered_view_is_forgotten() {
     let guarded = schedule(&[Slip::ForgetsEntered], &[]);
     assert!(guarded.forks().is_empty(), "R47: its own P shows it a vote that its record does not know of");
-    let stage = schedule(&[Slip::ForgetsEntered], &[Mistake::VotesUnasked]);
+    let stage = schedule(&[Slip::ForgetsEntered], &[InjectedBug::VotesUnasked]);
     assert_eq!(stage.forks(), [2]);
 }

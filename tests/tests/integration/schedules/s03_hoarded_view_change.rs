@@ -7,7 +7,7 @@
 //!
 //! After losing its disk, D is a second faulty validator besides Z, so this schedule does not check liveness.
 
-use quorate_consensus::{Effect, Mistake};
+use quorate_consensus::{Effect, InjectedBug};
 use quorate_tests::schedule::{Kind, Setup, Stage, all, of};
 
 const A: usize = 0;
@@ -15,7 +15,7 @@ const Z: usize = 1;
 const B: usize = 2;
 const D: usize = 3;
 
-fn schedule(mistakes: &[Mistake]) -> Stage {
+fn schedule(mistakes: &[InjectedBug]) -> Stage {
     let mut stage = Stage::new(Setup::of(4).byzantine(Z).mistakes(mistakes));
     stage.submit(&[A]);
     stage.run(&all());
@@ -78,6 +78,6 @@ fn r47_a_replica_without_its_vote_record_never_votes() {
 
 #[test]
 fn r47_forks_if_a_wiped_replica_votes_unasked() {
-    let stage = schedule(&[Mistake::VotesUnasked]);
+    let stage = schedule(&[InjectedBug::VotesUnasked]);
     assert_eq!(stage.forks(), [4]);
 }

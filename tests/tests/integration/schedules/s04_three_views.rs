@@ -5,7 +5,7 @@
 //! counted only ViewChanges for exactly their own view, A would see one and B and D two, so no timer would
 //! ever run again.
 
-use quorate_consensus::Mistake;
+use quorate_consensus::InjectedBug;
 use quorate_tests::schedule::{Kind, Setup, Stage, all, of};
 
 const A: usize = 0;
@@ -13,7 +13,7 @@ const Z: usize = 1;
 const B: usize = 2;
 const D: usize = 3;
 
-fn schedule(mistakes: &[Mistake]) -> Stage {
+fn schedule(mistakes: &[InjectedBug]) -> Stage {
     let mut stage = Stage::new(Setup::of(4).byzantine(Z).mistakes(mistakes));
     let change = of(&[Kind::Ask, Kind::ViewChange]);
     assert!(stage.flow_until(5_000, &change, |s| [A, B, D].iter().all(|seat| s.target(*seat) == Some(1))));
@@ -36,5 +36,5 @@ fn r28_everyone_at_or_above_the_own_target_counts() {
 
 #[test]
 fn r28_stalls_if_only_the_exact_view_counts() {
-    assert!(schedule(&[Mistake::TimerForExactView]).heal(60).is_err());
+    assert!(schedule(&[InjectedBug::TimerForExactView]).heal(60).is_err());
 }

@@ -5,14 +5,14 @@
 //! two of the three that a quorum needs. Nothing would commit until they too had timed out and left a good
 //! primary.
 
-use quorate_consensus::Mistake;
+use quorate_consensus::InjectedBug;
 use quorate_tests::schedule::{Setup, Stage, all};
 
 const A: usize = 0;
 const Z: usize = 2;
 const D: usize = 3;
 
-fn schedule(mistakes: &[Mistake]) -> Stage {
+fn schedule(mistakes: &[InjectedBug]) -> Stage {
     let mut stage = Stage::new(Setup::of(4).byzantine(Z).mistakes(mistakes));
     stage.pass_for(&[D], 3_000);
     stage.submit(&[A]);
@@ -31,7 +31,7 @@ fn r26_an_expired_timer_asks_and_keeps_voting() {
 
 #[test]
 fn r26_stands_if_one_expired_timer_silences() {
-    let mut stage = schedule(&[Mistake::SilentAsker]);
+    let mut stage = schedule(&[InjectedBug::SilentAsker]);
     assert_eq!(stage.target(D), Some(1));
     assert!(!stage.is_certified(1));
     assert!(!stage.flow_until(900, &all(), |s| s.is_certified(1)), "not before the others' time-out");

@@ -8,7 +8,7 @@
 //! view 1, after which the Commits of view 0 arrive. The same fork occurs if a vote is sent before its record
 //! is durable and the power fails, because D then forgets its prepared certificate.
 
-use quorate_consensus::Mistake;
+use quorate_consensus::InjectedBug;
 use quorate_tests::schedule::{Kind, Setup, Slip, Stage, Violation, all, of};
 
 const A: usize = 0;
@@ -18,7 +18,7 @@ const D: usize = 3;
 
 /// Returns a network in which validators A, Z and D have prepared block b1, and D's Commit is waiting for its
 /// disk.
-fn prepared(mistakes: &[Mistake], slips: &[Slip]) -> Stage {
+fn prepared(mistakes: &[InjectedBug], slips: &[Slip]) -> Stage {
     let mut stage = Stage::new(Setup::of(4).byzantine(Z).mistakes(mistakes).slips(slips));
     stage.submit(&[A]);
     stage.run(&of(&[Kind::Proposal]).to(&[D]));
@@ -31,7 +31,7 @@ fn prepared(mistakes: &[Mistake], slips: &[Slip]) -> Stage {
     stage
 }
 
-fn falls_silent(mistakes: &[Mistake]) -> Stage {
+fn falls_silent(mistakes: &[InjectedBug]) -> Stage {
     let mut stage = prepared(mistakes, &[]);
     let ask = stage.forge_ask(Z, 1, 0);
     stage.tell(&[D], Z, &ask);
@@ -81,7 +81,7 @@ fn r13_what_waits_for_the_disk_never_leaves_after_the_view() {
 
 #[test]
 fn r13_forks_if_withheld_votes_are_kept() {
-    let mut stage = falls_silent(&[Mistake::KeepsWithheldVotes]);
+    let mut stage = falls_silent(&[InjectedBug::KeepsWithheldVotes]);
     let late = |violation: &Violation| matches!(violation, Violation::LateVote(D, ..));
     assert!(stage.violations().iter().any(late), "{:?}", stage.violations());
     without_a(&mut stage);
@@ -90,7 +90,7 @@ fn r13_forks_if_withheld_votes_are_kept() {
 
 #[test]
 fn r13_that_no_late_vote_leaves_holds_even_if_the_view_change_names_no_p() {
-    let mut stage = falls_silent(&[Mistake::LosesPrepared]);
+    let mut stage = falls_silent(&[InjectedBug::LosesPrepared]);
     without_a(&mut stage);
     assert!(stage.forks().is_empty());
 }

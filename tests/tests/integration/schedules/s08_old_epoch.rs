@@ -5,7 +5,7 @@
 //! D}. If b1's commit certificate were ranked by its own view, its (view, height) of (1, 1) would beat the
 //! (0, 2) of b2's prepared certificate, and b2 would be lost.
 
-use quorate_consensus::Mistake;
+use quorate_consensus::InjectedBug;
 use quorate_tests::schedule::{EpochEnd, Kind, Setup, Slip, Stage, all, of};
 use quorate_types::validator::fixture::validator_set;
 use quorate_types::{Epoch, Height};
@@ -15,7 +15,7 @@ const B: usize = 1;
 const Z: usize = 2;
 const D: usize = 3;
 
-fn schedule(mistakes: &[Mistake], slips: &[Slip]) -> Stage {
+fn schedule(mistakes: &[InjectedBug], slips: &[Slip]) -> Stage {
     let end = EpochEnd { height: Height(1), next: validator_set(4) };
     let setup = Setup::of(4).byzantine(Z).epoch_ends(end).mistakes(mistakes).slips(slips);
     let mut stage = Stage::new(setup);
@@ -61,13 +61,13 @@ fn r18_certificates_of_an_earlier_epoch_have_no_view() {
 
 #[test]
 fn r18_forks_if_they_count_with_their_own() {
-    let stage = schedule(&[Mistake::OldEpochViewCounts], &[Slip::Unverified]);
+    let stage = schedule(&[InjectedBug::OldEpochViewCounts], &[Slip::Unverified]);
     assert_eq!(stage.forks(), [2]);
 }
 
 #[test]
 fn r18_verification_alone_refuses_such_a_view_change() {
-    let mut stage = schedule(&[Mistake::OldEpochViewCounts], &[]);
+    let mut stage = schedule(&[InjectedBug::OldEpochViewCounts], &[]);
     assert_eq!(stage.violations(), []);
     assert_eq!([A, D].map(|seat| stage.view(seat)), [0, 0], "the NewView is refused");
     assert!(stage.heal(20).is_err(), "and so is every honest ViewChange");

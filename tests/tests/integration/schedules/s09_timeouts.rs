@@ -5,12 +5,12 @@
 //! no harm, because the timeout doubles and then stays above four times the commit latency. If it never grew,
 //! nothing would ever commit.
 
-use quorate_consensus::Mistake;
+use quorate_consensus::InjectedBug;
 use quorate_tests::schedule::{Setup, Stage};
 
 const LATENCY_MS: u64 = 500;
 
-fn stage(base_ms: u64, max_ms: u64, mistakes: &[Mistake]) -> Stage {
+fn stage(base_ms: u64, max_ms: u64, mistakes: &[InjectedBug]) -> Stage {
     Stage::new(Setup::of(4).timeouts(base_ms, max_ms).latency(LATENCY_MS).mistakes(mistakes))
 }
 
@@ -40,5 +40,5 @@ fn r31_a_base_too_short_is_outgrown_and_the_latency_is_remembered() {
 
 #[test]
 fn r31_stalls_if_a_short_time_out_never_grows() {
-    assert!(stage(20, 60_000, &[Mistake::TimeoutNeverDoubles]).heal(500).is_err());
+    assert!(stage(20, 60_000, &[InjectedBug::TimeoutNeverDoubles]).heal(500).is_err());
 }

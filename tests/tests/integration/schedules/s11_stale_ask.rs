@@ -4,7 +4,7 @@
 //! a single Ask from the Byzantine Z much later would make f+1, and the validators would leave a healthy
 //! view.
 
-use quorate_consensus::Mistake;
+use quorate_consensus::InjectedBug;
 use quorate_tests::schedule::{Setup, Stage, all};
 
 const A: usize = 0;
@@ -12,7 +12,7 @@ const B: usize = 1;
 const D: usize = 2;
 const Z: usize = 3;
 
-fn schedule(mistakes: &[Mistake]) -> Stage {
+fn schedule(mistakes: &[InjectedBug]) -> Stage {
     let mut stage = Stage::new(Setup::of(4).byzantine(Z).mistakes(mistakes));
     stage.pass_for(&[D], 3_000);
     stage.run(&all());
@@ -38,6 +38,6 @@ fn r26_an_ask_is_taken_back() {
 
 #[test]
 fn r26_one_byzantine_ask_ends_a_healthy_view_if_it_is_not() {
-    let stage = schedule(&[Mistake::NeverWithdraws]);
+    let stage = schedule(&[InjectedBug::NeverWithdraws]);
     assert_eq!([A, B, D].map(|seat| stage.view(seat)), [1; 3]);
 }

@@ -9,7 +9,7 @@
 //! slow. They must accept it, because there is no quorum without B. A Byzantine primary may backdate a block
 //! by no more than that.
 
-use quorate_consensus::Mistake;
+use quorate_consensus::InjectedBug;
 use quorate_tests::schedule::{Kind, Setup, Stage, all, of};
 
 const A: usize = 0;
@@ -20,7 +20,7 @@ const D: usize = 3;
 const HOUR_MS: i64 = 3_600_000;
 const MONTH_MS: i64 = 30 * 24 * 3_600_000;
 
-fn schedule(mistakes: &[Mistake]) -> Stage {
+fn schedule(mistakes: &[InjectedBug]) -> Stage {
     let clocks = [HOUR_MS, 0, 0, HOUR_MS];
     let mut stage = Stage::new(Setup::of(4).byzantine(Z).clocks_ahead(&clocks).mistakes(mistakes));
     stage.submit(&[A]);
@@ -45,22 +45,22 @@ fn r6_a_millisecond_after_the_parent_is_never_ahead() {
 
 #[test]
 fn r6_stands_for_an_hour_without_that() {
-    assert!(schedule(&[Mistake::NoParentPlusOne]).heal(60).is_err());
+    assert!(schedule(&[InjectedBug::NoParentPlusOne]).heal(60).is_err());
 }
 
 #[test]
 fn r6_a_block_may_be_as_old_as_clocks_are_apart() {
-    let stage = |mistakes: &[Mistake]| {
+    let stage = |mistakes: &[InjectedBug]| {
         let clocks = [HOUR_MS, -HOUR_MS, 0, HOUR_MS];
         Stage::new(Setup::of(4).byzantine(Z).clocks_ahead(&clocks).mistakes(mistakes))
     };
     assert_eq!(stage(&[]).heal(60), Ok(()));
-    assert!(stage(&[Mistake::OldestTimeTooLate]).heal(60).is_err(), "nobody takes B's first block");
+    assert!(stage(&[InjectedBug::OldestTimeTooLate]).heal(60).is_err(), "nobody takes B's first block");
 }
 
 /// Has the first primary backdate a block to the chain's start, a month earlier. Returns whether the block is
 /// committed.
-fn dates_back(mistakes: &[Mistake]) -> bool {
+fn dates_back(mistakes: &[InjectedBug]) -> bool {
     let liar = 0;
     let mut stage = Stage::new(Setup::of(4).byzantine(liar).clocks_ahead(&[MONTH_MS; 4]).mistakes(mistakes));
     let block = stage.make_block(liar, None, 0, Vec::new());
@@ -73,5 +73,5 @@ fn dates_back(mistakes: &[Mistake]) -> bool {
 #[test]
 fn r6_nobody_dates_a_block_back_by_a_month() {
     assert!(!dates_back(&[]));
-    assert!(dates_back(&[Mistake::NoOldestTime]));
+    assert!(dates_back(&[InjectedBug::NoOldestTime]));
 }

@@ -5,7 +5,7 @@
 //! primary includes it. A transaction that no primary includes costs f+1 views and no more. A primary that
 //! proposes just before each timeout while transactions wait is replaced.
 
-use quorate_consensus::Mistake;
+use quorate_consensus::InjectedBug;
 use quorate_tests::schedule::{Setup, Stage, all};
 use quorate_types::Transaction;
 
@@ -13,7 +13,7 @@ const D: usize = 3;
 const ALL: [usize; 4] = [0, 1, 2, 3];
 const TIMEOUT_MS: u64 = 100;
 
-fn stage(mistakes: &[Mistake]) -> Stage {
+fn stage(mistakes: &[InjectedBug]) -> Stage {
     Stage::new(Setup::of(4).timeouts(TIMEOUT_MS, 64 * TIMEOUT_MS).mistakes(mistakes))
 }
 
@@ -36,7 +36,7 @@ fn views(stage: &Stage) -> [u64; 4] {
 }
 
 /// Returns a network and a transaction that only validator D holds and the first primary leaves out.
-fn censored(mistakes: &[Mistake]) -> (Stage, Transaction) {
+fn censored(mistakes: &[InjectedBug]) -> (Stage, Transaction) {
     let mut stage = stage(mistakes);
     others_go_on(&mut stage, 2, None);
     let victim = stage.fresh_transaction();
@@ -57,13 +57,13 @@ fn r38_what_a_primary_leaves_out_the_next_one_takes() {
 
 #[test]
 fn r38_is_never_taken_if_only_timers_suspect() {
-    let (mut stage, victim) = censored(&[Mistake::PassedOverUnnoticed]);
+    let (mut stage, victim) = censored(&[InjectedBug::PassedOverUnnoticed]);
     assert!(!others_go_on(&mut stage, 60, Some(&victim)));
     assert_eq!(views(&stage), [0; 4]);
 }
 
 /// Returns a network with a transaction that all validators hold and none includes in a block.
-fn unwanted(mistakes: &[Mistake]) -> Stage {
+fn unwanted(mistakes: &[InjectedBug]) -> Stage {
     let mut stage = stage(mistakes);
     let unwanted = stage.fresh_transaction();
     stage.leaves_out(&ALL, &unwanted);
@@ -84,12 +84,12 @@ fn r40_what_nobody_takes_costs_as_many_views_as_may_be_faulty_and_one_more() {
 
 #[test]
 fn r40_goes_on_for_ever_if_nothing_is_excused() {
-    let stage = unwanted(&[Mistake::ExcusesNothing]);
+    let stage = unwanted(&[InjectedBug::ExcusesNothing]);
     assert!(views(&stage).iter().all(|view| *view > 4), "{:?}", views(&stage));
 }
 
 /// Returns a network with a backlog, whose first primary proposes just before each timeout.
-fn slow(mistakes: &[Mistake]) -> Stage {
+fn slow(mistakes: &[InjectedBug]) -> Stage {
     let mut stage = stage(mistakes);
     stage.proposes_late(0, TIMEOUT_MS * 9 / 10);
     for _ in 0..200 {
@@ -111,5 +111,5 @@ fn r41_a_slow_primary_is_replaced() {
 
 #[test]
 fn r41_stays_if_its_term_is_unlimited() {
-    assert_eq!(views(&slow(&[Mistake::SlownessUnnoticed])), [0; 4]);
+    assert_eq!(views(&slow(&[InjectedBug::SlownessUnnoticed])), [0; 4]);
 }

@@ -7,7 +7,7 @@
 //! transactions and suspect the primary, which is two of the three Suspects needed. Counted together, they
 //! are three.
 
-use quorate_consensus::Mistake;
+use quorate_consensus::InjectedBug;
 use quorate_tests::schedule::{Setup, Stage};
 use quorate_types::ResultHash;
 
@@ -16,7 +16,7 @@ const A: usize = 1;
 const B: usize = 2;
 const D: usize = 3;
 
-fn schedule(mistakes: &[Mistake]) -> Stage {
+fn schedule(mistakes: &[InjectedBug]) -> Stage {
     let mut stage = Stage::new(Setup::of(4).byzantine(Z).mistakes(mistakes));
     stage.submit(&[A, B, D]);
     let good = stage.make_block(Z, None, 0, Vec::new());
@@ -40,7 +40,7 @@ fn r39_asks_and_suspects_count_together() {
 
 #[test]
 fn r39_stalls_if_each_is_counted_apart() {
-    let mut stage = schedule(&[Mistake::SuspectsLiterally]);
+    let mut stage = schedule(&[InjectedBug::SuspectsLiterally]);
     assert!(stage.progress(60).is_err());
     assert_eq!([A, B, D].map(|seat| (stage.view(seat), stage.target(seat))), [(0, None); 3]);
 }

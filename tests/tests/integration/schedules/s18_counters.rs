@@ -7,13 +7,13 @@
 //! whose primary Z is silent. D follows them with a ViewChange, but its last Ask was for view 1. If that Ask
 //! overrode the ViewChange, only two validators would be seen at view 2, and no timer would run again.
 
-use quorate_consensus::Mistake;
+use quorate_consensus::InjectedBug;
 use quorate_tests::schedule::{Kind, Setup, Stage, all, of};
 use quorate_types::ResultHash;
 
 /// Runs the case in which a validator's view change request after a restart must supersede its earlier
 /// withdrawal. The Byzantine validator Z is the primary of view 0.
-fn restarted(mistakes: &[Mistake]) -> Stage {
+fn restarted(mistakes: &[InjectedBug]) -> Stage {
     const Z: usize = 0;
     const D: usize = 3;
     let honest = [1, 2, D];
@@ -46,7 +46,7 @@ fn restarted(mistakes: &[Mistake]) -> Stage {
 
 /// Runs the case in which a validator's ViewChange must supersede its older view change request (`Ask`). The
 /// Byzantine validator Z is the primary of view 2.
-fn outranked(mistakes: &[Mistake]) -> Stage {
+fn outranked(mistakes: &[InjectedBug]) -> Stage {
     const A: usize = 0;
     const B: usize = 1;
     const Z: usize = 2;
@@ -75,7 +75,7 @@ fn r26_a_restarted_replica_counts_on() {
 
 #[test]
 fn r26_stalls_if_it_counts_from_zero() {
-    assert!(restarted(&[Mistake::CounterRestarts]).progress(60).is_err());
+    assert!(restarted(&[InjectedBug::CounterRestarts]).progress(60).is_err());
 }
 
 #[test]
@@ -87,5 +87,5 @@ fn r27_the_higher_of_ask_and_view_change_counts() {
 
 #[test]
 fn r27_stalls_if_an_older_ask_beats_a_view_change() {
-    assert!(outranked(&[Mistake::AskBeatsViewChange]).heal(60).is_err());
+    assert!(outranked(&[InjectedBug::AskBeatsViewChange]).heal(60).is_err());
 }

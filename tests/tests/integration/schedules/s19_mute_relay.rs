@@ -5,13 +5,13 @@
 //! have no work and no running timer, so if D relayed nothing while it does not vote, the transaction would
 //! never commit.
 
-use quorate_consensus::Mistake;
+use quorate_consensus::InjectedBug;
 use quorate_tests::schedule::{Setup, Stage, all};
 
 const D: usize = 3;
 const Z: usize = 2;
 
-fn schedule(mistakes: &[Mistake]) -> Stage {
+fn schedule(mistakes: &[InjectedBug]) -> Stage {
     let mut stage = Stage::new(Setup::of(4).byzantine(Z).mistakes(mistakes));
     let ask = stage.forge_ask(Z, 1, 0);
     stage.tell(&[D], Z, &ask);
@@ -31,5 +31,5 @@ fn r33_a_mute_replica_relays_what_waits() {
 
 #[test]
 fn r33_stalls_if_it_relays_nothing() {
-    assert!(schedule(&[Mistake::MuteRelaysNothing]).progress(60).is_err());
+    assert!(schedule(&[InjectedBug::MuteRelaysNothing]).progress(60).is_err());
 }

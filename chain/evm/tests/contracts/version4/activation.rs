@@ -59,7 +59,7 @@ fn no_native_instruction_manages_or_pays_a_system_address() {
     let tokens = [Token::new(&mut world, "EUR"), world.issue_controlled("BOND", ALL_RULES, MINT | FREEZE)];
     for system in [At(REGISTRY), At(ESCROW)] {
         let account = system.id();
-        let approvals = world.approvals(decision::Decision::Admin(account), 0);
+        let approvals = world.approvals(decision::GovernanceProposal::Admin(account), 0);
         for step in [
             Instruction::NameAdmin { account, approvals },
             Instruction::SetAccountOrganisation { account, organisation: bank() },

@@ -284,7 +284,7 @@ fn an_organisation_cannot_thaw_an_account_that_was_frozen_before_its_assignment(
 fn version_3_keeps_the_record_of_a_freeze_that_the_installation_of_a_contract_ended() {
     let mut world = World::with(ContractMode::Open, Parameters::default());
     let key = StateKey::Standing(CAROL.id());
-    let standing = StateValue::Standing(Standing { agreed: false, frozen_by_chain: true });
+    let standing = StateValue::Standing(MembershipFlags { agreed: false, frozen_by_chain: true });
     world.entries.insert(key.clone(), standing.clone());
     world.ok(CHAIN_ADMIN, set_status(CAROL, Active));
     assert_eq!(world.get(&key), Ok(Some(standing)));

@@ -23,8 +23,9 @@ impl World {
 
     /// Returns a step that changes a setting, with approvals that have the next block's time.
     fn setting_step(&self, setting: Setting) -> Instruction {
-        let approve =
-            |seat| setting.approve(CHAIN, ValidatorIndex(seat), self.next_time(), &identity_key(seat));
+        let approve = |validator| {
+            setting.approve(CHAIN, ValidatorIndex(validator), self.next_time(), &identity_key(validator))
+        };
         RegistryCall::SetSetting(setting, codec::List::new((0..3).map(approve).collect()).unwrap())
             .instruction()
     }

@@ -8,7 +8,7 @@ use quorate_types::codec::Bytes;
 use quorate_types::execution::{BlockError, InvalidTransaction};
 use quorate_types::receipt::Receipt;
 use quorate_types::registry::{RegistryCall, Setting};
-use quorate_types::rules::Rules;
+use quorate_types::rules::ProtocolVersion;
 use quorate_types::service::{self, Error, Operation, Service, ServiceId, Services, Store};
 use quorate_types::validator::fixture::identity_key;
 use std::sync::Once;
@@ -64,7 +64,9 @@ impl Service for Script {
 
 fn vote(world: &World, id: &str) -> Instruction {
     let setting = Setting::Service(id.parse().unwrap());
-    let approve = |seat| setting.approve(CHAIN, ValidatorIndex(seat), world.next_time(), &identity_key(seat));
+    let approve = |validator| {
+        setting.approve(CHAIN, ValidatorIndex(validator), world.next_time(), &identity_key(validator))
+    };
     RegistryCall::SetSetting(setting, codec::List::new((0..3).map(approve).collect()).unwrap()).instruction()
 }
 
@@ -98,7 +100,7 @@ fn mempool_check(
     world: &World,
     transaction: &quorate_types::Transaction,
 ) -> Result<(), InvalidTransaction> {
-    check_operations(services, world, Rules::after(world).unwrap(), transaction)
+    check_operations(services, world, ProtocolVersion::after(world).unwrap(), transaction)
 }
 
 #[test]

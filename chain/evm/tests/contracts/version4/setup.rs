@@ -64,7 +64,7 @@ pub(super) fn approvals_of(is_on: bool, seats: &[u16], time: TimestampMs) -> Vec
     let setting = Setting::ExplicitConsent(is_on);
     seats
         .iter()
-        .map(|seat| setting.approve(CHAIN, ValidatorIndex(*seat), time, &identity_key(*seat)))
+        .map(|validator| setting.approve(CHAIN, ValidatorIndex(*validator), time, &identity_key(*validator)))
         .collect()
 }
 

@@ -139,8 +139,11 @@ fn a_sync_does_not_touch_older_blobs() {
     for number in 0..2_000u32 {
         store.set(Table::Epochs, &number.to_be_bytes(), Some(&[1; 100])).unwrap();
     }
-    let applied =
-        Applied { height: Default::default(), scan_from: Default::default(), index: Default::default() };
+    let applied = StoreCheckpoint {
+        height: Default::default(),
+        scan_from: Default::default(),
+        index: Default::default(),
+    };
     store.checkpoint(applied, &Manifest::default()).unwrap();
 }
 

@@ -3,7 +3,7 @@
 use super::state::Layer;
 use super::{DAMAGED, DAMAGED_BYTES_MAX};
 pub(super) use crate::file_errors::found;
-use crate::store::{Applied, Manifest};
+use crate::store::{Manifest, StoreCheckpoint};
 use borsh::BorshDeserialize;
 use quorate_types::codec::encode;
 use std::ffi::OsString;
@@ -51,8 +51,8 @@ const RUN_FILES: &[u8] = b"files";
 
 /// The content of the checkpoint file.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Note {
-    pub(super) checkpoint: Option<(Applied, Manifest)>,
+pub(super) struct CheckpointFile {
+    pub(super) checkpoint: Option<(StoreCheckpoint, Manifest)>,
     pub(super) layout: Layout,
     /// Whether the checkpoint's index runs (sorted sets of index entries) are files, and not rows of a sled
     /// table as before release 0.5.
@@ -126,7 +126,7 @@ pub(super) fn is_deleted(directory: &Path) -> bool {
 }
 
 /// Durably writes the checkpoint file. Does nothing if there is no checkpoint yet.
-pub(super) fn write_note(directory: &Path, note: &Note) -> io::Result<()> {
+pub(super) fn write_note(directory: &Path, note: &CheckpointFile) -> io::Result<()> {
     let Some(checkpoint) = &note.checkpoint else { return Ok(()) };
     let run_files = if note.has_run_files { RUN_FILES } else { &[] };
     let body = [&encode(checkpoint)[..], note.layout.marker(), run_files].concat();
@@ -138,7 +138,7 @@ pub(super) fn write_note(directory: &Path, note: &Note) -> io::Result<()> {
 ///
 /// # Errors
 /// Fails if the file exists but cannot be read.
-pub(super) fn read_note(directory: &Path) -> io::Result<Note> {
+pub(super) fn read_note(directory: &Path) -> io::Result<CheckpointFile> {
     let read = |bytes: Vec<u8>| {
         let (mut body, sum) = bytes.split_at_checked(bytes.len().checked_sub(blake3::OUT_LEN)?)?;
         if blake3::hash(body).as_bytes() != sum {
@@ -149,7 +149,7 @@ pub(super) fn read_note(directory: &Path) -> io::Result<Note> {
         let body = body.strip_suffix(RUN_FILES).unwrap_or(body);
         let layout =
             [Layout::Rows, Layout::Paged, Layout::Logged].into_iter().find(|one| one.marker() == body)?;
-        Some(Note { checkpoint, layout, has_run_files })
+        Some(CheckpointFile { checkpoint, layout, has_run_files })
     };
     Ok(found(fs::read(directory.join(APPLIED)))?.and_then(read).unwrap_or_default())
 }

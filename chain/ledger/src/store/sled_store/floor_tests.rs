@@ -1,4 +1,4 @@
-use super::files::{Note, write_note};
+use super::files::{CheckpointFile, write_note};
 use super::*;
 use crate::options::IndexLevel;
 use crate::tests::copy_directory;
@@ -12,8 +12,8 @@ fn opened(directory: &TempDir) -> SledStore {
     SledStore::open(directory.path(), 1 << 20).unwrap()
 }
 
-fn applied(height: u64) -> Applied {
-    Applied { height: Height(height), scan_from: Position::default(), index: IndexLevel::None }
+fn applied(height: u64) -> StoreCheckpoint {
+    StoreCheckpoint { height: Height(height), scan_from: Position::default(), index: IndexLevel::None }
 }
 
 /// Writes keys without updating the floor (the recorded durable position of sled's log), as an older release
@@ -74,7 +74,8 @@ fn what_a_program_without_a_floor_has_built_on_stays() {
         write(&older(), 0..10);
         if by_a_checkpoint {
             let checkpoint = Some((applied(2), Manifest::default()));
-            write_note(directory.path(), &Note { checkpoint, ..Note::default() }).unwrap();
+            write_note(directory.path(), &CheckpointFile { checkpoint, ..CheckpointFile::default() })
+                .unwrap();
         } else {
             drop(older());
         }

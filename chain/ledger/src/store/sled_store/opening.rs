@@ -1,14 +1,14 @@
 //! Opens the store, and tells damage from a refusal by the operating system.
 
-use super::files::{self, Layout, Note, found};
+use super::files::{self, CheckpointFile, Layout, found};
 use super::floor::{self, Floor};
 use super::state::{self, Buffer, Layer, StateWriter};
-use super::stuck_calls::{WHEN_STUCK, Watch, lookout};
+use super::stuck_calls::{WHEN_STUCK, Watchdog, checker};
 use super::waker::Waker;
-use super::{DAMAGED, LOG, OPEN, PAGES, SLED, SledStore, Tables, Unopened, failed, name, rewrite};
+use super::{DAMAGED, LOG, OPEN, OpenError, PAGES, SLED, SledStore, Tables, failed, name, rewrite};
 use crate::locks::{Mutex, Rank, RwLock};
 use crate::store::run_directory::RUNS;
-use crate::store::{Applied, RunDirectory, StoreError, Table, guarded};
+use crate::store::{RunDirectory, StoreCheckpoint, StoreError, Table, guarded};
 use crate::thread_limit::check_threads;
 use quorate_journal::FsDisk;
 use std::collections::BTreeMap;
@@ -33,8 +33,8 @@ impl SledStore {
     /// Fails if sled cannot open the existing files, or panics on them.
     pub fn open(directory: &Path, cache_bytes: u64) -> Result<Self, StoreError> {
         Self::try_open(directory, cache_bytes).map_err(|why| match why {
-            Unopened::Refused(error) => failed(error),
-            Unopened::Damaged(error) => error,
+            OpenError::Refused(error) => failed(error),
+            OpenError::Damaged(error) => error,
         })
     }
 
@@ -45,20 +45,20 @@ impl SledStore {
     /// Fails if the store is damaged.
     pub fn probe(directory: &Path, cache_bytes: u64) -> Result<(), StoreError> {
         match Self::try_open(directory, cache_bytes) {
-            Err(Unopened::Damaged(error)) => Err(error),
-            Ok(_) | Err(Unopened::Refused(_)) => Ok(()),
+            Err(OpenError::Damaged(error)) => Err(error),
+            Ok(_) | Err(OpenError::Refused(_)) => Ok(()),
         }
     }
 
     /// Sets the process-wide handler for a call into a damaged store that never returns. The store is already
     /// marked for a rebuild when the handler runs, but only exiting the process ends the stuck call. Only the
     /// first handler that is set is used.
-    pub fn when_stuck(then: impl Fn(StoreError) + Send + Sync + 'static) {
+    pub fn on_stuck_call(then: impl Fn(StoreError) + Send + Sync + 'static) {
         let _ = WHEN_STUCK.set(Box::new(then));
     }
 
     /// Opens the store like [`Self::open`], with an error that distinguishes damage from other failures.
-    pub(crate) fn try_open(directory: &Path, cache_bytes: u64) -> Result<Self, Unopened> {
+    pub(crate) fn try_open(directory: &Path, cache_bytes: u64) -> Result<Self, OpenError> {
         let path = directory.join(SLED);
         files::check_unlocked(&path)?;
         let note = files::read_note(directory)?;
@@ -80,8 +80,8 @@ impl SledStore {
         // Make the directory name of a new store durable.
         File::open(directory.join(".."))?.sync_all()?;
         let floor = Floor::new(directory, &database)?;
-        let watch = Arc::new(Watch::new());
-        let waker = Waker::start(&database, lookout(Arc::clone(&watch), directory.to_path_buf()))
+        let watch = Arc::new(Watchdog::new());
+        let waker = Waker::start(&database, checker(Arc::clone(&watch), directory.to_path_buf()))
             .map_err(no_threads)?;
         let runs = RunDirectory::new(Arc::new(FsDisk), directory.join(RUNS));
         let store = Self {
@@ -103,12 +103,13 @@ impl SledStore {
     /// Removes the index files that a killed process has left and that its last checkpoint does not list. An
     /// unfinished merge may occupy the space that sled needs in order to open. The caller must hold the lock
     /// of the data directory.
-    pub(crate) fn remove_unlisted_runs(directory: &Path) -> Result<(), Unopened> {
+    pub(crate) fn remove_unlisted_runs(directory: &Path) -> Result<(), OpenError> {
         if !Self::was_left_open(directory) {
             return Ok(());
         }
         files::check_unlocked(&directory.join(SLED))?;
-        let Note { checkpoint: Some((_, manifest)), has_run_files: true, .. } = files::read_note(directory)?
+        let CheckpointFile { checkpoint: Some((_, manifest)), has_run_files: true, .. } =
+            files::read_note(directory)?
         else {
             return Ok(());
         };
@@ -116,12 +117,12 @@ impl SledStore {
         File::open(directory)?.sync_all()?;
         RunDirectory::new(Arc::new(FsDisk), directory.join(RUNS))
             .keep_only(&manifest)
-            .map_err(Unopened::Damaged)
+            .map_err(OpenError::Damaged)
     }
 
     /// Classifies a failure during opening as either a resource shortage or damage.
-    pub(super) fn unopened(&self, error: StoreError) -> Unopened {
-        self.refusal().map_or(Unopened::Damaged(error), Unopened::Refused)
+    pub(super) fn unopened(&self, error: StoreError) -> OpenError {
+        self.refusal().map_or(OpenError::Damaged(error), OpenError::Refused)
     }
 
     /// Prepares the state table for use. It first empties the tables that the checkpoint does not declare, which remain when an
@@ -150,18 +151,18 @@ impl SledStore {
 
     /// Reads the last checkpoint of the store in `directory` without opening the store.
     #[must_use]
-    pub fn noted_in(directory: &Path) -> Option<Applied> {
+    pub fn read_checkpoint(directory: &Path) -> Option<StoreCheckpoint> {
         files::read_note(directory).ok()?.checkpoint.map(|(applied, _)| applied)
     }
 }
 
 /// Reports a refused thread as a resource shortage. Its own error has the kind `WouldBlock`, which stands for a held lock.
-fn no_threads(error: io::Error) -> Unopened {
+fn no_threads(error: io::Error) -> OpenError {
     let text = format!("cannot start a thread for the state store: {error}");
-    Unopened::Refused(io::Error::new(io::ErrorKind::OutOfMemory, text))
+    OpenError::Refused(io::Error::new(io::ErrorKind::OutOfMemory, text))
 }
 
-fn open_sled(path: &Path, cache_bytes: u64) -> Result<(sled::Db, Tables), Unopened> {
+fn open_sled(path: &Path, cache_bytes: u64) -> Result<(sled::Db, Tables), OpenError> {
     check_threads(SLED_THREADS).map_err(no_threads)?;
     let config = sled::Config::new()
         .path(path)
@@ -181,14 +182,14 @@ fn open_sled(path: &Path, cache_bytes: u64) -> Result<(sled::Db, Tables), Unopen
     // panic.
     config.global_error()?;
     Ok(opened.map_err(|_| {
-        Unopened::Damaged(failed("the database engine (sled) panicked while opening its files"))
+        OpenError::Damaged(failed("the database engine (sled) panicked while opening its files"))
     })??)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use quorate_journal::Lack;
+    use quorate_journal::ResourceShortage;
 
     #[test]
     fn a_store_whose_creation_was_interrupted_is_not_damaged() {
@@ -207,6 +208,6 @@ mod tests {
     #[test]
     fn a_refused_thread_is_a_shortage_and_neither_damage_nor_a_lock() {
         let error = no_threads(io::ErrorKind::WouldBlock.into()).into_error(Path::new("state"));
-        assert_eq!(error.lack(), Some(Lack::Memory), "{error}");
+        assert_eq!(error.resource_shortage(), Some(ResourceShortage::Memory), "{error}");
     }
 }

@@ -5,8 +5,8 @@
 //! stays valid until that copy and the run files are durable. Replacing the file `applied` then commits the migration.
 //! An opening removes the copy if it finds the old `applied`, and puts the copy in place if it finds the new one.
 
-use super::files::{self, Note, found};
-use super::{LOG, PAGES, SLED, SledStore, Unopened, touch};
+use super::files::{self, CheckpointFile, found};
+use super::{LOG, OpenError, PAGES, SLED, SledStore, cache_accounting};
 use crate::error::{NoRoomToMigrate, StoreError};
 use crate::store::{Store, Table, guarded};
 use quorate_journal::{Disk, FsDisk};
@@ -39,7 +39,7 @@ fn copied_tables() -> impl Iterator<Item = &'static str> {
 
 /// Finishes a migration of the indexes from sled to files that was committed, or removes the remains of one
 /// that was not.
-pub(super) fn settle(directory: &Path, note: &Note) -> io::Result<()> {
+pub(super) fn settle(directory: &Path, note: &CheckpointFile) -> io::Result<()> {
     found(fs::remove_dir_all(directory.join(SCRATCH)))?;
     let copy = directory.join(COPY);
     if !copy.try_exists()? {
@@ -70,7 +70,7 @@ impl SledStore {
         self,
         cache_bytes: u64,
         copy_runs: impl FnOnce(&dyn Store) -> Result<(), StoreError>,
-    ) -> Result<Self, Unopened> {
+    ) -> Result<Self, OpenError> {
         let old = self.noted.lock().clone();
         if old.has_run_files || old.checkpoint.is_none() || self.damaged().is_some() {
             return Ok(self);
@@ -81,7 +81,7 @@ impl SledStore {
         let directory = self.directory.clone();
         let runs = self.runs.path().to_path_buf();
         drop(self);
-        if let Err(Unopened::Refused(error)) = &copied {
+        if let Err(OpenError::Refused(error)) = &copied {
             tracing::error!(
                 %error,
                 "cannot migrate the state store, so it is left unchanged. The migration needs free disk space \
@@ -92,7 +92,7 @@ impl SledStore {
         }
         copied?;
         files::check_unlocked(&directory.join(SLED))?;
-        files::write_note(&directory, &Note { has_run_files: true, ..old })?;
+        files::write_note(&directory, &CheckpointFile { has_run_files: true, ..old })?;
         let store = Self::try_open(&directory, cache_bytes)?;
         tracing::info!("migrated the state store");
         Ok(store)
@@ -100,7 +100,7 @@ impl SledStore {
 
     /// Fails with a full-disk error if the migrated index files and the copy of the database would not fit on
     /// the disk.
-    fn check_space(&self) -> Result<(), Unopened> {
+    fn check_space(&self) -> Result<(), OpenError> {
         // If the free space is unknown, the migration runs until a write fails.
         let free = FsDisk.free_bytes(&self.directory).unwrap_or(u64::MAX);
         let entries = self.manifest().stored().fold(0, |sum, run| run.live_bytes().saturating_add(sum));
@@ -114,7 +114,7 @@ impl SledStore {
         if free >= needed {
             return Ok(());
         }
-        Err(Unopened::Refused(io::Error::new(io::ErrorKind::StorageFull, NoRoomToMigrate { needed, free })))
+        Err(OpenError::Refused(io::Error::new(io::ErrorKind::StorageFull, NoRoomToMigrate { needed, free })))
     }
 
     /// Estimates the size of the database copy that the migration makes, which is assumed to be no larger
@@ -131,13 +131,13 @@ impl SledStore {
     }
 
     /// Writes a durable copy of all sled tables except the one whose index entries move to files.
-    fn copy_database(&self) -> Result<(), Unopened> {
+    fn copy_database(&self) -> Result<(), OpenError> {
         let scratch = self.directory.join(SCRATCH);
         let target = Self::try_open(&scratch, SCRATCH_CACHE_BYTES)?;
         let copied = copied_tables().try_for_each(|table| self.copy_table(table, &target));
         copied
             .and_then(|()| target.sync())
-            .map_err(|error| target.refusal().map_or_else(|| self.unopened(error), Unopened::Refused))?;
+            .map_err(|error| target.refusal().map_or_else(|| self.unopened(error), OpenError::Refused))?;
         drop(target);
         files::check_unlocked(&scratch.join(SLED))?;
         files::sync_directory(&scratch.join(SLED))?;
@@ -156,7 +156,7 @@ impl SledStore {
             rows += 1;
             target.call(|| {
                 target.write(table, key, Some(value.to_vec()))?;
-                touch::written(target.table(table)?, key, value.len());
+                cache_accounting::written(target.table(table)?, key, value.len());
                 target.keep_floor()
             })
         })
@@ -169,7 +169,7 @@ impl SledStore {
         mut visit: impl FnMut(&[u8], &[u8]) -> Result<(), StoreError>,
     ) -> Result<(), StoreError> {
         let tree = self.table(table)?;
-        let mut rows = touch::scan(tree, &[]);
+        let mut rows = cache_accounting::scan(tree, &[]);
         while let Some((key, value)) =
             self.call(|| rows.next().transpose().map_err(|error| self.failed(error)))?
         {

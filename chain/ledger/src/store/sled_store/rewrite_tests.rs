@@ -14,11 +14,16 @@ const RUN: Run = Run { index: Index::Hashes, first: Height(1), last: Height(1), 
 /// Returns a store whose checkpoint lists one index run (a sorted set of index entries).
 fn store_with(directory: &TempDir, run: Run, has_run_files: bool) -> SledStore {
     let store = SledStore::open(directory.path(), CACHE_BYTES).unwrap();
-    let applied = Applied { height: Height(1), scan_from: Position::default(), index: IndexLevel::None };
+    let applied =
+        StoreCheckpoint { height: Height(1), scan_from: Position::default(), index: IndexLevel::None };
     let mut manifest = Manifest::default();
     manifest.add(run);
     store
-        .note(Note { checkpoint: Some((applied, manifest)), layout: Default::default(), has_run_files })
+        .note(CheckpointFile {
+            checkpoint: Some((applied, manifest)),
+            layout: Default::default(),
+            has_run_files,
+        })
         .unwrap();
     store
 }
@@ -29,9 +34,9 @@ fn a_migration_without_space_writes_nothing_and_names_the_amount() {
     let run = Run { entries: 1 << 52, ..RUN };
     let migrated =
         store_with(&directory, run, false).migrated(CACHE_BYTES, |_| panic!("the runs are copied"));
-    let Err(Unopened::Refused(source)) = migrated else { panic!("{migrated:?}") };
+    let Err(OpenError::Refused(source)) = migrated else { panic!("{migrated:?}") };
     let error = LedgerError::Io { path: directory.path().into(), source };
-    assert_eq!(error.lack(), Some(Lack::Space));
+    assert_eq!(error.resource_shortage(), Some(ResourceShortage::Space));
     let needed = error.needed_free_bytes().unwrap();
     assert!(needed > run.live_bytes());
     assert!(error.to_string().contains(&format!("needs {needed} bytes of free disk space, but only ")));

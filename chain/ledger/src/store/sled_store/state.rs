@@ -21,7 +21,7 @@ use crate::error::StoreError;
 use crate::locks::RwLock;
 use crate::store::{Pair, Table, behind, open, seal};
 use arrayvec::ArrayVec;
-use change_log::{ChangeLog, Logged};
+use change_log::{ChangeLog, LoggedChange};
 use pages::{END, PAGE_BYTES};
 use sled::IVec;
 use std::cmp::Ordering;
@@ -29,7 +29,7 @@ use std::collections::BTreeMap;
 use std::ops::Bound;
 
 /// The number of entries that are folded at once, and from which the size of the state is estimated.
-const STRETCH: usize = 256;
+const FOLD_BATCH_ENTRIES: usize = 256;
 /// A state is large if it has more entries than the cache has bytes, divided by this.
 const CACHE_BYTES_PER_ROW: u64 = 2_048;
 /// A pass begins when the log has grown by the size of the cache, divided by this.
@@ -163,7 +163,7 @@ impl StateWriter {
     /// Creates the writer of an empty table.
     pub(super) fn new(cache_bytes: u64) -> Self {
         // The first change estimates the size, because an earlier release may have left a large state in rows.
-        Self { cache_bytes, log: ChangeLog::default(), written: STRETCH }
+        Self { cache_bytes, log: ChangeLog::default(), written: FOLD_BATCH_ENTRIES }
     }
 
     /// Restores the buffer from the log.
@@ -194,12 +194,12 @@ impl StateWriter {
         };
         if bytes < PAGE_BYTES {
             layers.buffer().write().changes.insert(hash, value.map(Box::from));
-            self.log.push(key, value.map_or(Logged::Removed, Logged::Set));
+            self.log.push(key, value.map_or(LoggedChange::Removed, LoggedChange::Set));
         } else {
             // Waiting would save no write, and a removed value would keep its space.
             fold(layers, &[(key.to_vec(), value.map(<[u8]>::to_vec))])?;
             if !layers.has_bug(FoldBug::KeepsOvertakenChanges) {
-                self.log.push(key, Logged::Folded);
+                self.log.push(key, LoggedChange::Folded);
             }
         }
         self.advance_pass(layers)?;
@@ -215,7 +215,10 @@ impl StateWriter {
     /// state appears to be small.
     pub(super) fn fill(&mut self, layers: &impl Layers, entries: Vec<Pair>) -> Result<(), StoreError> {
         let (Some((first, _)), Some((last, _))) = (entries.first(), entries.last()) else { return Ok(()) };
-        if entries.len() < STRETCH || **last > END[..] || !self.is_large(entries.len(), first, last) {
+        if entries.len() < FOLD_BATCH_ENTRIES
+            || **last > END[..]
+            || !self.is_large(entries.len(), first, last)
+        {
             return entries.iter().try_for_each(|(key, value)| self.set(layers, key, Some(value)));
         }
         begin_paging(layers)?;
@@ -226,12 +229,12 @@ impl StateWriter {
     fn set_row(&mut self, layers: &impl Layers, key: &[u8], value: Option<&[u8]>) -> Result<(), StoreError> {
         let was_there = layers.put(Layer::Rows, key, value.map(|value| seal(Table::State, key, value)))?;
         self.written += usize::from(!was_there);
-        if self.written < STRETCH {
+        if self.written < FOLD_BATCH_ENTRIES {
             return Ok(());
         }
         self.written = 0;
-        match layers.scan(Layer::Rows, key).nth(STRETCH).transpose()? {
-            Some((last, _)) if self.is_large(STRETCH, key, &last) => begin_paging(layers),
+        match layers.scan(Layer::Rows, key).nth(FOLD_BATCH_ENTRIES).transpose()? {
+            Some((last, _)) if self.is_large(FOLD_BATCH_ENTRIES, key, &last) => begin_paging(layers),
             _ => Ok(()),
         }
     }
@@ -255,18 +258,18 @@ impl StateWriter {
         let is_behind = (u64::from(place(from)) * due_at) >> u32::BITS < self.log.bytes_since_pass();
         // Rows make every read dearer, so they are folded at least twice as fast as changes arrive.
         self.written += usize::from(has_rows);
-        if !is_behind && 2 * self.written < STRETCH {
+        if !is_behind && 2 * self.written < FOLD_BATCH_ENTRIES {
             return Ok(());
         }
         self.written = 0;
-        let stretch: Vec<_> = {
+        let batch: Vec<_> = {
             let buffer = layers.buffer().read();
             let rows = has_rows.then(|| rows(layers, from)).into_iter().flatten();
             let rows = rows.take_while(|row| !row.as_ref().is_ok_and(|(key, _)| **key > END[..]));
-            overlaid(rows, buffer.from(from).map(Ok)).take(STRETCH).collect::<Result<_, _>>()?
+            overlaid(rows, buffer.from(from).map(Ok)).take(FOLD_BATCH_ENTRIES).collect::<Result<_, _>>()?
         };
-        fold(layers, &stretch)?;
-        let next = stretch.get(STRETCH - 1).map(|(last, _)| behind(last));
+        fold(layers, &batch)?;
+        let next = batch.get(FOLD_BATCH_ENTRIES - 1).map(|(last, _)| behind(last));
         if next.is_none() && has_rows {
             let is_without_rows = is_empty(layers, Layer::Rows)?;
             layers.buffer().write().is_without_rows = is_without_rows;

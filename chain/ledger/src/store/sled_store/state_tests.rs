@@ -1,7 +1,7 @@
 use super::*;
 use crate::IndexLevel;
 use crate::locks::Rank;
-use crate::store::{Applied, Manifest, SledStore, Store};
+use crate::store::{Manifest, SledStore, Store, StoreCheckpoint};
 use quorate_journal::Position;
 use quorate_types::Height;
 use quorate_types::codec::encode;
@@ -336,8 +336,8 @@ fn a_log_with_a_damaged_or_missing_row_is_not_loaded() {
     }
 }
 
-fn applied() -> Applied {
-    Applied { height: Height(1), scan_from: Position::default(), index: IndexLevel::None }
+fn applied() -> StoreCheckpoint {
+    StoreCheckpoint { height: Height(1), scan_from: Position::default(), index: IndexLevel::None }
 }
 
 /// On the real store, a concurrent reader finds every entry, and never gets an older value than it has

@@ -16,15 +16,15 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 /// CPU time after which a call into sled counts as stuck. The longest normal calls take milliseconds.
-const PATIENCE: Duration = Duration::from_secs(10);
+const STUCK_AFTER: Duration = Duration::from_secs(10);
 /// Maximum CPU time charged to a call into sled between two samples, because the clock of a suspended machine
 /// may jump.
 const STEP: Duration = Duration::from_millis(500);
 
-type Stuck = Box<dyn Fn(StoreError) + Send + Sync>;
+type StuckHandler = Box<dyn Fn(StoreError) + Send + Sync>;
 
-/// The handler for a call into sled that never returns. See [`super::SledStore::when_stuck`].
-pub(super) static WHEN_STUCK: OnceLock<Stuck> = OnceLock::new();
+/// The handler for a call into sled that never returns. See [`super::SledStore::on_stuck_call`].
+pub(super) static WHEN_STUCK: OnceLock<StuckHandler> = OnceLock::new();
 
 thread_local! {
     /// The path of this thread's `stat` file in `/proc`, or an empty path if the system has none.
@@ -44,14 +44,14 @@ struct Call {
 
 /// The calls into sled that are in progress.
 #[derive(Debug)]
-pub(super) struct Watch {
+pub(super) struct Watchdog {
     calls: Mutex<Vec<Call>>,
 }
 
 /// A guard that unregisters a call into sled when it ends, even if it panics.
-struct UnderWay<'a>(&'a Watch, Arc<Path>);
+struct CallGuard<'a>(&'a Watchdog, Arc<Path>);
 
-impl Drop for UnderWay<'_> {
+impl Drop for CallGuard<'_> {
     fn drop(&mut self) {
         let mut calls = self.0.calls.lock();
         if let Some(at) = calls.iter().rposition(|call| Arc::ptr_eq(&call.thread, &self.1)) {
@@ -60,7 +60,7 @@ impl Drop for UnderWay<'_> {
     }
 }
 
-impl Watch {
+impl Watchdog {
     pub(super) fn new() -> Self {
         Self { calls: Mutex::new(Rank::Calls, Vec::new()) }
     }
@@ -69,13 +69,13 @@ impl Watch {
         // A destructor may read the store while its thread exits, when the thread-local path is already gone.
         let Ok(thread) = THREAD.try_with(Arc::clone) else { return call() };
         self.calls.lock().push(Call { thread: Arc::clone(&thread), seen: None, taken: Duration::ZERO });
-        let _under_way = UnderWay(self, thread);
+        let _under_way = CallGuard(self, thread);
         call()
     }
 
     /// Samples the running calls into sled, and returns the most CPU time that any of them has used since its
     /// first sample.
-    fn look(&self) -> Duration {
+    fn sample(&self) -> Duration {
         let mut longest = Duration::ZERO;
         for call in &mut *self.calls.lock() {
             let now = computed(&call.thread);
@@ -90,18 +90,18 @@ impl Watch {
 }
 
 /// Returns a closure that checks for a stuck call. The first time it finds one, it marks the store as damaged
-/// and calls the `when_stuck` handler.
-pub(super) fn lookout(watch: Arc<Watch>, directory: PathBuf) -> impl FnMut() + Send {
-    let mut told = false;
+/// and calls the `on_stuck_call` handler.
+pub(super) fn checker(watch: Arc<Watchdog>, directory: PathBuf) -> impl FnMut() + Send {
+    let mut reported = false;
     move || {
-        if told || watch.look() < PATIENCE {
+        if reported || watch.sample() < STUCK_AFTER {
             return;
         }
-        told = true;
+        reported = true;
         let what = format!(
             "a database operation in {} has used {:?} of CPU time without finishing",
             directory.display(),
-            PATIENCE
+            STUCK_AFTER
         );
         tracing::error!(what, "the state store is damaged and will be rebuilt at the next start");
         if let Err(error) = files::write_damaged(&directory, &what) {
@@ -136,21 +136,21 @@ mod tests {
 
     #[test]
     fn a_call_is_charged_with_what_it_computes_and_with_nothing_else() {
-        let watch = Watch::new();
+        let watch = Watchdog::new();
         let some = Duration::from_millis(100);
         watch.over(|| {
-            watch.look();
+            watch.sample();
             std::thread::scope(|scope| drop(scope.spawn(|| compute(2 * some))));
-            assert!(watch.look() < some, "it has waited for another thread");
+            assert!(watch.sample() < some, "it has waited for another thread");
             compute(some);
-            assert!(watch.look() >= some);
+            assert!(watch.sample() >= some);
         });
-        assert_eq!(watch.over(|| watch.look()), Duration::ZERO, "the next call begins anew");
+        assert_eq!(watch.over(|| watch.sample()), Duration::ZERO, "the next call begins anew");
     }
 
     #[test]
     fn a_call_that_panics_is_over() {
-        let watch = Watch::new();
+        let watch = Watchdog::new();
         let panics = std::panic::AssertUnwindSafe(|| watch.over(|| panic!("as sled does")));
         assert!(std::panic::catch_unwind(panics).is_err());
         assert!(watch.calls.lock().is_empty());

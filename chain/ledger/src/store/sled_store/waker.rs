@@ -10,7 +10,7 @@ use std::thread::{Builder, JoinHandle};
 use std::time::Duration;
 
 /// Interval at which the background thread checks whether sled has failed.
-const LOOK_EVERY: Duration = Duration::from_millis(500);
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 /// The background thread that calls into a failed sled, so that blocked threads wake up.
 #[derive(Debug)]
@@ -29,7 +29,7 @@ impl Waker {
         let (stop, stopped) = channel::<()>();
         let database = database.clone();
         let run = move || {
-            while stopped.recv_timeout(LOOK_EVERY) == Err(RecvTimeoutError::Timeout) {
+            while stopped.recv_timeout(POLL_INTERVAL) == Err(RecvTimeoutError::Timeout) {
                 also();
                 if database.context.global_error().is_err() {
                     // The flush only serves to wake the waiters, and its error is already known.

@@ -64,7 +64,7 @@ fn r71_a_ledger_that_cannot_be_restored_needs_only_its_damaged_blocks_from_peers
             fixture::commit(&mut node.opened.ledger, &block, &[0, 1, 2]).unwrap();
         }
         assert_eq!(service.set_aside_blocks(&mut go_on).unwrap(), []);
-        assert!(node.opened.ledger.journal.repairer().aside_segments().unwrap().is_empty());
+        assert!(node.opened.ledger.journal.repairer().set_aside_segments().unwrap().is_empty());
         drop(service);
         node.assert_whole(&peer);
     }
@@ -133,7 +133,7 @@ fn r71_a_segment_without_its_header_is_read_and_one_without_any_intact_record_is
         let block = next_block(&node.opened.ledger);
         fixture::commit(&mut node.opened.ledger, &block, &[0, 1, 2]).unwrap();
         service.set_aside_blocks(&mut go_on).unwrap();
-        assert!(node.opened.ledger.journal.repairer().aside_segments().unwrap().is_empty());
+        assert!(node.opened.ledger.journal.repairer().set_aside_segments().unwrap().is_empty());
         assert_eq!(segment(node.data.path(), last).with_extension("1.kept").exists(), !is_readable);
     }
 }

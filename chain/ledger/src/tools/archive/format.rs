@@ -105,7 +105,7 @@ impl<W: Write> ArchiveWriter<W> {
 
     /// Resumes an archive that already has `number` blocks and `bytes` bytes. The sink must be positioned at
     /// that offset.
-    pub(crate) fn go_on(sink: W, key: [u8; 32], number: u64, bytes: u64) -> Self {
+    pub(crate) fn resume(sink: W, key: [u8; 32], number: u64, bytes: u64) -> Self {
         Self { sink, key, number, bytes }
     }
 

@@ -69,10 +69,10 @@ pub enum ArchiveFault {
         found: Height,
     },
     /// The end record declares a different number of blocks than the archive contains.
-    #[error("the archive's end record declares {said} blocks, but the archive contains {found}")]
+    #[error("the archive's end record declares {declared} blocks, but the archive contains {found}")]
     Count {
         /// The number of blocks that the end record declares.
-        said: u64,
+        declared: u64,
         /// The number of blocks in the archive.
         found: u64,
     },
@@ -225,9 +225,9 @@ impl<R: Read> ArchiveReader<R> {
     }
 
     fn end(&mut self, payload: &[u8]) -> Result<Option<ArchivedBlock>, ArchiveFault> {
-        let said: u64 = decode(payload).map_err(ArchiveFault::Content)?;
-        if said != self.number {
-            return Err(ArchiveFault::Count { said, found: self.number });
+        let declared: u64 = decode(payload).map_err(ArchiveFault::Content)?;
+        if declared != self.number {
+            return Err(ArchiveFault::Count { declared, found: self.number });
         }
         if fill(&mut self.source, &mut [0])? > 0 {
             return Err(ArchiveFault::Trailing);

@@ -10,12 +10,14 @@ use crate::data_directory::{self, journal_directory};
 use crate::error::LedgerError;
 use crate::file_errors::failed;
 use crate::journal_records::{self, CommitRecord, front, read_body};
-use crate::snapshot::{Shelf, Snapshot};
+use crate::snapshot::{Snapshot, SnapshotCatalog};
 use crate::state_sync::SnapshotVerifier;
 use crate::tip::Tip;
 use crate::tools::chain_checks::{Link, Proof};
-use crate::tools::{ArchiveWriter, ArchivedBlock, Progress, Stage, ToolError, refuse_replacement, tell};
-use quorate_journal::{self as journal, Entry, Owner, Position, Survey};
+use crate::tools::{
+    ArchiveWriter, ArchivedBlock, Progress, Stage, ToolError, refuse_replacement, report_progress,
+};
+use quorate_journal::{self as journal, DamageScan, Entry, Owner, Position};
 use quorate_types::codec::encode;
 use quorate_types::genesis::GenesisState;
 use quorate_types::{BlockHash, ChainId, Height};
@@ -25,7 +27,7 @@ use std::sync::Arc;
 
 /// Maximum number of attempts to find the journal's end. A record that is being written briefly looks
 /// damaged.
-const LOOKS: usize = 16;
+const ATTEMPTS_MAX: usize = 16;
 /// The number of blocks above the snapshot whose bodies may lie before the first commit record. Consensus stores no
 /// body that is this far ahead of its tip.
 const EARLY_BODIES: usize = 1_024;
@@ -46,33 +48,33 @@ pub fn create_backup(
         return Err(ToolError::NoLedger(data.to_owned()).into());
     }
     refuse_replacement(&directory)?;
-    let shelf = Shelf::open(data, genesis)?;
-    let snapshot = shelf.snapshots().pop();
+    let catalog = SnapshotCatalog::open(data, genesis)?;
+    let snapshot = catalog.snapshots().pop();
     let mut tip = match &snapshot {
-        Some(snapshot) => shelf.tip(snapshot)?,
-        None if shelf.is_pruned() => return Err(shelf.no_snapshot().into()),
+        Some(snapshot) => catalog.tip(snapshot)?,
+        None if catalog.is_pruned() => return Err(catalog.no_snapshot().into()),
         None => Tip::genesis(genesis)?,
     };
     let id = snapshot.as_ref().map(|snapshot| snapshot.id);
     let after = tip.height;
-    let journal = look(&directory, chain).map_err(LedgerError::from)?;
+    let journal = open_live_journal(&directory, chain).map_err(LedgerError::from)?;
     let start = start_of(&journal, after.next())?;
     open_early_bodies(&journal, start, after);
     // The node may have begun or even completed a replacement of its journal while the segments were opened.
     refuse_replacement(&directory)?;
-    if Shelf::open(data, genesis)?.first() < shelf.first() {
+    if SnapshotCatalog::open(data, genesis)?.first() < catalog.first() {
         return Err(ToolError::Replacing(directory).into());
     }
     let head = encode(&(MAGIC, chain, [encode(&id), requirement_lines(data)?.into_bytes()].concat()));
     match &snapshot {
-        Some(snapshot) => write_snapshot(&shelf, snapshot, head, &mut sink, progress)?,
+        Some(snapshot) => write_snapshot(&catalog, snapshot, head, &mut sink, progress)?,
         None => sink.write_all(&head)?,
     }
     let mut archive = ArchiveWriter::begin(sink, chain, after.next())?;
     for entry in commits(&journal, start) {
         let (height, entry) = entry?;
         if height > after {
-            tell(progress, Stage::Export, tip.height.0 - after.0, 0)?;
+            report_progress(progress, Stage::Export, tip.height.0 - after.0, 0)?;
             archive.block(&proven(&journal, &entry, chain, &mut tip)?)?;
         }
     }
@@ -94,24 +96,24 @@ fn requirement_lines(data: &Path) -> Result<String, LedgerError> {
 
 /// Writes the backup's first bytes (`head`), the snapshot's proofs and its ranges.
 fn write_snapshot(
-    shelf: &Shelf,
+    catalog: &SnapshotCatalog,
     snapshot: &Snapshot,
     mut head: Vec<u8>,
     sink: &mut impl Write,
     progress: &mut dyn Progress,
 ) -> Result<(), BackupError> {
-    let file = shelf.file(snapshot)?;
-    let mut verifier = SnapshotVerifier::new(shelf, snapshot.id, None);
+    let file = catalog.file(snapshot)?;
+    let mut verifier = SnapshotVerifier::new(catalog, snapshot.id, None);
     let mut done = 0;
-    shelf.ends(&snapshot.id)?;
+    catalog.ends(&snapshot.id)?;
     while let Some(ask) = verifier.wants() {
-        let answer = shelf.find(ask)?.unwrap_or_default();
+        let answer = catalog.find(ask)?.unwrap_or_default();
         verifier = verifier.take(&answer).map_err(refused)?;
         head.extend(encode(&answer));
     }
     sink.write_all(&head)?;
     for index in 0..snapshot.id.ranges {
-        tell(progress, Stage::Journal, done, snapshot.id.bytes)?;
+        report_progress(progress, Stage::Journal, done, snapshot.id.bytes)?;
         let range = file.range(index)?;
         done += range.len() as u64;
         sink.write_all(&encode(&range))?;
@@ -121,15 +123,15 @@ fn write_snapshot(
 
 /// Opens a journal that may be in use, and retries until its last segment can be read without errors. Each
 /// segment that is read from then on stays open.
-fn look(directory: &Path, chain: ChainId) -> Result<journal::Reader, journal::Error> {
-    let look = || {
+fn open_live_journal(directory: &Path, chain: ChainId) -> Result<journal::Reader, journal::Error> {
+    let open = || {
         let files = Arc::new(HeldFiles::default());
-        let journal = Survey::beside_writer(files.clone(), directory, Owner::Chain(chain))?;
+        let journal = DamageScan::open_unlocked(files.clone(), directory, Owner::Chain(chain))?;
         files.start_holding();
         journal.scan(Position::start_of(journal.end().segment)).try_for_each(|entry| entry.map(drop))?;
         Ok(journal)
     };
-    (1..LOOKS).fold(look(), |looked, _| looked.or_else(|_| look()))
+    (1..ATTEMPTS_MAX).fold(open_live_journal(), |looked, _| looked.or_else(|_| open_live_journal()))
 }
 
 fn commits(

@@ -1,6 +1,6 @@
 //! [`HeldFiles`], which keeps journal segments readable after the running node has pruned them.
 
-use quorate_journal::{Disk, DiskFile, DiskLock, FsDisk, Lack};
+use quorate_journal::{Disk, DiskFile, DiskLock, FsDisk, ResourceShortage};
 use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -37,7 +37,7 @@ impl Disk for HeldFiles {
         match FsDisk.open(path) {
             Ok(file) => Ok(Arc::clone(held.entry(path.to_owned()).or_insert(file))),
             // With too few file descriptors, a backup still succeeds unless the node prunes its blocks.
-            Err(error) if Lack::of(&error) == Some(Lack::Files) => {
+            Err(error) if ResourceShortage::from_io_error(&error) == Some(ResourceShortage::Files) => {
                 *files = None;
                 FsDisk.open(path)
             }

@@ -19,12 +19,12 @@ mod held_files;
 mod restore;
 
 pub use create::create_backup;
-pub(super) use restore::plant;
 pub use restore::restore_backup_with_executor;
+pub(super) use restore::start_from_snapshot;
 
 use super::error::ToolError;
 use crate::error::LedgerError;
-use crate::snapshot::BaseId;
+use crate::snapshot::SnapshotId;
 use quorate_types::{Epoch, Height, TimestampMs};
 
 const MAGIC: [u8; 8] = *b"QRTBACK1";
@@ -39,7 +39,7 @@ pub const REQUIREMENT_FILES: [&str; 4] =
 pub struct Backup {
     /// The backup's state snapshot. It is `None` if the chain had none yet, in which case the backup has all
     /// blocks.
-    pub base: Option<BaseId>,
+    pub base: Option<SnapshotId>,
     /// The height of the backup's last block.
     pub tip: Height,
     /// The timestamp of the backup's last block.

@@ -7,15 +7,15 @@ use crate::error::LedgerError;
 use crate::executor::BlockExecutor;
 use crate::file_errors::failed;
 use crate::options::LedgerOptions;
-use crate::snapshot::{BaseId, Shelf};
-use crate::state_sync::{Ask, ChunkWriter, SnapshotVerifier};
-use crate::tools::{Progress, Stage, ToolError, import, tell};
+use crate::snapshot::{SnapshotCatalog, SnapshotId};
+use crate::state_sync::{ChunkWriter, SnapshotRequest, SnapshotVerifier};
+use crate::tools::{Progress, Stage, ToolError, import, report_progress};
 use crate::writer::open_watched;
 use borsh::BorshDeserialize;
 use quorate_journal::{Disk, FsDisk};
 use quorate_types::ChainId;
 use quorate_types::genesis::GenesisState;
-use quorate_types::proof::Pin;
+use quorate_types::proof::TrustedCheckpoint;
 use std::io::Read;
 use std::ops::ControlFlow;
 use std::path::Path;
@@ -52,7 +52,7 @@ pub fn restore_backup_with_executor(
     data: &Path,
     genesis: &GenesisState,
     mut source: impl Read,
-    trust: Option<Pin>,
+    trust: Option<TrustedCheckpoint>,
     executor: Arc<dyn BlockExecutor>,
     progress: &mut dyn Progress,
 ) -> Result<Backup, BackupError> {
@@ -74,12 +74,12 @@ pub fn restore_backup_with_executor(
     }
     let first_part = part(&mut source)?;
     let mut rest = first_part.as_slice();
-    let base = Option::<BaseId>::deserialize(&mut rest).map_err(refused)?;
+    let base = Option::<SnapshotId>::deserialize(&mut rest).map_err(refused)?;
     restore_requirements(data, rest)?;
     if let Some(id) = base {
         let mut done = 0;
-        plant(data, genesis, id, |_| {
-            tell(progress, Stage::Archive, done.min(id.bytes), id.bytes)?;
+        start_from_snapshot(data, genesis, id, |_| {
+            report_progress(progress, Stage::Archive, done.min(id.bytes), id.bytes)?;
             part(&mut source).inspect(|part| done += part.len() as u64)
         })?;
     }
@@ -121,26 +121,26 @@ fn restore_requirements(data: &Path, lines: &[u8]) -> Result<(), BackupError> {
 
 /// Starts a new ledger in `data` from the state snapshot `id`. `answer` supplies its proofs and chunks, as a
 /// peer would.
-pub(in crate::tools) fn plant(
+pub(in crate::tools) fn start_from_snapshot(
     data: &Path,
     genesis: &GenesisState,
-    id: BaseId,
-    mut answer: impl FnMut(Ask) -> Result<Vec<u8>, BackupError>,
+    id: SnapshotId,
+    mut answer: impl FnMut(SnapshotRequest) -> Result<Vec<u8>, BackupError>,
 ) -> Result<(), BackupError> {
     let journal = journal_directory(data);
     FsDisk
         .create_dir_all(&journal)
         .map_err(|source| ToolError::from(LedgerError::Io { path: journal, source }))?;
     data_directory::claim(data, genesis.chain)?;
-    let shelf = Shelf::open(data, genesis)?;
+    let catalog = SnapshotCatalog::open(data, genesis)?;
     let pace = &mut || ControlFlow::Continue(());
-    let mut verifier = SnapshotVerifier::new(&shelf, id, None);
+    let mut verifier = SnapshotVerifier::new(&catalog, id, None);
     while let Some(ask) = verifier.wants() {
         verifier = verifier.take(&answer(ask)?).map_err(refused)?;
     }
-    let mut chunk_writer = ChunkWriter::begin(&shelf, verifier, 0, pace)?;
+    let mut chunk_writer = ChunkWriter::begin(&catalog, verifier, 0, pace)?;
     for index in 0..id.ranges {
-        chunk_writer.take(index, &answer(Ask::Range(id.height, index))?)?.map_err(refused)?;
+        chunk_writer.take(index, &answer(SnapshotRequest::Range(id.height, index))?)?.map_err(refused)?;
     }
     Ok(chunk_writer.finish(true, pace)?)
 }

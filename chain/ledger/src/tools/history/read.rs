@@ -4,7 +4,7 @@ use super::format::{
     ENTRY_BYTES, Entry, HEAD_BYTES, HistoryError, NextRun, PastBlock, ROW_BYTES, RUN_ENTRIES, Row, head, ids,
     prefix, row_at,
 };
-use crate::tools::{Progress, Stage, tell};
+use crate::tools::{Progress, Stage, report_progress};
 use quorate_types::codec::decode;
 use quorate_types::receipt::receipts_root;
 use quorate_types::{BlockHash, ChainId, Header, Height, ResultHash};
@@ -14,12 +14,12 @@ use std::os::unix::fs::FileExt;
 
 /// Number of blocks in a stretch (a group of consecutive blocks in the history file). One hash per stretch is
 /// kept in memory, so verifying a block reads this many headers.
-const STRETCH: u64 = 256;
+const GROUP_BLOCKS: u64 = 256;
 /// Maximum size of a record in bytes, which exceeds the journal's longest body and commit together.
 const RECORD_BYTES_MAX: u64 = 64 * 1024 * 1024;
 /// Maximum number of index entries with the same id prefix that a lookup tries. It is infeasible to find more
 /// ids that agree in 64 bits.
-const ALIKE: u64 = 8;
+const PREFIX_COLLISIONS_MAX: u64 = 8;
 
 /// The trusted last block of a chain, against which its history is verified.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -49,7 +49,7 @@ struct Run {
 pub struct History {
     file: File,
     last: LastBlock,
-    /// The block hash and result hash at the end of each stretch of `STRETCH` blocks.
+    /// The block hash and result hash at the end of each stretch of `GROUP_BLOCKS` blocks.
     marks: Vec<(BlockHash, ResultHash)>,
     runs: Vec<Run>,
 }
@@ -67,14 +67,13 @@ impl History {
         }
         let mut parent = last.chain.genesis_block();
         let mut entries = 0;
-        for stretch in 0..last.height.0.div_ceil(STRETCH) {
-            let first = stretch * STRETCH + 1;
-            for (height, Row { header, offset, length }) in (first..).map(Height).zip(history.rows(stretch)?)
-            {
+        for group in 0..last.height.0.div_ceil(GROUP_BLOCKS) {
+            let first = group * GROUP_BLOCKS + 1;
+            for (height, Row { header, offset, length }) in (first..).map(Height).zip(history.rows(group)?) {
                 if (header.height, header.parent) != (height, parent) {
                     return Err(HistoryError::Damaged(height));
                 }
-                if stretch > 0 && height.0 == first {
+                if group > 0 && height.0 == first {
                     history.marks.push((parent, header.parent_result));
                 }
                 parent = header.hash();
@@ -101,10 +100,10 @@ impl History {
         }
     }
 
-    /// Reads the header rows of one stretch (`STRETCH` consecutive blocks), without verifying them.
-    fn rows(&self, stretch: u64) -> Result<Vec<Row>, HistoryError> {
-        let first = Height(stretch * STRETCH + 1);
-        let count = STRETCH.min(self.last.height.0 - stretch * STRETCH);
+    /// Reads the header rows of one stretch (`GROUP_BLOCKS` consecutive blocks), without verifying them.
+    fn rows(&self, group: u64) -> Result<Vec<Row>, HistoryError> {
+        let first = Height(group * GROUP_BLOCKS + 1);
+        let count = GROUP_BLOCKS.min(self.last.height.0 - group * GROUP_BLOCKS);
         let bytes = self.bytes(row_at(first.0), count * ROW_BYTES, first)?;
         bytes
             .chunks(ROW_BYTES as usize)
@@ -112,14 +111,14 @@ impl History {
             .collect()
     }
 
-    /// Reads the header rows of a stretch (`STRETCH` consecutive blocks), and verifies them downwards from
+    /// Reads the header rows of a stretch (`GROUP_BLOCKS` consecutive blocks), and verifies them downwards from
     /// its known last hash. Returns them in ascending order, each with its result hash.
-    fn proven(&self, stretch: u64) -> Result<Vec<(Row, ResultHash)>, HistoryError> {
-        let (mut block, mut result) = self.marks[stretch as usize];
+    fn proven(&self, group: u64) -> Result<Vec<(Row, ResultHash)>, HistoryError> {
+        let (mut block, mut result) = self.marks[group as usize];
         let mut proven = Vec::new();
-        for (at, row) in self.rows(stretch)?.into_iter().enumerate().rev() {
+        for (at, row) in self.rows(group)?.into_iter().enumerate().rev() {
             if row.header.hash() != block {
-                return Err(HistoryError::Damaged(Height(stretch * STRETCH + 1 + at as u64)));
+                return Err(HistoryError::Damaged(Height(group * GROUP_BLOCKS + 1 + at as u64)));
             }
             let before = (row.header.parent, row.header.parent_result);
             proven.push((row, result));
@@ -151,7 +150,7 @@ impl History {
         let Some(at) = height.0.checked_sub(1).filter(|_| height <= self.last.height) else {
             return Ok(None);
         };
-        self.record(&self.proven(at / STRETCH)?[(at % STRETCH) as usize]).map(Some)
+        self.record(&self.proven(at / GROUP_BLOCKS)?[(at % GROUP_BLOCKS) as usize]).map(Some)
     }
 
     /// Returns up to `count` verified headers, from the height `from` downwards.
@@ -160,8 +159,8 @@ impl History {
     /// Fails like [`Self::block`].
     pub fn headers(&self, from: Height, count: usize) -> Result<Vec<Header>, HistoryError> {
         let mut headers = Vec::new();
-        for stretch in (0..from.min(self.last.height).0.div_ceil(STRETCH)).rev() {
-            let rows = self.proven(stretch)?.into_iter().rev().map(|(row, _)| row.header);
+        for group in (0..from.min(self.last.height).0.div_ceil(GROUP_BLOCKS)).rev() {
+            let rows = self.proven(group)?.into_iter().rev().map(|(row, _)| row.header);
             headers.extend(rows.filter(|header| header.height <= from).take(count - headers.len()));
             if headers.len() == count {
                 break;
@@ -190,7 +189,7 @@ impl History {
                 let middle = low.midpoint(high);
                 if entry(middle)?.0 < sought { low = middle + 1 } else { high = middle }
             }
-            for at in low..run.entries.min(low + ALIKE) {
+            for at in low..run.entries.min(low + PREFIX_COLLISIONS_MAX) {
                 let (found, height) = entry(at)?;
                 if found != sought {
                     break;
@@ -210,13 +209,13 @@ impl History {
     pub fn verify(&self, progress: &mut dyn Progress) -> Result<(), HistoryError> {
         let mut run = NextRun::default();
         let total = self.file.metadata()?.len();
-        for stretch in 0..self.last.height.0.div_ceil(STRETCH) {
-            for proven in self.proven(stretch)? {
+        for group in 0..self.last.height.0.div_ceil(GROUP_BLOCKS) {
+            for proven in self.proven(group)? {
                 let past = self.record(&proven)?;
                 let (row, _) = proven;
                 let end = row.offset + row.length;
                 let height = row.header.height;
-                tell(progress, Stage::Archive, end, total).map_err(Box::new)?;
+                report_progress(progress, Stage::Archive, end, total).map_err(Box::new)?;
                 if let Some(bytes) = run.after(&past.block, self.last.height)
                     && self.bytes(end, bytes.len() as u64, height)? != bytes
                 {

@@ -4,7 +4,7 @@
 use super::format::{HistoryError, NextRun, PastBlock, Row, head, row_at};
 use crate::reader::{CommittedBlock, Reader};
 use crate::tools::error::ToolError;
-use crate::tools::{Progress, Stage, tell};
+use crate::tools::{Progress, Stage, report_progress};
 use quorate_types::codec::encode;
 use quorate_types::{ChainId, Height};
 use std::fs::File;
@@ -25,7 +25,7 @@ pub fn write_history(
     let tip = reader.tip().height.0;
     let last = Height(tip + above.len() as u64);
     let committed = (1..=tip).map(Height).map(|height| {
-        tell(progress, Stage::Export, height.0, last.0)?;
+        report_progress(progress, Stage::Export, height.0, last.0)?;
         let CommittedBlock { block, result, receipts, .. } =
             Arc::unwrap_or_clone(reader.block(height)?.ok_or_else(|| reader.lacks(height))?);
         Ok(PastBlock { block, result, receipts })

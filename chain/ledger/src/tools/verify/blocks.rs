@@ -7,12 +7,12 @@ use super::{ToolError, VerifyOptions};
 use crate::error::LedgerError;
 use crate::executor::WithExecutor;
 use crate::journal_records::{self, CommitRecord, LongCommit, read_body};
-use crate::snapshot::Shelf;
+use crate::snapshot::SnapshotCatalog;
 use crate::state_and_index_updates::next_epoch;
 use crate::tip::Tip;
 use crate::tools::chain_checks::{Link, Proof};
 use borsh::BorshDeserialize;
-use quorate_journal::{self as journal, Entry, Position, Survey};
+use quorate_journal::{self as journal, DamageScan, Entry, Position};
 use quorate_types::block::{Block, Header};
 use quorate_types::genesis::GenesisState;
 use quorate_types::ids::{ChainId, Epoch, Height, StateRoot, TimestampMs};
@@ -42,18 +42,19 @@ pub(super) struct Blocks {
 impl Blocks {
     pub(super) fn new(
         genesis: &GenesisState,
-        shelf: &Shelf,
+        catalog: &SnapshotCatalog,
         WithExecutor { options, executor }: &WithExecutor<VerifyOptions>,
         journal: journal::Reader,
     ) -> Result<Self, ToolError> {
-        let first = shelf.first();
+        let first = catalog.first();
         let mut tip = Tip::genesis(genesis)?;
         let mut link = Link::tip(&tip);
-        if let Some(snapshot) = shelf.good().into_iter().find(|snapshot| snapshot.id.height.next() == first) {
-            tip = shelf.tip(&snapshot)?;
+        if let Some(snapshot) = catalog.good().into_iter().find(|snapshot| snapshot.id.height.next() == first)
+        {
+            tip = catalog.tip(&snapshot)?;
             link = Link::tip(&tip);
-        } else if shelf.is_pruned() {
-            let (epoch, validators) = shelf.validators_at(first)?;
+        } else if catalog.is_pruned() {
+            let (epoch, validators) = catalog.validators_at(first)?;
             link = Link { height: first.previous(), parent: None, voters: Some((epoch, validators.into())) };
         }
         Ok(Self {
@@ -72,7 +73,7 @@ impl Blocks {
             execution: options
                 .execute_in
                 .as_deref()
-                .map(|directory| Execution::new(directory, genesis, shelf, executor))
+                .map(|directory| Execution::new(directory, genesis, catalog, executor))
                 .transpose()?,
         })
     }
@@ -116,7 +117,7 @@ impl Blocks {
 
     /// Stops re-execution after journal records were lost, because the next records may belong to later
     /// heights.
-    pub(super) fn lose_track(&mut self) {
+    pub(super) fn stop_execution(&mut self) {
         if let Some(execution) = &mut self.execution {
             execution.stop();
         }
@@ -126,7 +127,7 @@ impl Blocks {
     pub(super) fn record(
         &mut self,
         entry: &Entry,
-        survey: &Survey,
+        survey: &DamageScan,
         store: &mut StoreCheck,
         findings: &mut Findings,
     ) -> Result<(), ToolError> {
@@ -179,7 +180,7 @@ impl Blocks {
     fn others(
         &self,
         found: &LongCommit,
-        survey: &Survey,
+        survey: &DamageScan,
         place: &str,
         store: &mut StoreCheck,
         findings: &mut Findings,
@@ -230,7 +231,7 @@ impl Blocks {
             let same_epoch = |(epoch, _): &(Epoch, _)| *epoch == commit.certificate.epoch;
             let voters = self.link.voters.take().filter(same_epoch);
             self.link = Link { height: height.previous(), parent: None, voters };
-            self.lose_track();
+            self.stop_execution();
         }
         let body = read_body(&self.journal, commit.body).ok();
         let body = body.filter(|block| block.hash() == commit.block && block.header.height == height);
@@ -291,7 +292,7 @@ impl Blocks {
         if let Some((epoch, set)) = next_epoch(&commit.changes) {
             self.link.voters = Some((epoch, std::sync::Arc::new(set.clone())));
         }
-        self.lose_track();
+        self.stop_execution();
         let time_ms = self.time_ms;
         self.settle(commit, time_ms);
     }

@@ -6,8 +6,8 @@ use crate::executor::{BlockExecutor, WithExecutor};
 use crate::file_errors::remove_directory;
 use crate::journal_records::CommitRecord;
 use crate::options::LedgerOptions;
-use crate::snapshot::Shelf;
-use crate::tools::backup::{BackupError, plant};
+use crate::snapshot::SnapshotCatalog;
+use crate::tools::backup::{BackupError, start_from_snapshot};
 use crate::writer::Opened;
 use quorate_types::block::Block;
 use quorate_types::contracts::SERVICE;
@@ -35,15 +35,15 @@ impl Execution {
     pub(super) fn new(
         directory: &Path,
         genesis: &GenesisState,
-        shelf: &Shelf,
+        catalog: &SnapshotCatalog,
         executor: &Arc<dyn BlockExecutor>,
     ) -> Result<Self, ToolError> {
         let directory = scratch(directory);
         let mut height = Height::ZERO;
         remove_directory(&directory)?;
-        if let Some(snapshot) = shelf.good().first().filter(|_| shelf.is_pruned()) {
+        if let Some(snapshot) = catalog.good().first().filter(|_| catalog.is_pruned()) {
             height = snapshot.id.height;
-            plant(&directory, genesis, snapshot.id, |ask| Ok(shelf.answer(ask))).map_err(
+            start_from_snapshot(&directory, genesis, snapshot.id, |ask| Ok(catalog.answer(ask))).map_err(
                 |error| match error {
                     BackupError::Tool(error) => *error,
                     other => LedgerError::Damaged { height, what: other.to_string() }.into(),
@@ -57,7 +57,7 @@ impl Execution {
             setup,
             opened: None,
             height,
-            stopped: shelf.is_bare(),
+            stopped: catalog.cannot_rebuild_state(),
         })
     }
 

@@ -5,18 +5,18 @@ use super::findings::{Findings, Part};
 use crate::error::StoreError;
 use crate::index_runs::walk;
 use crate::state_and_index_updates::{RunKey, RunValue};
-use crate::store::{Applied, Index, Manifest, Store, guarded};
+use crate::store::{Index, Manifest, Store, StoreCheckpoint, guarded};
 use quorate_types::ids::Height;
 use std::collections::BTreeMap;
 
 /// An order-independent digest of entries, made of their number and the sum of their hashes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-struct Sum {
+struct EntriesDigest {
     entries: u64,
     hashes: u128,
 }
 
-impl Sum {
+impl EntriesDigest {
     fn add(&mut self, key: &[u8], value: &[u8]) {
         let hash = blake3::Hasher::new().update(key).update(value).finalize();
         let (low, _) = hash.as_bytes().split_first_chunk().unwrap_or((&[0; 16], &[]));
@@ -27,8 +27,8 @@ impl Sum {
 
 /// The entries that one index file should hold, according to the journal's blocks.
 #[derive(Clone, Copy, Debug, Default)]
-struct Entered {
-    sum: Sum,
+struct ExpectedEntries {
+    sum: EntriesDigest,
     /// Number of blocks in the index file's height range that were found in the journal.
     heights: u64,
 }
@@ -37,12 +37,12 @@ struct Entered {
 pub(super) struct RunCheck {
     manifest: Manifest,
     /// The expected entries of each index file, by index and first height.
-    entered: BTreeMap<(Index, Height), Entered>,
+    entered: BTreeMap<(Index, Height), ExpectedEntries>,
 }
 
 impl RunCheck {
     /// Starts a check of the index files that the store's last checkpoint lists.
-    pub(super) fn new(store: &dyn Store, applied: Applied, findings: &mut Findings) -> Self {
+    pub(super) fn new(store: &dyn Store, applied: StoreCheckpoint, findings: &mut Findings) -> Self {
         let manifest = store.manifest();
         if let Err(error) = manifest.check(applied.index, applied.height) {
             findings.add(Part::Store, None, error.to_string());
@@ -71,7 +71,7 @@ impl RunCheck {
         mut step: impl FnMut() -> Result<(), E>,
     ) -> Result<(), E> {
         for run in self.manifest.runs() {
-            let mut sum = Sum::default();
+            let mut sum = EntriesDigest::default();
             let mut stopped = None;
             let mut visit = |key: &[u8], value: &[u8]| {
                 sum.add(key, value);

@@ -25,13 +25,13 @@ pub use store::StateVerdict;
 
 use super::error::ToolError;
 use super::store_opening::open_store;
-use super::{Progress, Stage, missing_end, pages, store_directory, survey, survey_on, tell};
+use super::{Progress, Stage, missing_end, pages, report_progress, store_directory, survey, survey_on};
 use crate::error::StoreError;
 use crate::executor::{BlockExecutor, WithExecutor};
-use crate::snapshot::Shelf;
+use crate::snapshot::SnapshotCatalog;
 use crate::store::{SledStore, Store, with_run_directory};
 use blocks::Blocks;
-use quorate_journal::{Disk, Found, Survey, TornTail};
+use quorate_journal::{DamageScan, Disk, ScanItem, TornTail};
 use quorate_types::genesis::GenesisState;
 use quorate_types::ids::{Height, TimestampMs};
 use std::path::{Path, PathBuf};
@@ -107,7 +107,7 @@ impl WithExecutor<VerifyOptions> {
             Err(StoreError::Failed(format!("there is no state store in {}", directory.display())))
         };
         let verified = walk(
-            (survey, Shelf::open(data, genesis)?),
+            (survey, SnapshotCatalog::open(data, genesis)?),
             store.map_err(|error| error.to_string()),
             genesis,
             self,
@@ -133,42 +133,50 @@ impl WithExecutor<VerifyOptions> {
     ) -> Result<Verified, ToolError> {
         let survey = survey_on(Arc::clone(&disk), directory, genesis.chain)?;
         let store = with_run_directory(store, &disk, directory);
-        walk((survey, Shelf::open_with(disk, directory, genesis)?), Ok(store), genesis, self, progress)
+        walk(
+            (survey, SnapshotCatalog::open_with(disk, directory, genesis)?),
+            Ok(store),
+            genesis,
+            self,
+            progress,
+        )
     }
 }
 
 fn walk(
-    (mut survey, shelf): (Survey, Shelf),
+    (mut survey, catalog): (DamageScan, SnapshotCatalog),
     store: Result<Box<dyn Store>, String>,
     genesis: &GenesisState,
     setup: &WithExecutor<VerifyOptions>,
     progress: &mut dyn Progress,
 ) -> Result<Verified, ToolError> {
     let mut findings = Findings::default();
-    shelf.check(&mut || progress.at(Stage::Journal, 0, survey.bytes())).map_err(ToolError::of_long_work)?;
-    let damage = shelf.status().bases.into_iter().filter_map(|(_, damage)| damage);
-    for what in damage
-        .chain(shelf.is_bare().then(|| "the ledger is pruned, and no state snapshot is intact".to_owned()))
-    {
+    catalog.check(&mut || progress.at(Stage::Journal, 0, survey.bytes())).map_err(ToolError::of_long_work)?;
+    let damage = catalog.status().bases.into_iter().filter_map(|(_, damage)| damage);
+    for what in damage.chain(
+        catalog
+            .cannot_rebuild_state()
+            .then(|| "the ledger is pruned, and no state snapshot is intact".to_owned()),
+    ) {
         findings.add(Part::Store, None, format!("{what}. Start the node, which repairs state snapshots"));
     }
-    let first = (shelf.first(), shelf.validators_at(shelf.first())?.0);
+    let first = (catalog.first(), catalog.validators_at(catalog.first())?.0);
     let checkpoint = store.as_ref().ok().and_then(|store| store.applied());
     let mut store = StoreCheck::new(store, first, &mut findings);
-    let mut blocks = Blocks::new(genesis, &shelf, setup, survey.reader())?;
+    let mut blocks = Blocks::new(genesis, &catalog, setup, survey.reader())?;
     let mut torn_tail = None;
     while let Some(found) = survey.next() {
-        tell(progress, Stage::Journal, survey.done(), survey.bytes())?;
+        report_progress(progress, Stage::Journal, survey.done(), survey.bytes())?;
         match found {
-            Found::Record(entry) => blocks.record(&entry, &survey, &mut store, &mut findings)?,
-            Found::Damaged(error) => {
+            ScanItem::Record(entry) => blocks.record(&entry, &survey, &mut store, &mut findings)?,
+            ScanItem::Damaged(error) => {
                 findings.add(Part::Journal, Some(blocks.next_height()), error.to_string());
-                blocks.lose_track();
+                blocks.stop_execution();
             }
-            Found::Torn(tail) => torn_tail = Some(tail),
+            ScanItem::Torn(tail) => torn_tail = Some(tail),
         }
     }
-    tell(progress, Stage::Journal, survey.bytes(), survey.bytes())?;
+    report_progress(progress, Stage::Journal, survey.bytes(), survey.bytes())?;
     let to_the_tip = setup.options.to.is_none_or(|to| to >= blocks.tip());
     let state = if to_the_tip {
         if findings.in_journal() == 0

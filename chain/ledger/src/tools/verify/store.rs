@@ -3,11 +3,11 @@
 use super::findings::{Findings, Part};
 use super::index_runs::RunCheck;
 use super::pages::Pages;
-use super::{Progress, Stage, ToolError, tell};
+use super::{Progress, Stage, ToolError, report_progress};
 use crate::error::StoreError;
 use crate::journal_records::CommitRecord;
 use crate::state_and_index_updates::{Commit, EpochStart, index_entries, state_value_hash};
-use crate::store::{Applied, Store, Table, guarded};
+use crate::store::{Store, StoreCheckpoint, Table, guarded};
 use quorate_journal::Position;
 use quorate_types::block::Block;
 use quorate_types::codec::decode;
@@ -39,7 +39,7 @@ pub enum StateVerdict {
 /// Compares a store with the blocks that went into it.
 pub(super) struct StoreCheck {
     /// The store and its last checkpoint, or `None` if they cannot be read.
-    store: Option<(Box<dyn Store>, Applied)>,
+    store: Option<(Box<dyn Store>, StoreCheckpoint)>,
     runs: Option<RunCheck>,
     /// The state changes of the blocks above the store's last checkpoint. The store may hold any part of
     /// them.
@@ -142,7 +142,7 @@ impl StoreCheck {
         if let Some(runs) = runs {
             walk.runs(runs)?;
         }
-        tell(walk.progress, Stage::Store, walk.done, walk.done)?;
+        report_progress(walk.progress, Stage::Store, walk.done, walk.done)?;
         // A damaged sled may panic even when it is closed.
         let closed = guarded::<_, StoreError>(|| {
             drop(store);
@@ -185,7 +185,7 @@ impl Walk<'_> {
     fn step(&mut self) -> Result<(), ToolError> {
         self.done += 1;
         if self.done.is_multiple_of(PROGRESS_ENTRIES) {
-            tell(self.progress, Stage::Store, self.done, 0)?;
+            report_progress(self.progress, Stage::Store, self.done, 0)?;
         }
         Ok(())
     }
@@ -303,7 +303,7 @@ impl Walk<'_> {
         runs.finish(*store, findings, || {
             *done += 1;
             if done.is_multiple_of(PROGRESS_ENTRIES) {
-                tell(*progress, Stage::Store, *done, 0)
+                report_progress(*progress, Stage::Store, *done, 0)
             } else {
                 Ok(())
             }

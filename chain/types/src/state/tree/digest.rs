@@ -85,7 +85,7 @@ pub(super) fn siblings(children: &[Digest; 16], nibble: usize) -> [Digest; SIBLI
 }
 
 /// Computes an inner node's digest from the digest and the siblings of its child `nibble`.
-pub(super) fn climb(child: Digest, siblings: &[Digest; SIBLINGS], nibble: usize) -> Digest {
+pub(super) fn parent_digest(child: Digest, siblings: &[Digest; SIBLINGS], nibble: usize) -> Digest {
     siblings.iter().rev().enumerate().fold(child, |digest, (level, sibling)| {
         if (nibble >> level) & 1 == 1 { pair(sibling, &digest) } else { pair(&digest, sibling) }
     })

@@ -6,7 +6,7 @@
 //! levels (a state of 10 million keys), and [`PROOF_BYTES_MAX`] for keys that were crafted to share
 //! all their nibbles.
 
-use super::digest::{PAIR_BYTES, SIBLINGS, climb, leaf_digest};
+use super::digest::{PAIR_BYTES, SIBLINGS, leaf_digest, parent_digest};
 use super::error::Error;
 use super::hashes::{Digest, KeyHash, Pair, ValueHash};
 use super::prefix::Prefix;
@@ -52,7 +52,7 @@ impl Proof {
             .iter()
             .enumerate()
             .rev()
-            .fold(leaf, |digest, (depth, siblings)| climb(digest, siblings, key.nibble(depth)));
+            .fold(leaf, |digest, (depth, siblings)| parent_digest(digest, siblings, key.nibble(depth)));
         if top != *root {
             return Err(Error::WrongRoot);
         }

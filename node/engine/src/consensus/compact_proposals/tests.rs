@@ -23,7 +23,7 @@ fn compact(message: &Message) -> Verified<CompactProposal> {
 /// A test fixture with a `ProposalAssembler` and the peer from which it requests transactions.
 struct Bench {
     filler: ProposalAssembler,
-    heard: mpsc::Receiver<PeerNews>,
+    heard: mpsc::Receiver<PeerEvent>,
     peer: Wire,
     _own: Wire,
 }
@@ -57,7 +57,7 @@ impl Bench {
 
     async fn heard(&mut self) -> Message {
         match timeout(PATIENCE, self.heard.recv()).await.unwrap() {
-            Some(PeerNews::Message(message)) => message.into_inner(),
+            Some(PeerEvent::Message(message)) => message.into_inner(),
             _ => panic!("something else"),
         }
     }
@@ -69,7 +69,7 @@ impl Bench {
     }
 }
 
-fn found(transactions: &[Transaction]) -> Found {
+fn found(transactions: &[Transaction]) -> TransactionsResponse {
     Some(List::new(transactions.to_vec()).unwrap())
 }
 
@@ -95,7 +95,7 @@ fn few_bytes_are_sent_with_their_proposal_and_more_are_named() {
 
 #[test]
 fn more_bytes_are_sent_with_it_while_others_are_not_told_of_transactions() {
-    for (bytes, whole) in [(UNTOLD_BYTES_MAX / 32, true), (UNTOLD_BYTES_MAX / 32 + 1, false)] {
+    for (bytes, whole) in [(UNGOSSIPED_BYTES_MAX / 32, true), (UNGOSSIPED_BYTES_MAX / 32 + 1, false)] {
         let Message::Proposal(proposal) = proposal(transactions(0..32, bytes)).0 else {
             panic!("no proposal")
         };
@@ -107,7 +107,7 @@ fn more_bytes_are_sent_with_it_while_others_are_not_told_of_transactions() {
 async fn nothing_is_asked_for_a_proposal_that_the_core_would_drop() {
     let mut bench = Bench::start(&[]).await;
     let all = transactions(0..20, 200);
-    bench.filler.tempo.set(Height(1_000), None);
+    bench.filler.commit_latency.set(Height(1_000), None);
     let (far, _) = proposal_at(Height(1_001 + REACH), all.clone());
     let (near, block) = proposal_at(Height(1_000 + REACH), all.clone());
     assert_eq!((bench.fill(&far), bench.filler.sources.metrics.missing.get()), (None, 0));
@@ -226,7 +226,7 @@ async fn of_so_many_proposals_of_a_peer_the_rest_is_asked_for_at_once() {
 
 #[test]
 fn all_places_of_a_block_fit_a_request() {
-    let places = Places::new((0..BLOCK_TRANSACTIONS_MAX as u16).collect()).unwrap();
+    let places = Positions::new((0..BLOCK_TRANSACTIONS_MAX as u16).collect()).unwrap();
     let request = encode(&Request::Transactions(BlockHash([1; 32]), places));
     assert!(request.len() <= quorate_p2p::REQUEST_BYTES_MAX, "{}", request.len());
 }

@@ -16,7 +16,7 @@ const STALE_AFTER_MS: u64 = 10_000;
 
 impl Core {
     pub(super) fn request_batch(&mut self, parent: BlockHash, height: Height) {
-        let bytes = ValidatorLinks::of(&self.outlet.network, &self.seats).block_bytes();
+        let bytes = ValidatorLinks::of(&self.broadcaster.network, &self.validators).block_bytes();
         let request =
             BatchRequest { parent, height, proposer: self.replica.primary(), clock: clock::now(), bytes };
         self.batches.push_back(request);

@@ -15,7 +15,7 @@ impl Core {
         }
         let pacing = self.mempool_status.borrow().pacing;
         self.hint(Hint::BlockIntervalMs(pacing.interval_ms));
-        let is_paced = pacing.interval_ms > 0 && self.replica.seat() == Some(self.replica.primary());
+        let is_paced = pacing.interval_ms > 0 && self.replica.own_index() == Some(self.replica.primary());
         match input {
             Input::Pending(Pending::Some { oldest, .. }) if is_paced => {
                 Input::Pending(Pending::Some { oldest, full: pacing.is_block_due })

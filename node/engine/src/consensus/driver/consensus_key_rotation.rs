@@ -13,13 +13,13 @@ impl Core {
         if let Some(me) = self.votes.key().and_then(|key| context.set.index_of(key)) {
             return Input::EpochStarted { context, me: Some(me) };
         }
-        match self.votes.take_seat(Arc::clone(&context.set)).await {
+        match self.votes.select_key(Arc::clone(&context.set)).await {
             Some((me, record)) => {
                 tracing::info!(seat = me.0, "this node now votes with a new consensus key");
                 Input::KeyChanged { context, me, record: Box::new(record) }
             }
             None => {
-                if self.replica.seat().is_some() {
+                if self.replica.own_index().is_some() {
                     tracing::warn!(
                         "none of this node's consensus keys is in the new validator set, so it follows the \
                          chain without voting"
@@ -35,11 +35,11 @@ impl Core {
     pub(super) async fn erase_old_keys(&self) {
         let Some(held) = self.votes.keys().await else { return };
         for key in held.consensus {
-            let seated_in = match self.reader.get(&StateKey::Seated(key)) {
+            let joined_in = match self.reader.get(&StateKey::Seated(key)) {
                 Ok(Some(StateValue::Seated(epoch))) => Some(epoch),
                 _ => None,
             };
-            if self.replica.is_retired(key, seated_in) {
+            if self.replica.is_retired(key, joined_in) {
                 self.votes.erase(key);
             }
         }

@@ -22,16 +22,16 @@ impl Core {
         self.measured_at = Some(Instant::now());
         let overdue = self.mempool_status.borrow().overdue;
         self.hint(Hint::Overdue(overdue));
-        let round_trip = ValidatorLinks::of(&self.outlet.network, &self.seats).round_trip();
+        let round_trip = ValidatorLinks::of(&self.broadcaster.network, &self.validators).round_trip();
         self.hint(Hint::RoundTripMs(round_trip.as_millis() as u64));
-        self.tempo.set_distance((round_trip >= DISTANT).then_some(round_trip));
+        self.commit_latency.set_distance((round_trip >= DISTANT).then_some(round_trip));
     }
 
     /// Runs the consensus core's timers, and tells it the current state of the network link to the primary
     /// (R39).
     pub(super) async fn tick(&mut self) {
-        let network = &self.outlet.network;
-        let primary = self.seats.key(self.replica.primary()).filter(|key| *key != network.present_key());
+        let network = &self.broadcaster.network;
+        let primary = self.validators.key(self.replica.primary()).filter(|key| *key != network.present_key());
         let is_unreachable = primary.is_some_and(|key| match network.link(key) {
             Some(link) => link.silent_for >= UNREACHABLE_AFTER,
             None => !network.connected().contains(&key),
@@ -46,13 +46,13 @@ impl Core {
         match probe {
             Probe::Ready(id, earlier) => {
                 let primary = self
-                    .seats
+                    .validators
                     .key(self.replica.primary())
-                    .filter(|key| self.outlet.network.link(*key).is_some());
+                    .filter(|key| self.broadcaster.network.link(*key).is_some());
                 if let (Some(primary), Ok(ids)) = (primary, Ids::new([earlier, vec![id]].concat()))
                     && self.replica.probe(self.clock.now(), id)
                 {
-                    self.outlet.network.send(primary, encode(&Frame::Probe(ids)).into());
+                    self.broadcaster.network.send(primary, encode(&Frame::Probe(ids)).into());
                 }
             }
             Probe::Blocked(id) => self.replica.withdraw_probe(id),

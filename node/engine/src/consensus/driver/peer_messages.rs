@@ -1,18 +1,18 @@
 //! Turns peers' messages into inputs for the core. Votes are verified here, and only if they can still count (R59).
 
 use super::Core;
-use crate::messages::PeerNews;
+use crate::messages::PeerEvent;
 use quorate_consensus::{Input, Message, Peer};
 use quorate_p2p::NetworkKey;
 use std::time::Instant;
 
 impl Core {
-    pub(super) async fn hear(&mut self, heard: PeerNews) {
-        let Some(input) = self.input(heard) else { return };
+    pub(super) async fn on_peer_event(&mut self, event: PeerEvent) {
+        let Some(input) = self.input(event) else { return };
         if let Input::Message(message) = &input {
             for vote in self.replica.needs_first(message.get()) {
-                let signer = vote.signer(&self.context.borrow()).and_then(|seat| self.seats.key(seat));
-                if let Some(PeerNews::Message(vote)) = signer.and_then(|from| self.verify(from, vote)) {
+                let signer = vote.signer(&self.context.borrow()).and_then(|index| self.validators.key(index));
+                if let Some(PeerEvent::Message(vote)) = signer.and_then(|from| self.verify(from, vote)) {
                     self.step(Input::Message(vote)).await;
                 }
             }
@@ -20,26 +20,26 @@ impl Core {
         self.step(input).await;
     }
 
-    fn verify(&self, from: NetworkKey, vote: Message) -> Option<PeerNews> {
-        let verdict = self.judge.message(from, vote, Instant::now());
-        verdict.map_err(|unheard| unheard.blame(from, &self.outlet.network)).ok()
+    fn verify(&self, from: NetworkKey, vote: Message) -> Option<PeerEvent> {
+        let verdict = self.message_verifier.message(from, vote, Instant::now());
+        verdict.map_err(|unheard| unheard.blame(from, &self.broadcaster.network)).ok()
     }
 
     /// Converts a peer's message into an input for the core. Returns `None` if it concerns no validator, or
     /// if it is a vote that is deferred or invalid.
-    fn input(&mut self, heard: PeerNews) -> Option<Input> {
-        Some(match heard {
-            PeerNews::Vote(from, vote) => {
-                if self.seats.seat_of(from).is_some_and(|seat| self.replica.set_aside(seat, &vote)) {
+    fn input(&mut self, event: PeerEvent) -> Option<Input> {
+        Some(match event {
+            PeerEvent::Vote(from, vote) => {
+                if self.validators.index_of(from).is_some_and(|index| self.replica.set_aside(index, &vote)) {
                     self.tracker.note_message(&vote);
                     return None;
                 }
                 self.input(self.verify(from, *vote)?)?
             }
-            PeerNews::Message(message) => Input::Message(message),
-            PeerNews::Connected(peer) => Input::Connected(self.seats.seat_of(peer)?),
-            PeerNews::Disconnected(peer) => Input::Disconnected(self.seats.seat_of(peer)?),
-            PeerNews::OtherEpoch(from, epoch) => {
+            PeerEvent::Message(message) => Input::Message(message),
+            PeerEvent::Connected(peer) => Input::Connected(self.validators.index_of(peer)?),
+            PeerEvent::Disconnected(peer) => Input::Disconnected(self.validators.index_of(peer)?),
+            PeerEvent::OtherEpoch(from, epoch) => {
                 let known = self.peers.iter().position(|peer| *peer == from);
                 let number = known.unwrap_or_else(|| {
                     self.peers.push(from);

@@ -1,7 +1,7 @@
 //! Hands the view to the next primary before a planned stop, so that the network waits for no time-out (R10, R58).
 
 use super::RunningCore;
-use crate::messages::Look;
+use crate::messages::ReplicaRequest;
 use quorate_p2p::Network;
 use quorate_types::quorum::Quorum;
 use std::time::Duration;
@@ -9,10 +9,10 @@ use tokio::sync::oneshot;
 use tokio::time::{sleep, timeout};
 
 /// How long a stopping node waits for the next view to begin.
-const PATIENCE: Duration = Duration::from_secs(1);
+const HANDOVER_TIMEOUT: Duration = Duration::from_secs(1);
 /// The interval at which a stopping node checks whether the handover of the view to the next primary is
 /// complete.
-const LOOK_EVERY: Duration = Duration::from_millis(5);
+const POLL_INTERVAL: Duration = Duration::from_millis(5);
 /// How long a stopping primary keeps working before it starts the handover of its view to the next primary.
 /// Its clients' last transactions get into a block meanwhile, and validators that are stopped at the same
 /// time have disconnected by then.
@@ -27,22 +27,23 @@ impl RunningCore {
         if status.me == Some(status.primary) {
             sleep(GRACE).await;
             let others =
-                network.connected().into_iter().filter_map(|peer| status.seats.seat_of(peer)).count();
-            if others == 0 || others + 1 < Quorum::of(status.seats.keys().len()).q() {
+                network.connected().into_iter().filter_map(|peer| status.validators.index_of(peer)).count();
+            if others == 0 || others + 1 < Quorum::of(status.validators.keys().len()).q() {
                 return;
             }
             tracing::info!(view = status.view.0, "handing over to the next primary before shutdown");
         }
         let is_needed = async || {
             let (answer, answered) = oneshot::channel();
-            self.looks.send(Look::HandOver(answer)).await.is_ok() && answered.await == Ok(true)
+            self.replica_requests.send(ReplicaRequest::HandOver(answer)).await.is_ok()
+                && answered.await == Ok(true)
         };
         let stay = async {
             while is_needed().await {
-                sleep(LOOK_EVERY).await;
+                sleep(POLL_INTERVAL).await;
             }
         };
-        let _ = timeout(PATIENCE, stay).await;
+        let _ = timeout(HANDOVER_TIMEOUT, stay).await;
     }
 
     /// Gives up a stopping primary's lease, which is the vote log entry that lets it propose up to some
@@ -51,10 +52,12 @@ impl RunningCore {
     pub(crate) async fn give_lease_back(&self) {
         let (answer, answered) = oneshot::channel();
         let give = async {
-            if self.looks.send(Look::GiveLeaseBack(answer)).await.is_ok() && answered.await.is_ok() {
+            if self.replica_requests.send(ReplicaRequest::GiveLeaseBack(answer)).await.is_ok()
+                && answered.await.is_ok()
+            {
                 self.votes.durable().await;
             }
         };
-        let _ = timeout(PATIENCE, give).await;
+        let _ = timeout(HANDOVER_TIMEOUT, give).await;
     }
 }

@@ -10,7 +10,7 @@ use quorate_ledger::{CommittedBlock, ExecutedBlock, Ledger, LedgerError};
 use quorate_types::certificate::PATH_HEADERS_MAX;
 use quorate_types::codec::List;
 use quorate_types::execution::BlockError;
-use quorate_types::rules::Rules;
+use quorate_types::rules::ProtocolVersion;
 use quorate_types::{BlockHash, CommitCertificate, Header, Transaction};
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -19,7 +19,8 @@ use tokio::sync::oneshot;
 
 type Path = List<Header, 0, PATH_HEADERS_MAX>;
 /// A ledger method that commits a block with its certificate.
-type Settle = fn(&mut Ledger, BlockHash, Path, CommitCertificate) -> Result<Arc<CommittedBlock>, LedgerError>;
+type CommitMethod =
+    fn(&mut Ledger, BlockHash, Path, CommitCertificate) -> Result<Arc<CommittedBlock>, LedgerError>;
 
 /// The number of transactions from which a block counts as large. For a smaller block, handing work to
 /// another thread costs more than it saves. Tests use both paths with small blocks.
@@ -47,7 +48,7 @@ impl Executor {
         let transactions = &block.block().transactions;
         let parent = block.header().parent;
         let parameters = self.ledger.parameters_at(parent).unwrap_or_else(|| self.ledger.parameters());
-        if let Ok(rules) = Rules::known(self.ledger.version_at(parent))
+        if let Ok(rules) = ProtocolVersion::known(self.ledger.version_at(parent))
             && transactions.iter().map(|transaction| rules.work(transaction)).sum::<u64>()
                 > parameters.block_work_max
         {
@@ -115,7 +116,7 @@ impl Executor {
     pub(crate) fn execute(&mut self, block: &SealedBlock) -> Result<(), LedgerError> {
         match self.execute_timed(block) {
             Ok(executed) => {
-                transaction_trace::tell(block.block().transactions.iter(), "executed", Some(block.height()));
+                transaction_trace::trace(block.block().transactions.iter(), "executed", Some(block.height()));
                 if block.block().transactions.iter().any(Transaction::is_decision) {
                     self.decision_block = Some(block.hash());
                     self.answer(parameters_after(&self.ledger, block.hash()));
@@ -145,7 +146,7 @@ impl Executor {
         block: &SealedBlock,
         certificate: CommitCertificate,
         path: Vec<Header>,
-        settle: Settle,
+        settle: CommitMethod,
     ) -> Result<(), LedgerError> {
         let path = Path::new(path)
             .map_err(|error| LedgerError::Damaged { height: block.height(), what: error.0 })?;
@@ -159,7 +160,7 @@ impl Executor {
         self.last_commit = Some(Instant::now());
         let height = block.height();
         self.links.known.committed(&committed.block.transactions);
-        transaction_trace::tell(committed.block.transactions.iter(), "committed", Some(height));
+        transaction_trace::trace(committed.block.transactions.iter(), "committed", Some(height));
         self.links.metrics.block(&committed.block.transactions);
         self.links.metrics.contracts.committed(&committed.block.transactions, &committed.receipts);
         self.links.committed.send_replace(height);

@@ -12,7 +12,7 @@ use crate::messages::DiskLow;
 use crate::messages::MempoolJob;
 use crate::telemetry::metrics::Metrics;
 use crate::test_support::{
-    CHAIN, Chain, Wire, context, forged, outlet, primary, star, transaction, transactions, until,
+    CHAIN, Chain, Wire, broadcaster, context, forged, primary, star, transaction, transactions, until,
 };
 use quorate_rpc::Submission;
 use quorate_types::Transaction;
@@ -28,7 +28,7 @@ struct Node {
     jobs: std::sync::mpsc::Receiver<MempoolJob>,
     inserted: std::sync::mpsc::Receiver<()>,
     metrics: Metrics,
-    _messages: mpsc::Receiver<PeerNews>,
+    _messages: mpsc::Receiver<PeerEvent>,
     _low: watch::Sender<DiskLow>,
     _chain: Chain,
 }
@@ -52,15 +52,15 @@ impl Node {
         let ingest = Intake {
             reader: chain.reader.clone(),
             runtime: Handle::current(),
-            courier: Forwarder::start(
-                outlet(&network),
+            forwarder: Forwarder::start(
+                broadcaster(&network),
                 status,
                 known.clone(),
                 CommitLatency::default(),
                 &fatal,
             )
             .into(),
-            tempo: CommitLatency::default(),
+            commit_latency: CommitLatency::default(),
             mempool: mempool.clone(),
             workers: 4,
             inserting,
@@ -76,19 +76,20 @@ impl Node {
         let sources = Sources { chain: CHAIN, known: sources.0, network: sources.1, metrics: of.clone() };
         let filler =
             ProposalAssembler::new(sources, CommitLatency::default(), core.clone(), Default::default());
-        let inlet = IntakeHandle { known: known.clone(), ingest: ingest.clone(), metrics: metrics.clone() };
+        let intake = IntakeHandle { known: known.clone(), ingest: ingest.clone(), metrics: metrics.clone() };
         let to_mempool = mempool.clone();
         let reader = chain.reader.clone();
         let puller = Puller::new(announcements::Sources {
             network: network.clone(),
-            inlet,
+            intake,
             mempool: to_mempool,
             reader,
         });
-        let judge = Judge { context: watch::channel(Arc::new(context())).1, metrics: of };
+        let message_verifier =
+            MessageVerifier { context: watch::channel(Arc::new(context())).1, metrics: of };
         let server = Server::new(chain.reader.clone(), std::sync::mpsc::channel().0, mempool, known.clone());
         Dispatcher::start(
-            Verifier { judge, core, ingest, filler, puller },
+            VerifierThread { message_verifier, core, ingest, filler, puller },
             events,
             server,
             known,
@@ -166,7 +167,7 @@ async fn gossip_that_a_node_has_no_use_for_costs_it_no_signature() {
     let mut nonce = 0;
     until("gossip has come", || {
         nonce += 1;
-        outlet(peer).publish(vec![transaction(nonce, 1)]);
+        broadcaster(peer).publish(vec![transaction(nonce, 1)]);
         *was_asked.borrow()
     })
     .await;

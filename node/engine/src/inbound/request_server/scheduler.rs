@@ -9,7 +9,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 /// The concurrency and rate limits for one class of peer requests.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Share {
+pub(super) struct ClassLimits {
     /// The maximum number of responses that are built concurrently. Observers may use half of these slots.
     pub(super) at_once: usize,
     /// The maximum number of responses that are built concurrently for one peer.
@@ -29,15 +29,15 @@ const ANSWER_BYTES_MIN: usize = 64 * 1024;
 /// The scheduler for one class of peer requests. Clones share its slots.
 #[derive(Clone, Debug)]
 pub(super) struct RequestScheduler {
-    share: Share,
+    share: ClassLimits,
     places: Arc<Semaphore>,
     of_observers: Arc<Semaphore>,
     /// The state of each peer. The map is small because only allowlisted peers can connect.
-    peers: Arc<Mutex<BTreeMap<NetworkKey, OfPeer>>>,
+    peers: Arc<Mutex<BTreeMap<NetworkKey, PeerQueue>>>,
 }
 
 #[derive(Clone, Debug)]
-struct OfPeer {
+struct PeerQueue {
     waiting: Arc<Semaphore>,
     places: Arc<Semaphore>,
     /// The earliest time at which the peer may get its next response.
@@ -48,21 +48,21 @@ struct OfPeer {
 #[derive(Debug)]
 pub(super) struct Waiting {
     turns: RequestScheduler,
-    peer: OfPeer,
+    peer: PeerQueue,
     _place: OwnedSemaphorePermit,
 }
 
 /// The permission to serve one request of a peer. Its slots are released when it is dropped.
 #[derive(Debug)]
-pub(super) struct Turn {
-    share: Share,
+pub(super) struct Permit {
+    share: ClassLimits,
     began: Instant,
     free: Arc<Mutex<Instant>>,
     _places: Vec<OwnedSemaphorePermit>,
 }
 
 impl RequestScheduler {
-    pub(super) fn new(share: Share) -> Self {
+    pub(super) fn new(share: ClassLimits) -> Self {
         let places = |count: usize| Arc::new(Semaphore::new(count));
         let all = places(share.at_once);
         let of_observers = places(share.at_once.div_ceil(2));
@@ -72,7 +72,7 @@ impl RequestScheduler {
     /// Admits a peer's request to the queue. Returns `None` if the peer already has too many pending.
     pub(super) fn enter(&self, from: NetworkKey) -> Option<Waiting> {
         let mut peers = self.peers.lock().unwrap_or_else(PoisonError::into_inner);
-        let peer = peers.entry(from).or_insert_with(|| OfPeer {
+        let peer = peers.entry(from).or_insert_with(|| PeerQueue {
             waiting: Arc::new(Semaphore::new(self.share.waiting_of_peer)),
             places: Arc::new(Semaphore::new(self.share.of_peer)),
             free: Arc::new(Mutex::new(Instant::now())),
@@ -84,7 +84,7 @@ impl RequestScheduler {
 
 impl Waiting {
     /// Waits until the request may be served.
-    pub(super) async fn turn(&self, is_validator: bool) -> Option<Turn> {
+    pub(super) async fn turn(&self, is_validator: bool) -> Option<Permit> {
         let place = |places: &Arc<Semaphore>| Arc::clone(places).acquire_owned();
         let mut places = vec![place(&self.peer.places).await.ok()?];
         let free = *self.peer.free.lock().unwrap_or_else(PoisonError::into_inner);
@@ -97,11 +97,11 @@ impl Waiting {
         places.push(place(&self.turns.places).await.ok()?);
         let share = self.turns.share;
         let free = Arc::clone(&self.peer.free);
-        Some(Turn { share, began: Instant::now(), free, _places: places })
+        Some(Permit { share, began: Instant::now(), free, _places: places })
     }
 }
 
-impl Turn {
+impl Permit {
     /// Ends the serving of a request, and charges the peer for a response of `bytes` bytes.
     pub(super) fn end(self, bytes: usize) {
         let pause = self.share.pause(bytes, self.began.elapsed());
@@ -110,7 +110,7 @@ impl Turn {
     }
 }
 
-impl Share {
+impl ClassLimits {
     /// Returns the minimum time from the start of one response to the start of the same peer's next one.
     fn pause(self, bytes: usize, took: Duration) -> Duration {
         let sent = bytes.max(ANSWER_BYTES_MIN) as f64 / f64::from(self.bytes_a_second);
@@ -123,13 +123,13 @@ mod tests {
     use super::*;
     use futures::FutureExt;
 
-    const SHARE: Share =
-        Share { at_once: 4, of_peer: 2, waiting_of_peer: 3, bytes_a_second: 1024 * 1024, rests: 3 };
+    const SHARE: ClassLimits =
+        ClassLimits { at_once: 4, of_peer: 2, waiting_of_peer: 3, bytes_a_second: 1024 * 1024, rests: 3 };
     const PEERS: [NetworkKey; 4] =
         [NetworkKey([1; 32]), NetworkKey([2; 32]), NetworkKey([3; 32]), NetworkKey([4; 32])];
 
     /// Returns the permission to serve the request, if it is granted without waiting.
-    fn turn(waiting: &Waiting, is_validator: bool) -> Option<Turn> {
+    fn turn(waiting: &Waiting, is_validator: bool) -> Option<Permit> {
         waiting.turn(is_validator).now_or_never().flatten()
     }
 

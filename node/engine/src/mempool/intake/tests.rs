@@ -4,7 +4,7 @@ use super::*;
 use crate::mempool::overload::tests::{backlog, unlimited, without_room};
 use crate::mempool::service::INSERTS_WAITING_MAX;
 use crate::test_support::{
-    Chain, PATIENCE, Wire, ethereum, forged, lone, outlet, primary, transaction, transactions, until,
+    Chain, PATIENCE, Wire, broadcaster, ethereum, forged, lone, primary, transaction, transactions, until,
 };
 use std::sync::mpsc::{Receiver, SyncSender, TrySendError};
 use std::time::Duration;
@@ -33,14 +33,19 @@ impl Bench {
         let known = VerifiedTransactions::default();
         let metrics = Metrics::new();
         let core = watch::channel(primary(wire.0.local_key())).1;
-        let courier =
-            Forwarder::start(outlet(&wire.0), core, known.clone(), CommitLatency::default(), &Fatal::new().0)
-                .into();
+        let forwarder = Forwarder::start(
+            broadcaster(&wire.0),
+            core,
+            known.clone(),
+            CommitLatency::default(),
+            &Fatal::new().0,
+        )
+        .into();
         let ingest = Intake {
-            tempo: CommitLatency::default(),
+            commit_latency: CommitLatency::default(),
             reader,
             runtime: Handle::current(),
-            courier,
+            forwarder,
             mempool,
             workers: 1,
             inserting,
@@ -104,9 +109,9 @@ fn signed(nonces: std::ops::Range<u64>) -> Vec<Transaction> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn so_many_are_checked_together_and_the_next_with_the_next() {
     let bench = Bench::start().await;
-    let (clients, queue) = mpsc::channel(TOGETHER_MAX + 1);
+    let (clients, queue) = mpsc::channel(GROUP_SIGNATURES_MAX + 1);
     let others = closed();
-    let all = TOGETHER_MAX as u64 + 1;
+    let all = GROUP_SIGNATURES_MAX as u64 + 1;
     for nonce in 0..all {
         assert!(clients.try_send(submitted(nonce)).is_ok());
     }
@@ -121,10 +126,10 @@ async fn so_many_are_checked_together_and_the_next_with_the_next() {
 async fn long_transactions_close_a_group_early_and_peers_leave_clients_their_part() {
     let bench = Bench::start().await;
     let (clients, queue, others) = clients();
-    for long in transactions(0..65, TOGETHER_BYTES / 64) {
+    for long in transactions(0..65, GROUP_BYTES / 64) {
         bench.deliver(PEERS[0], vec![long]);
     }
-    for transaction in transactions(100..165, TOGETHER_BYTES / 64) {
+    for transaction in transactions(100..165, GROUP_BYTES / 64) {
         assert!(clients.try_send(Submission { transaction, answer: oneshot::channel().0 }).is_ok());
     }
     drop(clients);
@@ -136,12 +141,12 @@ async fn long_transactions_close_a_group_early_and_peers_leave_clients_their_par
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn deliveries_are_checked_together_up_to_so_many_signatures() {
     let bench = Bench::start().await;
-    let half = TOGETHER_MAX as u64 / 2;
+    let half = GROUP_SIGNATURES_MAX as u64 / 2;
     for batch in 0..3 {
         bench.deliver(PEERS[0], signed(batch * half..(batch + 1) * half));
     }
     bench.check(closed(), closed());
-    assert_eq!(inserted(&bench.jobs), (0..TOGETHER_MAX as u64).collect::<Vec<_>>());
+    assert_eq!(inserted(&bench.jobs), (0..GROUP_SIGNATURES_MAX as u64).collect::<Vec<_>>());
     assert_eq!(inserted(&bench.jobs).len() as u64, half);
 }
 
@@ -215,7 +220,7 @@ async fn other_nodes_go_first_and_clients_have_their_share() {
     let (clients, queue, others) = clients();
     let share = CLIENTS_SHARE as u64;
     let each = 32;
-    for first in (0..3 * TOGETHER_MAX as u64).step_by(each) {
+    for first in (0..3 * GROUP_SIGNATURES_MAX as u64).step_by(each) {
         bench.deliver(PEERS[0], signed(first..first + each as u64));
     }
     for nonce in 3_500..3_500 + 2 * share {
@@ -223,7 +228,7 @@ async fn other_nodes_go_first_and_clients_have_their_share() {
     }
     drop(clients);
     bench.check(others, queue);
-    let of_others = TOGETHER_MAX as u64 - share;
+    let of_others = GROUP_SIGNATURES_MAX as u64 - share;
     for group in 0..2 {
         let expected = (group * of_others..(group + 1) * of_others)
             .chain((0..share).map(|nonce| 3_500 + group * share + nonce));
@@ -235,7 +240,7 @@ async fn other_nodes_go_first_and_clients_have_their_share() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_peer_that_sends_much_makes_nobody_else_wait() {
     let bench = Bench::start().await;
-    for first in (0..2 * TOGETHER_MAX as u64).step_by(64) {
+    for first in (0..2 * GROUP_SIGNATURES_MAX as u64).step_by(64) {
         bench.deliver(PEERS[0], signed(first..first + 64));
     }
     bench.deliver(PEERS[1], signed(5_000..5_001));
@@ -248,8 +253,8 @@ async fn a_peer_that_sends_much_makes_nobody_else_wait() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn who_brings_a_forged_transaction_is_not_heard_any_more() {
     let bench = Bench::start().await;
-    for first in (0..6 * TOGETHER_MAX as u64).step_by(TOGETHER_MAX) {
-        bench.deliver(PEERS[0], (first..first + TOGETHER_MAX as u64).map(forged).collect());
+    for first in (0..6 * GROUP_SIGNATURES_MAX as u64).step_by(GROUP_SIGNATURES_MAX) {
+        bench.deliver(PEERS[0], (first..first + GROUP_SIGNATURES_MAX as u64).map(forged).collect());
     }
     bench.deliver(PEERS[1], signed(0..1));
     let (clients, queue, others) = clients();
@@ -258,7 +263,7 @@ async fn who_brings_a_forged_transaction_is_not_heard_any_more() {
     bench.check(others, queue);
     let verified = bench.ingest.metrics.verified.get();
     // One group waits for the worker while the first is being verified.
-    assert!(verified <= 2 * TOGETHER_MAX as u64 + 2, "{verified} signatures");
+    assert!(verified <= 2 * GROUP_SIGNATURES_MAX as u64 + 2, "{verified} signatures");
     let mut nonces: Vec<_> = (0..2).flat_map(|_| inserted(&bench.jobs)).collect();
     nonces.sort_unstable();
     assert_eq!(nonces, [0, 1]);
@@ -267,17 +272,17 @@ async fn who_brings_a_forged_transaction_is_not_heard_any_more() {
 #[tokio::test]
 async fn c1_a_delivery_that_needs_version_3_is_not_blamed_before_it() {
     let bench = Bench::start().await;
-    let mut together = VerificationGroup::default();
+    let mut group = VerificationGroup::default();
     for (from, transaction) in PEERS.into_iter().zip([ethereum(0, 21_000), transaction(0, 1)]) {
-        together.deliver(Delivery {
+        group.deliver(Delivery {
             from,
             transactions: vec![transaction],
             verdict: None,
             bytes: bytes::Bytes::new(),
         });
     }
-    assert_eq!(together.signatures, 4 + 1, "a secp256k1 signature weighs four Ed25519 signatures");
-    let checked = bench.ingest.check_all(together, None).deliveries;
+    assert_eq!(group.signatures, 4 + 1, "a secp256k1 signature weighs four Ed25519 signatures");
+    let checked = bench.ingest.check_all(group, None).deliveries;
     let verdicts: Vec<_> = checked.iter().map(|checked| checked.sound).collect();
     assert_eq!(verdicts, [true, true]);
 }
@@ -288,13 +293,13 @@ async fn r75_an_overloaded_node_rejects_clients_unverified_but_neither_peers_nor
     let pending = transaction(1, 1);
     let Intake { known, reader, metrics, .. } = &bench.ingest;
     known.verify(reader.chain(), &[&pending], metrics);
-    let mut together = VerificationGroup::default();
+    let mut group = VerificationGroup::default();
     let (answer, mut verdict) = oneshot::channel();
-    together.add(forged(0), Some(answer), None);
-    together.add(pending, Some(oneshot::channel().0), None);
-    together.add(transaction(2, 1), None, None);
+    group.add(forged(0), Some(answer), None);
+    group.add(pending, Some(oneshot::channel().0), None);
+    group.add(transaction(2, 1), None, None);
 
-    let passed = bench.ingest.check_all(together, Some(without_room(backlog(&[(0, 0..100, 1)]))));
+    let passed = bench.ingest.check_all(group, Some(without_room(backlog(&[(0, 0..100, 1)]))));
     assert_eq!(
         passed.candidates.iter().map(|one| one.transaction.body().nonce.0).collect::<Vec<_>>(),
         [1, 2]

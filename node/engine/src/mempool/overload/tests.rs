@@ -33,16 +33,16 @@ fn payment(organisation: u8, sender: u32, nonce: u64) -> (Transaction, Claim) {
 
 /// Returns the backlog in which each of an organisation's senders has a number of payments. Organisation 0 means none.
 pub(crate) fn backlog(senders: &[(u8, Range<u32>, u64)]) -> Backlog {
-    let mut pool = Mempool::new(Limits::default());
+    let mut mempool = Mempool::new(Limits::default());
     for (organisation, senders, count) in senders {
         for (sender, nonce) in
             senders.clone().flat_map(|sender| (0..*count).map(move |nonce| (sender, nonce)))
         {
             let (transaction, claim) = payment(*organisation, sender, nonce);
-            pool.insert(transaction, Some(claim), Nonce::ZERO, TimestampMs(0)).unwrap();
+            mempool.insert(transaction, Some(claim), Nonce::ZERO, TimestampMs(0)).unwrap();
         }
     }
-    pool.backlog()
+    mempool.backlog()
 }
 
 pub(crate) fn unlimited() -> Overload {
@@ -110,7 +110,7 @@ fn a_slow_network_still_takes_a_modest_burst() {
 
 #[test]
 fn nothing_is_limited_at_a_light_load_during_an_outage_or_if_the_operator_says_so() {
-    for (allowed_wait, waiting) in [(WAIT, STANDING_FROM as u32 - 1), (Duration::ZERO, 3_000)] {
+    for (allowed_wait, waiting) in [(WAIT, SATURATED_BACKLOG_MIN as u32 - 1), (Duration::ZERO, 3_000)] {
         let mut node = Watched::new(allowed_wait, waiting);
         assert_eq!([(); 3].map(|()| node.commit(SECOND, 100)), [None; 3]);
     }

@@ -4,10 +4,10 @@
 //! covers every other limit that can cut a block short, such as a quota, the write throttle or a governance proposal.
 
 use super::block_space::BlockSpace;
-use super::jobs::pool_time;
+use super::jobs::mempool_time;
 use super::{MempoolService, OverdueSearch};
 use crate::messages::{BatchRequest, Pacing};
-use quorate_mempool::Chance;
+use quorate_mempool::Eligibility;
 use quorate_types::state::block_interval_ms;
 use quorate_types::{Block, Nonce, TimestampMs, Transaction, TransactionId};
 
@@ -60,7 +60,7 @@ impl MempoolService {
         }
         self.unproposed.limit_bytes(request.bytes);
         self.unproposed.take(space, self.tip.chain_parameters());
-        self.show();
+        self.publish();
     }
 
     /// Counts the block that has just become the tip, and applies a change of the interval.
@@ -80,7 +80,7 @@ impl MempoolService {
         let had_room = self.unproposed.is_nearly_empty(space, parameters)
             && !block.transactions.iter().any(Transaction::is_decision);
         let pause_ms = if had_room { SEARCH_PAUSE_MS.min(parameters.timeout_base_ms) } else { 0 };
-        let again_at = TimestampMs(pool_time().0 + u64::from(pause_ms));
+        let again_at = TimestampMs(mempool_time().0 + u64::from(pause_ms));
         self.delayed = OverdueSearch { found: None, again_at };
     }
 
@@ -89,7 +89,8 @@ impl MempoolService {
     pub(super) fn update_pacing(&mut self, is_any_ready: bool) {
         self.pacing.is_block_due = self.pacing.interval_ms > 0
             && is_any_ready
-            && (self.unproposed.fills_block(self.tip.chain_parameters()) || self.is_any_delayed(pool_time()));
+            && (self.unproposed.fills_block(self.tip.chain_parameters())
+                || self.is_any_delayed(mempool_time()));
         let pacing = self.pacing;
         self.links.progress.send_if_modified(|shown| std::mem::replace(&mut shown.pacing, pacing) != pacing);
     }
@@ -103,7 +104,7 @@ impl MempoolService {
         if now >= self.delayed.again_at {
             let Some(since) = now.0.checked_sub(self.pacing.interval_ms) else { return false };
             let mut allowance = self.pace.allowance();
-            let is_covered = |one: &Transaction| allowance.chance(&self.tip, one) != Chance::None;
+            let is_covered = |one: &Transaction| allowance.eligibility(&self.tip, one) != Eligibility::None;
             self.delayed.found = self.find_valid(TimestampMs(since), is_covered);
             self.delayed.again_at = TimestampMs(now.0 + SEARCH_EVERY_MS);
         }
@@ -137,7 +138,7 @@ mod tests {
         genesis.entries.extend(system_entries(&[Setting::BlockIntervalMs(INTERVAL_MS as u32)]));
         let mut node = Pipeline::from(&genesis);
         transactions(0..count, 200).into_iter().for_each(|one| node.mempool.insert_one(one).unwrap());
-        node.mempool.show();
+        node.mempool.publish();
         node
     }
 
@@ -146,7 +147,7 @@ mod tests {
     }
 
     fn after(ms: u64) -> TimestampMs {
-        TimestampMs(pool_time().0 + ms)
+        TimestampMs(mempool_time().0 + ms)
     }
 
     #[test]
@@ -168,7 +169,7 @@ mod tests {
         let mut node = primary(1);
         for (nonces, is_due) in [(2..8, false), (1..2, true)] {
             transactions(nonces, 200).into_iter().for_each(|one| node.mempool.insert_one(one).unwrap());
-            node.mempool.show();
+            node.mempool.publish();
             assert_eq!(shown(&node).is_block_due, is_due);
         }
     }
@@ -178,10 +179,10 @@ mod tests {
         let mut node = primary(1);
         // The wallet has no account, so its calls are as invalid as with an exhausted quota.
         for call in (0..4).map(|nonce| ethereum(nonce, 6_000_000)) {
-            node.mempool.pool.insert(call.clone(), None, Nonce::ZERO, pool_time()).unwrap();
+            node.mempool.pool.insert(call.clone(), None, Nonce::ZERO, mempool_time()).unwrap();
             node.mempool.count_arrival(call.id(), Nonce::ZERO);
         }
-        node.mempool.show();
+        node.mempool.publish();
         assert!(!shown(&node).is_block_due);
     }
 

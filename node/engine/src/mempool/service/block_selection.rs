@@ -35,12 +35,12 @@ impl MempoolService {
         let was_cut = transactions.len() < selected
             || bytes + TRANSACTION_BYTES_MAX > request.bytes
             || is_limited_by_gas(&transactions, self.tip.chain_parameters());
-        transaction_trace::tell(&transactions, "proposed", Some(height));
+        transaction_trace::trace(&transactions, "proposed", Some(height));
         self.count_selection(request, &transactions);
         self.answer(respond(transactions));
         if was_cut {
             // The core takes a short batch to mean that nothing else is waiting.
-            self.show();
+            self.publish();
         }
     }
 

@@ -10,7 +10,7 @@ use quorate_types::Transaction;
 use quorate_types::contracts::{BLOCK_GAS_MAX, GAS_PER_BYTE};
 use quorate_types::execution::InvalidTransaction;
 use quorate_types::parameters::Parameters;
-use quorate_types::rules::{Rules, gas_work};
+use quorate_types::rules::{ProtocolVersion, gas_work};
 use quorate_types::state::{Roles, StateReader, is_independent};
 
 /// The sum of gas limits at which an honest primary may end a block, because the calls could write [`EXCESS_MAX`] bytes.
@@ -27,7 +27,10 @@ pub(super) struct BlockSpace {
 }
 
 impl BlockSpace {
-    pub(super) fn of<'a>(rules: &Rules, transactions: impl IntoIterator<Item = &'a Transaction>) -> Self {
+    pub(super) fn of<'a>(
+        rules: &ProtocolVersion,
+        transactions: impl IntoIterator<Item = &'a Transaction>,
+    ) -> Self {
         transactions.into_iter().fold(Self::default(), |sum, transaction| Self {
             transactions: sum.transactions + 1,
             bytes: sum.bytes + transaction.bytes().len(),
@@ -91,7 +94,7 @@ pub(super) fn claim(state: &BlockState, transaction: &Transaction) -> Result<Cla
 pub(crate) fn claim_in(
     state: &impl StateReader,
     parameters: &Parameters,
-    rules: &Rules,
+    rules: &ProtocolVersion,
     transaction: &Transaction,
 ) -> Result<Claim, InvalidTransaction> {
     let body = transaction.body();
@@ -127,7 +130,7 @@ mod tests {
         let unlimited_work = Parameters { block_work_max: 10_000_000, ..Parameters::default() };
         for (parameters, gas) in [(&usual, 6_000_000), (&unlimited_work, 9_000_000)] {
             let calls: Vec<_> = (0..4).map(|nonce| ethereum(nonce, gas)).collect();
-            let space = |count: usize| BlockSpace::of(Rules::known(3).unwrap(), &calls[..count]);
+            let space = |count: usize| BlockSpace::of(ProtocolVersion::known(3).unwrap(), &calls[..count]);
             assert_eq!([3, 4].map(|count| space(count).fits(parameters)), [true, false]);
             assert_eq!([1, 2].map(|count| space(count).is_half_reserved(parameters)), [false, true]);
             assert!(is_limited_by_gas(&calls[..1], parameters));

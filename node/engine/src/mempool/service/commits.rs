@@ -3,7 +3,7 @@
 use super::MempoolService;
 use super::block_space::claim;
 #[cfg(test)]
-use crate::injected_bugs::{Mistake, makes};
+use crate::injected_bugs::{InjectedBug, is_injected};
 use crate::messages::Committed;
 use quorate_consensus::Input;
 
@@ -13,7 +13,7 @@ impl MempoolService {
     pub(super) fn catch_up(&mut self) {
         let visible = self.reader.tip().height;
         #[cfg(test)]
-        let visible = if makes(Mistake::MempoolLags) { self.height() } else { visible };
+        let visible = if is_injected(InjectedBug::MempoolLags) { self.height() } else { visible };
         // The executor reports a commit directly after publishing it. If it fails in between, the channel closes.
         while self.height() < visible
             && let Ok(commit) = self.commits.recv()
@@ -36,6 +36,6 @@ impl MempoolService {
         if self.had_room(block, &waiting) {
             self.answer(Input::Room(height));
         }
-        self.tell(waiting);
+        self.publish_with(waiting);
     }
 }

@@ -6,7 +6,7 @@
 use crate::messages::PendingProposal;
 use quorate_mempool::Mempool;
 use quorate_types::codec::encode;
-use quorate_types::decision::Decision;
+use quorate_types::decision::GovernanceProposal;
 use quorate_types::state::StateReader;
 use quorate_types::{Transaction, TransactionId, ValidatorSet};
 use std::collections::BTreeSet;
@@ -32,17 +32,19 @@ impl Subject {
     /// transaction.
     pub(super) fn of(transaction: &Transaction, is_next: bool, validators: &ValidatorSet) -> Option<Self> {
         let bytes = match decision_of(transaction)? {
-            Decision::Parameters(parameters, rules) => encode(&(0_u8, parameters, rules)),
-            Decision::Admin(account) => encode(&(1_u8, account)),
-            Decision::Seat(change) if change.is_renewal(validators) => encode(&(2_u8, change.leaves)),
-            Decision::Seat(change) => encode(&(3_u8, change.leaves, change.card)),
-            Decision::Contracts(settings) => encode(&(4_u8, settings)),
+            GovernanceProposal::Parameters(parameters, rules) => encode(&(0_u8, parameters, rules)),
+            GovernanceProposal::Admin(account) => encode(&(1_u8, account)),
+            GovernanceProposal::Seat(change) if change.is_key_rotation(validators) => {
+                encode(&(2_u8, change.leaves))
+            }
+            GovernanceProposal::Seat(change) => encode(&(3_u8, change.leaves, change.card)),
+            GovernanceProposal::Contracts(settings) => encode(&(4_u8, settings)),
         };
         Some(Self { digest: blake3::hash(&bytes).into(), is_next })
     }
 }
 
-fn decision_of(transaction: &Transaction) -> Option<Decision<'_>> {
+fn decision_of(transaction: &Transaction) -> Option<GovernanceProposal<'_>> {
     let mut steps = transaction.body().instructions.iter();
     steps.find_map(|step| step.instruction.decision()).map(|(decision, _)| decision)
 }
@@ -51,15 +53,15 @@ fn decision_of(transaction: &Transaction) -> Option<Decision<'_>> {
 fn note(transaction: &Transaction, state: &impl StateReader) -> Option<String> {
     let mut advice = "";
     let purpose = match decision_of(transaction)? {
-        Decision::Parameters(_, version) if version > state.rules_entry().ok()?.version => {
+        GovernanceProposal::Parameters(_, version) if version > state.rules_entry().ok()?.version => {
             advice = " It needs a quorum of validators whose releases support it, and then stops all older \
                       nodes. `quorate validator status` shows the releases.";
             format!("upgrade to protocol version {version}")
         }
-        Decision::Parameters(..) => "change chain parameters".to_owned(),
-        Decision::Admin(account) => format!("make {} a chain admin", account.bech32m()),
-        Decision::Seat(_) => "change a validator or its keys".to_owned(),
-        Decision::Contracts(_) => "change the contract settings".to_owned(),
+        GovernanceProposal::Parameters(..) => "change chain parameters".to_owned(),
+        GovernanceProposal::Admin(account) => format!("make {} a chain admin", account.bech32m()),
+        GovernanceProposal::Seat(_) => "change a validator or its keys".to_owned(),
+        GovernanceProposal::Contracts(_) => "change the contract settings".to_owned(),
     };
     Some(format!(
         "A governance proposal to {purpose} is pending in transaction {}, and takes effect by itself if a \
@@ -80,21 +82,21 @@ pub(super) struct GovernanceQueue(Vec<Entry>);
 
 impl GovernanceQueue {
     /// Adds a transaction that the mempool has accepted, and forgets those that have left the mempool.
-    pub(super) fn push(&mut self, id: TransactionId, subject: Subject, pool: &Mempool) {
-        self.0.retain(|other| other.id != id && pool.contains(other.id));
+    pub(super) fn push(&mut self, id: TransactionId, subject: Subject, mempool: &Mempool) {
+        self.0.retain(|other| other.id != id && mempool.contains(other.id));
         self.0.push(Entry { id, subject, arrived: Instant::now() });
     }
 
     /// Returns the governance proposals that are still in the mempool, the oldest first.
-    pub(super) fn waiting<'a>(&'a self, pool: &'a Mempool) -> impl Iterator<Item = &'a Transaction> {
-        self.0.iter().filter_map(|entry| pool.get(entry.id))
+    pub(super) fn waiting<'a>(&'a self, mempool: &'a Mempool) -> impl Iterator<Item = &'a Transaction> {
+        self.0.iter().filter_map(|entry| mempool.get(entry.id))
     }
 
     /// Describes the oldest copy of each governance proposal that is still in the mempool.
-    pub(super) fn describe(&self, pool: &Mempool, state: &impl StateReader) -> Vec<PendingProposal> {
+    pub(super) fn describe(&self, mempool: &Mempool, state: &impl StateReader) -> Vec<PendingProposal> {
         let mut described = BTreeSet::new();
         let describe = |entry: &Entry| {
-            let transaction = pool.get(entry.id).filter(|_| described.insert(entry.subject.digest))?;
+            let transaction = mempool.get(entry.id).filter(|_| described.insert(entry.subject.digest))?;
             Some(PendingProposal { note: note(transaction, state)?, arrived: entry.arrived })
         };
         self.0.iter().filter_map(describe).collect()
@@ -104,8 +106,8 @@ impl GovernanceQueue {
     pub(super) fn copies<'a>(
         &'a self,
         subject: Subject,
-        pool: &'a Mempool,
+        mempool: &'a Mempool,
     ) -> impl Iterator<Item = &'a Transaction> {
-        self.0.iter().filter(move |entry| entry.subject == subject).filter_map(|entry| pool.get(entry.id))
+        self.0.iter().filter(move |entry| entry.subject == subject).filter_map(|entry| mempool.get(entry.id))
     }
 }

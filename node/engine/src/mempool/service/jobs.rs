@@ -5,7 +5,7 @@ use super::governance_queue::{COPIES_MAX, Subject};
 use super::replacement_rate::Sender;
 use super::{MempoolService, next_nonce, quota_time};
 #[cfg(test)]
-use crate::injected_bugs::{Mistake, makes};
+use crate::injected_bugs::{InjectedBug, is_injected};
 use crate::mempool::limits::{QUOTA_MARGIN_MS, check_contents};
 use crate::mempool::mempool_store;
 use crate::messages::{Insertion, Progress};
@@ -16,7 +16,7 @@ use crate::telemetry::transaction_trace;
 use hashbrown::HashSet;
 use quorate_chain::{Admission, check_policy, earliest_block_time};
 use quorate_consensus::{Input, Pending};
-use quorate_mempool::{Chance, Claim, Upcoming};
+use quorate_mempool::{Claim, Eligibility, Upcoming};
 use quorate_types::execution::InvalidTransaction;
 use quorate_types::{AccountId, Block, Nonce, Rejection, TimestampMs, Transaction, TransactionId};
 use std::path::Path;
@@ -36,7 +36,7 @@ fn millis(time: Duration) -> u64 {
 
 /// Returns the monotonic time by which the mempool measures ages, so that a jump of the wall clock expires no
 /// transaction.
-pub(super) fn pool_time() -> TimestampMs {
+pub(super) fn mempool_time() -> TimestampMs {
     TimestampMs(millis(BEGAN.elapsed()))
 }
 
@@ -65,7 +65,7 @@ impl MempoolService {
         // A transaction that no primary could include now must not start the backups' timers (R33).
         let mut allowance = self.pace.allowance();
         let clock = now().max(at);
-        let chance = |transaction: &Transaction| {
+        let eligibility = |transaction: &Transaction| {
             let earliest = earliest_block_time(transaction);
             let check_at =
                 |time| Admission::new(state, parameters, time).by(rules).on(state.chain()).check(transaction);
@@ -74,7 +74,7 @@ impl MempoolService {
                 || unreadable.contains(&transaction.id())
                 || check_contents(transaction, state, rules).is_err()
             {
-                return Chance::None;
+                return Eligibility::None;
             }
             match check_at(at) {
                 Ok(_) => {}
@@ -84,10 +84,10 @@ impl MempoolService {
                 {
                     is_any_early |= ms <= 2 * QUOTA_MARGIN_MS;
                     let is_covered = at.0.saturating_add(ms) <= clock.0
-                        && allowance.chance(state, transaction) != Chance::None;
-                    return if is_covered { Chance::Excused } else { Chance::None };
+                        && allowance.eligibility(state, transaction) != Eligibility::None;
+                    return if is_covered { Eligibility::Excused } else { Eligibility::None };
                 }
-                Err(_) => return Chance::None,
+                Err(_) => return Eligibility::None,
             }
             // The signatures of a governance proposal expire, and the primary judges them by its own clock.
             let steps = &transaction.body().instructions;
@@ -96,15 +96,15 @@ impl MempoolService {
             let expires_soon =
                 || is_proposal && !is_valid_at(TimestampMs(clock.0.saturating_add(EXPIRY_MARGIN_MS)));
             match is_ready {
-                false => Chance::None,
+                false => Eligibility::None,
                 // The primary's clock may be before the time of the approvals, or past their expiry.
-                true if earliest > at || expires_soon() => Chance::Excused,
-                true => allowance.chance(state, transaction),
+                true if earliest > at || expires_soon() => Eligibility::Excused,
+                true => allowance.eligibility(state, transaction),
             }
         };
-        let upcoming = self.pool.upcoming(height, |account| next_nonce(state, account), chance);
+        let upcoming = self.pool.upcoming(height, |account| next_nonce(state, account), eligibility);
         self.early_since = is_any_early.then(Instant::now);
-        self.pace.looked(&allowance);
+        self.pace.note_checked(&allowance);
         upcoming
     }
 
@@ -116,13 +116,13 @@ impl MempoolService {
     }
 
     /// Publishes the current state of the mempool and the chain to the consensus core and other tasks.
-    pub(super) fn show(&mut self) {
+    pub(super) fn publish(&mut self) {
         let waiting = self.waiting();
-        self.tell(waiting);
+        self.publish_with(waiting);
     }
 
     /// Publishes the mempool's state like `show`, using an earlier result of `waiting`.
-    pub(super) fn tell(&mut self, Upcoming { any, oldest, .. }: Upcoming) {
+    pub(super) fn publish_with(&mut self, Upcoming { any, oldest, .. }: Upcoming) {
         let oldest = oldest.as_ref().map(Transaction::id);
         self.update_pacing(any);
         // Told again after each commit: the core forgets it when a batch turns out empty.
@@ -140,7 +140,7 @@ impl MempoolService {
         let height = self.height();
         let waiting = self.pool.len();
         let proposals = self.decisions.describe(&self.pool, &self.tip);
-        let overdue = self.overdue(pool_time());
+        let overdue = self.overdue(mempool_time());
         let backlog = self.pool.backlog();
         let committed_transactions = self.committed_transactions;
         self.links.progress.send_replace(Progress {
@@ -163,7 +163,7 @@ impl MempoolService {
         let mut clients = Vec::new();
         for Insertion { transaction, client } in insertions {
             let id = transaction.id();
-            let brought = client.is_some().then(|| transaction.clone());
+            let from_client = client.is_some().then(|| transaction.clone());
             let verdict = if client.is_some() {
                 self.insert_submitted(transaction)
             } else {
@@ -172,11 +172,11 @@ impl MempoolService {
             if verdict.is_ok() {
                 (taken, newest) = (taken + 1, Some(id));
             }
-            transaction_trace::tell_one(id, if verdict.is_ok() { "waiting" } else { "refused" }, None);
+            transaction_trace::trace_one(id, if verdict.is_ok() { "waiting" } else { "refused" }, None);
             if let Some(client) = client {
                 if verdict.is_ok() {
-                    self.pool.sent(id, pool_time());
-                    clients.extend(brought);
+                    self.pool.sent(id, mempool_time());
+                    clients.extend(from_client);
                 }
                 let _ = client.send(verdict);
             }
@@ -187,13 +187,13 @@ impl MempoolService {
         self.links.metrics.incoming(Outcome::Taken, taken);
         self.links.metrics.incoming(Outcome::Refused, count - taken);
         #[cfg(test)]
-        if makes(Mistake::PlaceNotGivenBack) {
-            self.show();
+        if is_injected(InjectedBug::PlaceNotGivenBack) {
+            self.publish();
             return clients;
         }
         // Makes room for the next batch of ingest.
         let _ = self.links.inserted.try_recv();
-        self.show();
+        self.publish();
         clients
     }
 
@@ -252,7 +252,7 @@ impl MempoolService {
     fn insert_candidate(&mut self, candidate: Candidate) -> Result<(), Rejection> {
         let Candidate { transaction, next, claim, is_replacement } = candidate;
         #[cfg(test)]
-        if makes(Mistake::PoolForgets) && transaction.id().0[0] < 32 {
+        if is_injected(InjectedBug::PoolForgets) && transaction.id().0[0] < 32 {
             return Ok(());
         }
         if let Some(invalid) = self.replaced_by(&transaction).map(Transaction::id) {
@@ -266,7 +266,7 @@ impl MempoolService {
         if let Some(subject) = subject.filter(|_| !self.pool.contains(id)) {
             self.make_room_for(subject, earliest_block_time(&transaction))?;
         }
-        let displaced = self.pool.insert(transaction, Some(claim), next, pool_time())?;
+        let displaced = self.pool.insert(transaction, Some(claim), next, mempool_time())?;
         if is_replacement {
             self.withdraw_probes_of(account);
             self.links.metrics.pool_replaced.inc();
@@ -277,7 +277,7 @@ impl MempoolService {
             self.decisions.push(id, subject, &self.pool);
         }
         self.links.metrics.pool_displaced.inc_by(displaced.len() as u64);
-        transaction_trace::tell(&displaced, "displaced", None);
+        transaction_trace::publish_with(&displaced, "displaced", None);
         // Logged only at powers of two, so that a flood does not fill the log.
         let displaced = self.pool.displaced();
         if before.checked_ilog2() != displaced.checked_ilog2() {
@@ -320,7 +320,7 @@ impl MempoolService {
     }
 
     pub(super) fn oldest(&self, first: Option<TransactionId>, age: Duration) -> Vec<Transaction> {
-        let since = TimestampMs(pool_time().0.saturating_sub(millis(age)));
+        let since = TimestampMs(mempool_time().0.saturating_sub(millis(age)));
         let mut bytes = 0;
         let some = self.pool.relayed(first, since).take(BATCH_TRANSACTIONS_MAX);
         let some = some.take_while(|transaction| {
@@ -332,8 +332,8 @@ impl MempoolService {
 
     pub(super) fn sent_before(&mut self, age: Duration, batches: usize) -> Vec<Vec<Transaction>> {
         // Quotas refill over time, and on an idle chain no other event would report that.
-        self.show();
-        let now = pool_time();
+        self.publish();
+        let now = mempool_time();
         let age_ms = millis(age);
         let mut all = Vec::new();
         while all.len() < batches {
@@ -367,7 +367,7 @@ impl MempoolService {
 
     /// Removes the transactions that have been pending for too long.
     pub(super) fn expire(&mut self) {
-        let given_up = self.pool.expire(pool_time()).len();
+        let given_up = self.pool.expire(mempool_time()).len();
         if given_up > 0 {
             tracing::warn!(given_up, "removed expired transactions that had waited too long in the mempool");
         }

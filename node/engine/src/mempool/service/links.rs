@@ -26,7 +26,7 @@ pub(crate) struct Links {
 }
 
 /// The channel ends that other tasks hold to communicate with the mempool, whose own ends are in [`Links`].
-pub(crate) struct Ends {
+pub(crate) struct MempoolHandles {
     pub(crate) progress: watch::Receiver<Progress>,
     pub(crate) probes: mpsc::Receiver<Probe>,
     pub(crate) inserting: SyncSender<()>,
@@ -38,11 +38,11 @@ impl Links {
         core: mpsc::UnboundedSender<Input>,
         readers: Readers,
         metrics: Metrics,
-    ) -> (Self, Ends) {
+    ) -> (Self, MempoolHandles) {
         let (progress, sees_progress) = watch::channel(Progress::default());
         let (inserting, inserted) = sync_channel(INSERTS_WAITING_MAX);
         let (probes, sees_probes) = mpsc::channel(2 * PROBES_MAX);
-        let ends = Ends { progress: sees_progress, probes: sees_probes, inserting };
+        let ends = MempoolHandles { progress: sees_progress, probes: sees_probes, inserting };
         (Self { core, progress, probes, inserted, readers, metrics }, ends)
     }
 }

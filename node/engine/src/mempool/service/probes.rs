@@ -11,7 +11,7 @@ use crate::network::link_limits::SMALL_BLOCK_BYTES;
 use crate::network::transaction_broadcast::is_common;
 use crate::network::wire_format::BATCH_BYTES_MAX;
 use quorate_chain::Admission;
-use quorate_mempool::Chance;
+use quorate_mempool::Eligibility;
 use quorate_types::{AccountId, Block, Nonce, TimestampMs, TransactionId};
 use std::time::{Duration, Instant};
 
@@ -97,7 +97,7 @@ impl MempoolService {
                 || check_contents(transaction, state, rules).is_err()
                 // A block that is less than half full must have room for them.
                 || 2 * admission.work() > self.tip.chain_parameters().block_work_max
-                || allowance.chance(state, transaction) != Chance::Due
+                || allowance.eligibility(state, transaction) != Eligibility::Due
             {
                 return None;
             }

@@ -12,12 +12,12 @@ use quorate_types::{AccountId, Nonce, Rejection, Transaction};
 /// A pending transaction that must wait longer than this many milliseconds for its sender's usage quota to
 /// refill can be replaced. For an Ethereum transaction, the wait must also reach the mempool's maximum age
 /// (C32).
-const QUOTA_PATIENCE_MS: u64 = 60_000;
+const QUOTA_WAIT_MAX_MS: u64 = 60_000;
 
 /// Checks whether an error keeps a pending transaction out of blocks until somebody changes the state, or for long.
 const fn is_lasting(error: &InvalidTransaction) -> bool {
     match error {
-        InvalidTransaction::Quota { retry_ms: Some(ms), .. } => *ms > QUOTA_PATIENCE_MS,
+        InvalidTransaction::Quota { retry_ms: Some(ms), .. } => *ms > QUOTA_WAIT_MAX_MS,
         InvalidTransaction::State(_) => false,
         _ => true,
     }
@@ -89,7 +89,7 @@ impl MempoolService {
     }
 
     /// Returns the exhausted usage quota for whose refill an Ethereum transaction waits. Such a transaction
-    /// yields only to a replacement, even if the wait exceeds `QUOTA_PATIENCE_MS`, provided that the quota refills
+    /// yields only to a replacement, even if the wait exceeds `QUOTA_WAIT_MAX_MS`, provided that the quota refills
     /// within the mempool's maximum age (C32).
     fn awaited_quota(&self, pending: &Transaction) -> Option<InvalidTransaction> {
         pending.ethereum_raw()?;

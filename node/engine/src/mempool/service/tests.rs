@@ -87,7 +87,7 @@ fn a_cancellation_is_forwarded_and_counted_but_only_the_sender_can_sign_one() {
 
 #[test]
 fn a_restart_keeps_the_transactions_behind_a_nonce_gap() {
-    let limits = Limits { gapped_max: 2, ..pool_limits() };
+    let limits = Limits { gapped_max: 2, ..mempool_limits() };
     let [mut before, mut after] = [(); 2].map(|()| Pipeline::open().mempool.with_limits(limits));
     let all = transactions(0..8, 200);
     let directory = tempfile::tempdir().unwrap();

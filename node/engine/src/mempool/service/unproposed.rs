@@ -4,7 +4,7 @@
 //! counts transactions that were evicted or cannot be included. It therefore restarts after a block that is less than half full.
 
 use super::block_space::BlockSpace;
-use crate::mempool::limits::pool_limits;
+use crate::mempool::limits::mempool_limits;
 use quorate_types::parameters::Parameters;
 
 #[derive(Debug, Default)]
@@ -21,7 +21,7 @@ impl Unproposed {
     pub(super) fn add(&mut self, transaction: BlockSpace, queued: u64) {
         self.space = self.space.plus(transaction);
         // Proposed transactions stay in the queue until their commit, so it counts only at half of its limit and at the limit.
-        let limit = pool_limits().per_account_max as u64;
+        let limit = mempool_limits().per_account_max as u64;
         self.is_any_queue_long |= queued == limit / 2 || queued >= limit;
     }
 
@@ -56,10 +56,10 @@ mod tests {
     use super::*;
     use crate::test_support::{ethereum, transactions};
     use quorate_types::Transaction;
-    use quorate_types::rules::Rules;
+    use quorate_types::rules::ProtocolVersion;
 
     fn space(transaction: &Transaction, count: usize) -> BlockSpace {
-        BlockSpace::of(Rules::known(3).unwrap(), std::iter::repeat_n(transaction, count))
+        BlockSpace::of(ProtocolVersion::known(3).unwrap(), std::iter::repeat_n(transaction, count))
     }
 
     /// Returns the number of further arrivals after which a block is full.
@@ -105,7 +105,7 @@ mod tests {
     #[test]
     fn r76_an_account_does_not_run_out_of_room_while_the_primary_waits() {
         let transaction = &transactions(0..1, 200)[0];
-        let limit = pool_limits().per_account_max as u64;
+        let limit = mempool_limits().per_account_max as u64;
         let is_full = |queued| {
             let mut unproposed = Unproposed::default();
             unproposed.add(space(transaction, 1), queued);

@@ -31,7 +31,7 @@
 //! the primary has had enough allowance for it for at least a second.
 
 use quorate_chain::{EXCESS_MAX, WRITTEN_PER_BYTE, excess};
-use quorate_mempool::Chance;
+use quorate_mempool::Eligibility;
 use quorate_rpc_client::types::service::reply;
 use quorate_types::contracts::{BASE_GAS, GAS_PER_BYTE, TRANSACTION_GAS_MAX};
 use quorate_types::receipt::{Event, Receipt};
@@ -46,7 +46,7 @@ const EXCESS_PER_SECOND: u64 = 1024 * 1024;
 /// what an honest primary proposes.
 const EXCESS_PREPARED_MAX: u64 = 2 * EXCESS_MAX;
 /// The interval at which the write throttle's token bucket is rechecked while throttled transactions wait.
-pub(super) const LOOK_AGAIN: Duration = Duration::from_millis(100);
+pub(super) const RECHECK_INTERVAL: Duration = Duration::from_millis(100);
 
 /// The time in which the write throttle's empty token bucket fills.
 const REFILL: Duration = Duration::from_secs(EXCESS_MAX / EXCESS_PER_SECOND);
@@ -79,7 +79,7 @@ impl HeavyWriters {
 
 /// A contract call whose worst-case writes exceeded the bytes left in the write throttle's token bucket.
 #[derive(Clone, Copy, Debug)]
-struct Uncovered {
+struct ThrottledCall {
     id: TransactionId,
     excess: u64,
     since: Instant,
@@ -117,7 +117,7 @@ pub(super) struct WriteThrottle {
     short_since: Option<Instant>,
     /// The throttled contract call that is next to get bytes reserved in the token bucket. The reservation
     /// lasts from one to two [`REFILL`] periods after the call was found.
-    uncovered: Option<Uncovered>,
+    throttled: Option<ThrottledCall>,
     /// The latest heavy writers, newest first, each with the time at which its last heavy write was committed.
     heavy_writers: VecDeque<(AccountId, Instant)>,
 }
@@ -128,7 +128,7 @@ impl WriteThrottle {
             bucket: Bucket { spent: 0, at: Instant::now() },
             proposed: BTreeMap::new(),
             short_since: None,
-            uncovered: None,
+            throttled: None,
             heavy_writers: VecDeque::new(),
         }
     }
@@ -139,15 +139,15 @@ impl WriteThrottle {
         let proposed = self.proposed.values().sum();
         let left = (EXCESS_MAX - spent).saturating_sub(proposed);
         // With a full bucket, backups expect every transaction, and they may not know of the call.
-        let has_waited = |call: &Uncovered| (REFILL..2 * REFILL).contains(&call.since.elapsed());
-        let reserved = self.uncovered.filter(|call| spent > 0 && has_waited(call));
+        let has_waited = |call: &ThrottledCall| (REFILL..2 * REFILL).contains(&call.since.elapsed());
+        let reserved = self.throttled.filter(|call| spent > 0 && has_waited(call));
         let heavy_writers =
             if spent > 0 { HeavyWriters::of(&self.heavy_writers) } else { HeavyWriters::default() };
         Allowance {
             left,
             reserved,
             heavy_writers,
-            uncovered: None,
+            throttled: None,
             expected: 0,
             is_full: spent == 0,
             is_short: false,
@@ -160,16 +160,16 @@ impl WriteThrottle {
     }
 
     /// Records the outcome of checking all pending transactions against the write allowance.
-    pub(super) fn looked(&mut self, allowance: &Allowance) {
+    pub(super) fn note_checked(&mut self, allowance: &Allowance) {
         self.short_since = allowance.is_short.then(Instant::now);
-        self.uncovered =
-            self.uncovered.filter(|call| call.since.elapsed() < 2 * REFILL).or(allowance.uncovered);
+        self.throttled =
+            self.throttled.filter(|call| call.since.elapsed() < 2 * REFILL).or(allowance.throttled);
     }
 
     /// Charges the bucket for a committed block that made this node write `written` bytes.
     pub(super) fn committed(&mut self, block: &Block, written: u64) {
         self.proposed = self.proposed.split_off(&block.header.height.next());
-        self.uncovered
+        self.throttled
             .take_if(|call| block.transactions.iter().any(|transaction| transaction.id() == call.id));
         self.bucket.spend(Instant::now(), measured_excess(&block.transactions, written));
     }
@@ -220,8 +220,8 @@ impl WriteThrottle {
     }
 
     /// Checks whether it is time to test again if the bucket covers the throttled transactions.
-    pub(super) fn is_time_to_look(&self) -> bool {
-        self.short_since.is_some_and(|since| since.elapsed() >= LOOK_AGAIN)
+    pub(super) fn is_recheck_due(&self) -> bool {
+        self.short_since.is_some_and(|since| since.elapsed() >= RECHECK_INTERVAL)
     }
 }
 
@@ -259,12 +259,12 @@ pub(super) struct Allowance {
     left: u64,
     /// The long-throttled contract call for which other transactions must leave enough of the write
     /// allowance.
-    reserved: Option<Uncovered>,
+    reserved: Option<ThrottledCall>,
     /// The senders whose recent contract calls wrote more bytes than their share. It is empty while the write
     /// throttle's token bucket is full.
     heavy_writers: HeavyWriters,
     /// The first contract call that the write allowance did not cover.
-    uncovered: Option<Uncovered>,
+    throttled: Option<ThrottledCall>,
     /// The bytes of write allowance that were taken by non-contract transactions and by senders of
     /// write-heavy calls, whose estimates are close to what they really write.
     expected: u64,
@@ -283,25 +283,29 @@ impl Allowance {
 
     /// Decides whether the write allowance covers a pending transaction, and whether a primary is expected to
     /// include it.
-    pub(super) fn chance<R: StateReader>(&mut self, state: &R, transaction: &Transaction) -> Chance {
+    pub(super) fn eligibility<R: StateReader>(
+        &mut self,
+        state: &R,
+        transaction: &Transaction,
+    ) -> Eligibility {
         match excess(state, transaction, self.left) {
-            Ok(0) => Chance::Due,
+            Ok(0) => Eligibility::Due,
             Ok(excess) if excess <= self.left_for(transaction) => {
                 let has_margin =
                     transaction.gas_limit() > 0 && excess + EXCESS_PER_SECOND <= self.left_for(transaction);
-                if self.is_full || has_margin { Chance::Due } else { Chance::Excused }
+                if self.is_full || has_margin { Eligibility::Due } else { Eligibility::Excused }
             }
             _ => {
                 self.is_short = true;
-                if self.uncovered.is_none()
+                if self.throttled.is_none()
                     && transaction.gas_limit() > 0
                     && !self.heavy_writers.contains(transaction)
                 {
                     let id = transaction.id();
                     let excess = excess(state, transaction, EXCESS_MAX).unwrap_or(0);
-                    self.uncovered = Some(Uncovered { id, excess, since: Instant::now() });
+                    self.throttled = Some(ThrottledCall { id, excess, since: Instant::now() });
                 }
-                Chance::None
+                Eligibility::None
             }
         }
     }

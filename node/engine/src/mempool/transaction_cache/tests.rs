@@ -54,7 +54,7 @@ fn what_is_known_is_found_until_it_is_committed() {
     verify(&known, &all[..3]);
     let ids: Vec<_> = all.iter().map(|one| one.id().short()).collect();
     let found = |known: &VerifiedTransactions| {
-        let Named { transactions, unverified } = known.find(&ids);
+        let LookupResult { transactions, unverified } = known.find(&ids);
         (transactions.iter().map(Option::is_some).collect::<Vec<_>>(), unverified)
     };
     assert_eq!(found(&known), (vec![true, true, true, false], 0));

@@ -7,7 +7,7 @@ use std::collections::VecDeque;
 
 /// The peer that sent a transaction, or `None` if it came from a local client, from the saved mempool, or
 /// from the executor's validation of a block.
-pub(crate) type By = Option<NetworkKey>;
+pub(crate) type Origin = Option<NetworkKey>;
 
 /// The number of most recent transactions from each source (a peer, or all local clients) that stay cached
 /// until they are committed. It exceeds the mempool's capacity.
@@ -20,10 +20,10 @@ const EACH_BYTES_REDUCED: usize = 8 * 1024 * 1024;
 
 #[derive(Debug, Default)]
 pub(super) struct Verified {
-    all: HashMap<ShortId, (By, Transaction)>,
+    all: HashMap<ShortId, (Origin, Transaction)>,
     /// The cached transactions of each source (a peer, or all local clients). The map is small because only
     /// allowlisted peers can connect.
-    shares: HashMap<By, Share>,
+    shares: HashMap<Origin, Share>,
     is_reduced: bool,
 }
 
@@ -49,7 +49,7 @@ impl Verified {
         self.get(transaction.id().short()).is_some_and(|known| known.id() == transaction.id())
     }
 
-    pub(super) fn add(&mut self, by: By, transaction: &Transaction) {
+    pub(super) fn add(&mut self, by: Origin, transaction: &Transaction) {
         let id = transaction.id().short();
         self.remove(id);
         self.all.insert(id, (by, transaction.clone()));
@@ -67,7 +67,7 @@ impl Verified {
     }
 
     /// Removes the oldest transactions of a source that exceeds its limits.
-    fn trim(&mut self, by: By) {
+    fn trim(&mut self, by: Origin) {
         let bytes_max = if self.is_reduced { EACH_BYTES_REDUCED } else { EACH_BYTES_MAX };
         while let Some(share) = self.shares.get_mut(&by)
             && let Some(oldest) = share.order.front().copied()
@@ -99,7 +99,7 @@ mod tests {
     use crate::test_support::transactions;
     use quorate_p2p::NetworkKey;
 
-    const PEER: By = Some(NetworkKey([1; 32]));
+    const PEER: Origin = Some(NetworkKey([1; 32]));
 
     #[test]
     fn so_many_of_each_are_remembered_with_those_that_were_committed() {

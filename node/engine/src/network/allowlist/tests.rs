@@ -39,10 +39,10 @@ fn r50_the_sets_of_the_last_ten_minutes_are_let_in() {
 #[test]
 fn r50_so_many_cards_let_their_nodes_in_until_they_have_had_a_seat() {
     let mut chain = Chain::open();
-    let folder = tempfile::tempdir().unwrap();
-    let mut admission = Admission::of_chain(folder.path().to_owned(), chain.reader.clone());
-    let path = |number| folder.path().join(format!("{number:03}.json"));
-    let last = 4 + CARDS_MAX as u16;
+    let directory = tempfile::tempdir().unwrap();
+    let mut admission = Admission::of_chain(directory.path().to_owned(), chain.reader.clone());
+    let path = |number| directory.path().join(format!("{number:03}.json"));
+    let last = 4 + PEER_FILES_MAX as u16;
     for number in 4..=last {
         std::fs::write(path(number), member::card_json(&card(number, number)).unwrap()).unwrap();
     }
@@ -58,9 +58,9 @@ fn r50_so_many_cards_let_their_nodes_in_until_they_have_had_a_seat() {
 #[test]
 fn a_peer_file_admits_an_observer_until_it_is_removed_even_while_it_is_half_written() {
     let chain = Chain::open();
-    let folder = tempfile::tempdir().unwrap();
-    let mut admission = Admission::of_chain(folder.path().to_owned(), chain.reader.clone());
-    let path = folder.path().join("auditor.peer");
+    let directory = tempfile::tempdir().unwrap();
+    let mut admission = Admission::of_chain(directory.path().to_owned(), chain.reader.clone());
+    let path = directory.path().join("auditor.peer");
     let key = network_key(7).public().to_string();
     for text in [format!("{key}\n").as_str(), &key[..9], ""] {
         std::fs::write(&path, text).unwrap();
@@ -73,8 +73,8 @@ fn a_peer_file_admits_an_observer_until_it_is_removed_even_while_it_is_half_writ
 #[test]
 fn r50_no_setting_or_file_admits_a_rotated_key_but_a_removed_member_can_observe() {
     let mut chain = Chain::open();
-    let folder = tempfile::tempdir().unwrap();
-    let mut admission = Admission::of_chain(folder.path().to_owned(), chain.reader.clone());
+    let directory = tempfile::tempdir().unwrap();
+    let mut admission = Admission::of_chain(directory.path().to_owned(), chain.reader.clone());
     let key = |number| network_key(number).public();
     let later = 2 * FORMER_MS;
     // Key 13 is a `--peer` from an epoch that this node has not reached yet.
@@ -87,7 +87,7 @@ fn r50_no_setting_or_file_admits_a_rotated_key_but_a_removed_member_can_observe(
     chain.commit(Vec::new());
     assert_eq!(admitted(&mut admission, FORMER_MS), [0, 2, 3, 4, 11, 13]);
     assert_eq!(admitted(&mut admission, later), [0, 2, 4, 11, 13]);
-    std::fs::write(folder.path().join("old.peer"), key(1).to_string()).unwrap();
+    std::fs::write(directory.path().join("old.peer"), key(1).to_string()).unwrap();
     assert_eq!(admitted(&mut admission, later), [0, 2, 4, 11, 13]);
     let former =
         |number, is_rotated| (key(number), FormerKey { name: format!("validator-{number}"), is_rotated });
@@ -98,10 +98,10 @@ fn r50_no_setting_or_file_admits_a_rotated_key_but_a_removed_member_can_observe(
 #[test]
 fn r50_a_descriptor_lapses_with_its_approval_by_block_time() {
     let mut chain = Chain::open();
-    let folder = tempfile::tempdir().unwrap();
-    let mut admission = Admission::of_chain(folder.path().to_owned(), chain.reader.clone());
+    let directory = tempfile::tempdir().unwrap();
+    let mut admission = Admission::of_chain(directory.path().to_owned(), chain.reader.clone());
     let write = |name: &str, content: &[u8], at_ms| {
-        let path = folder.path().join(name);
+        let path = directory.path().join(name);
         std::fs::write(&path, content).unwrap();
         let file = std::fs::File::options().write(true).open(path).unwrap();
         file.set_modified(SystemTime::UNIX_EPOCH + Duration::from_millis(at_ms)).unwrap();

@@ -21,7 +21,7 @@ const BYTES_A_SECOND_MIN: f64 = 8.0 * 1024.0;
 const PAUSE: Duration = Duration::from_secs(2);
 /// The unit of a peer's backoff. It is doubled once for each strike (failed request), so the first strike
 /// causes a backoff of twice this time.
-const REST: Duration = Duration::from_secs(1);
+const BACKOFF_UNIT: Duration = Duration::from_secs(1);
 /// The maximum number of strikes (failed requests) that count against a peer. It gives a backoff of about
 /// nine minutes.
 const STRIKES_MAX: u32 = 9;
@@ -35,13 +35,13 @@ pub(super) struct Peer {
     /// Whether the peer is distant, so that it is sent several range requests at once.
     pub(super) is_distant: bool,
     /// The height up to which the peer claims to have blocks.
-    pub(super) says: Option<Height>,
+    pub(super) claimed_height: Option<Height>,
     /// The height from which the peer had no blocks, and the time until which it is not asked for them again.
     lacks: (Height, Instant),
     strikes: u32,
     /// The time of the peer's last strike (failed block request).
-    struck: Instant,
-    rests: Instant,
+    failed_at: Instant,
+    is_backing_off: Instant,
     bytes: usize,
     asked: Option<Instant>,
 }
@@ -51,11 +51,11 @@ impl Peer {
         Self {
             connected: true,
             is_distant: false,
-            says: None,
+            claimed_height: None,
             lacks: (Height(u64::MAX), now),
             strikes: 0,
-            struck: now,
-            rests: now,
+            failed_at: now,
+            is_backing_off: now,
             bytes: START_BYTES,
             asked: None,
         }
@@ -63,14 +63,14 @@ impl Peer {
 
     /// Returns the peer's current number of strikes (failed requests), which decays over time.
     pub(super) fn strikes(&self, now: Instant) -> u32 {
-        let halves = now.duration_since(self.struck).as_secs() / FORGOTTEN_AFTER.as_secs();
+        let halves = now.duration_since(self.failed_at).as_secs() / FORGOTTEN_AFTER.as_secs();
         self.strikes >> halves.min(31)
     }
 
     /// Records a failed request as `weight` strikes, which delay the next request to the peer.
     pub(super) fn strike(&mut self, now: Instant, weight: u32) {
         self.strikes = (self.strikes(now) + weight).min(STRIKES_MAX);
-        (self.struck, self.rests) = (now, now + REST * (1 << self.strikes));
+        (self.failed_at, self.is_backing_off) = (now, now + BACKOFF_UNIT * (1 << self.strikes));
         self.bytes = START_BYTES;
         self.lacks(Height::ZERO, now);
     }
@@ -81,8 +81,8 @@ impl Peer {
     }
 
     /// Records that the peer claims to have blocks up to `height`.
-    pub(super) fn says(&mut self, height: Height) {
-        self.says = Some(height);
+    pub(super) fn note_claim(&mut self, height: Height) {
+        self.claimed_height = Some(height);
         if height >= self.lacks.0 {
             self.may_have_more();
         }
@@ -97,14 +97,14 @@ impl Peer {
         height < self.lacks.0 || self.lacks.1 <= now
     }
 
-    pub(super) fn rests(&self, now: Instant) -> bool {
-        self.rests > now
+    pub(super) fn is_backing_off(&self, now: Instant) -> bool {
+        self.is_backing_off > now
     }
 
     /// Returns a sort key in which the best source for `height` is lowest. It prefers peers with few strikes,
     /// then those that claim to have the block, then the one that was asked longest ago.
     pub(super) fn rank(&self, height: Height, now: Instant) -> impl Ord + use<> {
-        (self.strikes(now), self.says < Some(height), self.asked)
+        (self.strikes(now), self.claimed_height < Some(height), self.asked)
     }
 
     /// Records a request to the peer. Returns the response size to ask for, in bytes.

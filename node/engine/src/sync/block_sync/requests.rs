@@ -1,8 +1,8 @@
 //! Requests a range of blocks or one body from peers, and verifies the response.
 
-use super::scheduler::{Answer, Ask, Fault};
+use super::scheduler::{Answer, Fault, RangeRequest};
 #[cfg(test)]
-use crate::injected_bugs::{Mistake, makes};
+use crate::injected_bugs::{InjectedBug, is_injected};
 use crate::key_tables;
 use crate::network::wire_format::{Blocks, Body, Request};
 use bytes::Bytes;
@@ -32,16 +32,16 @@ const STRIPE_CUT_BYTES: usize = 1024 * 1024;
 pub(super) async fn range(
     network: Network,
     context: watch::Receiver<Arc<EpochContext>>,
-    ask: Ask,
+    ask: RangeRequest,
     verify_all: bool,
 ) -> Answer<Certified> {
     let parts: Vec<_> = if ask.stripes.is_empty() {
         vec![ask]
     } else {
         let bytes = ask.bytes.min(STRIPE_CUT_BYTES);
-        ask.stripes.ranges().map(|(from, to)| Ask { from, to, bytes, ..ask }).collect()
+        ask.stripes.ranges().map(|(from, to)| RangeRequest { from, to, bytes, ..ask }).collect()
     };
-    let request = |part: &Ask| stripe(network.clone(), context.clone(), *part, verify_all);
+    let request = |part: &RangeRequest| stripe(network.clone(), context.clone(), *part, verify_all);
     let stripes = futures::future::join_all(parts.iter().map(request)).await;
     let round_trip = network.link(ask.peer).unwrap_or_default().base_round_trip;
     let answer = join(ask, stripes);
@@ -59,13 +59,13 @@ pub(super) async fn range(
 }
 
 /// Merges the responses to the concurrent requests (stripes) for one block range.
-pub(super) fn join<B>(ask: Ask, stripes: Vec<Answer<B>>) -> Answer<B> {
+pub(super) fn join<B>(ask: RangeRequest, stripes: Vec<Answer<B>>) -> Answer<B> {
     let took = stripes.iter().map(|stripe| stripe.took).max().unwrap_or_default();
     // The answer is complete if it has all blocks up to the first ones that were left out of the request.
     let first_run = stripes.chunk_by(|one, next| one.ask.to.next() == next.ask.from).next();
     let to = first_run.and_then(<[_]>::last).map_or(ask.to, |stripe| stripe.ask.to);
     let mut joined = Answer {
-        ask: Ask { to, ..ask },
+        ask: RangeRequest { to, ..ask },
         blocks: Ok(Vec::new()),
         beyond: Vec::new(),
         bytes: 0,
@@ -100,7 +100,7 @@ pub(super) fn join<B>(ask: Ask, stripes: Vec<Answer<B>>) -> Answer<B> {
 async fn stripe(
     network: Network,
     context: watch::Receiver<Arc<EpochContext>>,
-    ask: Ask,
+    ask: RangeRequest,
     verify_all: bool,
 ) -> Answer<Certified> {
     let began = Instant::now();
@@ -153,14 +153,14 @@ async fn stripe(
 /// to a later epoch.
 fn verified(
     answer: &Bytes,
-    ask: Ask,
+    ask: RangeRequest,
     context: &EpochContext,
     verify_all: bool,
 ) -> Result<(Vec<Certified>, bool), String> {
     let blocks = decode::<Blocks>(answer).map_err(|error| error.to_string())?.into_inner();
     let count = blocks.len();
     #[cfg(test)]
-    if makes(Mistake::UnprovenBlocks) {
+    if is_injected(InjectedBug::UnprovenBlocks) {
         let taken =
             blocks.into_iter().filter_map(|one| Some((SealedBlock::new(one.block)?, one.certificate)));
         let vouched = |(block, proof)| (block, quorate_consensus::Verified::vouched(proof));

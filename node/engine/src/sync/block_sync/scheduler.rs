@@ -50,7 +50,7 @@ const STRIPE_BYTES: usize = 32 * 1024;
 
 /// A range of heights that a peer is asked for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Ask {
+pub(super) struct RangeRequest {
     pub(super) peer: NetworkKey,
     pub(super) from: Height,
     /// The last height of the range, inclusive.
@@ -100,7 +100,7 @@ pub(super) enum Fault {
 /// The result of a range request.
 #[derive(Clone, Debug)]
 pub(super) struct Answer<B> {
-    pub(super) ask: Ask,
+    pub(super) ask: RangeRequest,
     /// The verified blocks from the start of the range, at consecutive heights.
     pub(super) blocks: Result<Vec<B>, Fault>,
     /// Verified blocks of the range that follow a gap, because the response to an earlier one of the
@@ -112,8 +112,8 @@ pub(super) struct Answer<B> {
     pub(super) took: Duration,
 }
 
-struct Asked {
-    ask: Ask,
+struct PendingRequest {
+    ask: RangeRequest,
     until: Instant,
     late: bool,
 }
@@ -125,9 +125,9 @@ struct Waiting<B> {
 
 /// The block sync scheduler, which decides which heights to fetch from which peer. `B` is a block that is
 /// cheap to clone.
-pub(super) struct Plan<B> {
+pub(super) struct Scheduler<B> {
     peers: BTreeMap<NetworkKey, Peer>,
-    asked: BTreeMap<NetworkKey, Asked>,
+    asked: BTreeMap<NetworkKey, PendingRequest>,
     /// The height of the last committed block.
     tip: Height,
     /// The fetched blocks above the tip, including those already passed to the consensus core.
@@ -149,7 +149,7 @@ pub(super) struct Plan<B> {
     behind: Option<Instant>,
 }
 
-impl<B: Clone> Plan<B> {
+impl<B: Clone> Scheduler<B> {
     pub(super) fn new(tip: Height, now: Instant) -> Self {
         Self {
             peers: BTreeMap::new(),
@@ -185,13 +185,13 @@ impl<B: Clone> Plan<B> {
 
     /// Records a claim that blocks exist up to `height`. `peer` is `None` if the source of the claim is
     /// unknown.
-    pub(super) fn says(&mut self, peer: Option<NetworkKey>, height: Height, now: Instant) {
+    pub(super) fn note_claim(&mut self, peer: Option<NetworkKey>, height: Height, now: Instant) {
         if let Some(key) = peer {
             // The peer may have only just connected.
             self.peers.entry(key).or_insert_with(|| Peer::new(now));
         }
         let these = self.peers.iter_mut().filter(|(key, _)| peer.is_none_or(|peer| peer == **key));
-        these.for_each(|(_, peer)| peer.says(height));
+        these.for_each(|(_, peer)| peer.note_claim(height));
     }
 
     /// Records the start of a new epoch, in which blocks that could not be verified before may be requested
@@ -219,14 +219,16 @@ impl<B: Clone> Plan<B> {
 
     /// Returns the highest height that any peer claims. A false claim costs only a few small requests.
     fn highest(&self) -> Height {
-        let said = self.peers.values().filter(|peer| peer.connected).filter_map(|peer| peer.says);
-        said.max().unwrap_or_default().max(self.more)
+        let claimed =
+            self.peers.values().filter(|peer| peer.connected).filter_map(|peer| peer.claimed_height);
+        claimed.max().unwrap_or_default().max(self.more)
     }
 
     /// Checks whether the node has been lacking blocks that an honest validator has, for more than a moment.
     pub(super) fn is_behind(&mut self, validators: &[NetworkKey], now: Instant) -> bool {
         let there = validators.iter().filter_map(|key| self.peers.get(key)).filter(|peer| peer.connected);
-        let reached = reached(there.filter_map(|peer| peer.says), validators.len()).unwrap_or_default();
+        let reached =
+            reached(there.filter_map(|peer| peer.claimed_height), validators.len()).unwrap_or_default();
         if reached <= self.tip {
             self.behind = None;
             return false;
@@ -236,7 +238,7 @@ impl<B: Clone> Plan<B> {
     }
 
     /// Chooses the next peer and range to request, if any, and records the request as sent.
-    pub(super) fn next(&mut self, now: Instant) -> Option<Ask> {
+    pub(super) fn next(&mut self, now: Instant) -> Option<RangeRequest> {
         self.give_up(now);
         let in_time = self.asked.values().filter(|asked| !asked.late);
         let (count, bytes) = in_time.fold((0, 0), |(count, bytes), one| (count + 1, bytes + one.ask.bytes));
@@ -249,7 +251,8 @@ impl<B: Clone> Plan<B> {
             let others = self.peers.iter().filter(|(key, _)| !self.asked.contains_key(key));
             others.filter(|(_, peer)| peer.connected && peer.may_have(from, now))
         };
-        let best = free().filter(|(_, peer)| !peer.rests(now)).min_by_key(|(_, peer)| peer.rank(from, now));
+        let best =
+            free().filter(|(_, peer)| !peer.is_backing_off(now)).min_by_key(|(_, peer)| peer.rank(from, now));
         // If no request is open, a peer in backoff is better than none.
         let last_resort = || free().filter(|_| count == 0).min_by_key(|(_, peer)| peer.rank(from, now));
         let key = *best.or_else(last_resort)?.0;
@@ -261,7 +264,10 @@ impl<B: Clone> Plan<B> {
         let (to, stripes) = if peer.is_distant && bytes > START_BYTES {
             let count = wanted.min(STRIPES_MAX);
             // The peer's last blocks are spread over all stripes too.
-            let offered = peer.says.filter(|says| *says >= from).map_or(u64::MAX, |says| says.0 - from.0 + 1);
+            let offered = peer
+                .claimed_height
+                .filter(|claimed_height| *claimed_height >= from)
+                .map_or(u64::MAX, |claimed_height| claimed_height.0 - from.0 + 1);
             let heights = heights.clamp(1, count * ANSWER_BLOCKS_MAX) as u64;
             let stripes = Stripes::of(&self.missing(from, heights.min(offered), room), count);
             (stripes.ranges().last()?.1, stripes)
@@ -269,9 +275,9 @@ impl<B: Clone> Plan<B> {
             let more = heights.clamp(1, ANSWER_BLOCKS_MAX) as u64 - 1;
             (last.min(Height(from.0 + more)), Stripes::default())
         };
-        let ask = Ask { peer: key, from, to, bytes, stripes };
-        let until = now + self.patience(bytes);
-        self.asked.insert(key, Asked { ask, until, late: false });
+        let ask = RangeRequest { peer: key, from, to, bytes, stripes };
+        let until = now + self.request_timeout(bytes);
+        self.asked.insert(key, PendingRequest { ask, until, late: false });
         Some(ask)
     }
 
@@ -291,7 +297,7 @@ impl<B: Clone> Plan<B> {
 
     /// Returns the timeout for a request of `bytes` bytes. It allows for a block that is larger than
     /// requested, and for a slow local link.
-    fn patience(&self, bytes: usize) -> Duration {
+    fn request_timeout(&self, bytes: usize) -> Duration {
         let usual = bytes.max(self.block_bytes) as f64 / self.rate;
         let slow = Duration::from_secs_f64(3.0 * usual).min(LATE_AFTER_AT_MOST);
         slow.max(LATE_AFTER * (1 + self.late.min(3)))
@@ -361,9 +367,9 @@ impl<B: Clone> Plan<B> {
             peer.lacks(next, now);
         }
         if count == 0 {
-            if !later_epoch && peer.says >= Some(next) {
+            if !later_epoch && peer.claimed_height >= Some(next) {
                 // The peer does not have the blocks that it claimed.
-                peer.says = None;
+                peer.claimed_height = None;
                 peer.strike(now, 1);
             }
             return;
@@ -394,7 +400,7 @@ impl<B: Clone> Plan<B> {
 
     /// Returns the next blocks that the consensus core has room for, in order. Blocks that the core has not
     /// committed for a long time are returned again, as clones that take no extra memory.
-    pub(super) fn hand(&mut self, now: Instant) -> Vec<B> {
+    pub(super) fn next_blocks(&mut self, now: Instant) -> Vec<B> {
         let (at, after) = self.again;
         if self.handed == self.tip {
             self.again = (now + AGAIN_AFTER, AGAIN_AFTER);

@@ -2,7 +2,7 @@
 
 use super::peer_score::START_BYTES;
 use super::scheduler::{
-    AHEAD_MAX, ASKED_MAX, Answer, Ask, Fault, HANDED_BYTES_MAX, HEIGHTS_MAX, Plan, STRIPES_MAX,
+    AHEAD_MAX, ASKED_MAX, Answer, Fault, HANDED_BYTES_MAX, HEIGHTS_MAX, RangeRequest, STRIPES_MAX, Scheduler,
     WAITING_BYTES_MAX,
 };
 use quorate_p2p::NetworkKey;
@@ -39,7 +39,7 @@ const HOSTILE: [Kind; 7] = [
 
 /// A node, and peers with a chain of blocks of equal length.
 struct World {
-    plan: Plan<u64>,
+    plan: Scheduler<u64>,
     began: Instant,
     now: Instant,
     peers: Vec<(NetworkKey, Kind)>,
@@ -57,7 +57,7 @@ impl World {
         let now = Instant::now();
         let peers = (0..).zip(kinds).map(|(number, kind)| (NetworkKey([number; 32]), *kind)).collect();
         Self {
-            plan: Plan::new(Height::ZERO, now),
+            plan: Scheduler::new(Height::ZERO, now),
             began: now,
             now,
             peers,
@@ -71,7 +71,7 @@ impl World {
     }
 
     /// Returns the simulated response to a request, with its arrival time.
-    fn answer(&self, ask: Ask) -> (Instant, Answer<u64>) {
+    fn answer(&self, ask: RangeRequest) -> (Instant, Answer<u64>) {
         let (_, kind) = self.peers.iter().find(|(key, _)| *key == ask.peer).unwrap();
         let there = ask.from.0..=ask.to.0.min(self.chain);
         let fit = ask.bytes.div_ceil(self.block_bytes);
@@ -96,22 +96,22 @@ impl World {
         self.plan.connected(&keys, self.now);
         if (self.now - self.began).as_millis().is_multiple_of(500) {
             for (key, kind) in &self.peers {
-                let says = if matches!(kind, Kind::Honest(_)) { self.chain } else { u64::MAX };
-                self.plan.says(Some(*key), Height(says), self.now);
+                let claimed_height = if matches!(kind, Kind::Honest(_)) { self.chain } else { u64::MAX };
+                self.plan.note_claim(Some(*key), Height(claimed_height), self.now);
             }
         }
         while let Some(ask) = self.plan.next(self.now) {
             self.asks += 1;
             self.under_way.push(self.answer(ask));
         }
-        self.handed.extend(self.plan.hand(self.now));
+        self.handed.extend(self.plan.next_blocks(self.now));
         while works && !self.handed.is_empty() {
             for block in std::mem::take(&mut self.handed) {
                 assert_eq!(block, self.tip + 1, "in order");
                 self.tip = block;
             }
             self.plan.committed(Height(self.tip), self.now);
-            self.handed.extend(self.plan.hand(self.now));
+            self.handed.extend(self.plan.next_blocks(self.now));
         }
         self.now += STEP;
         let (come, rest) =
@@ -228,14 +228,14 @@ fn blocks_that_are_larger_than_all_that_may_be_ahead_come_one_by_one() {
 fn what_is_of_a_later_epoch_is_asked_for_when_that_has_begun() {
     let now = Instant::now();
     let peer = NetworkKey([1; 32]);
-    let mut plan = Plan::new(Height::ZERO, now);
+    let mut plan = Scheduler::new(Height::ZERO, now);
     plan.connected(&[peer], now);
-    plan.says(Some(peer), Height(5), now);
+    plan.note_claim(Some(peer), Height(5), now);
     let ask = plan.next(now).unwrap();
     let blocks = Ok(vec![1, 2]);
     let took = Duration::from_millis(5);
     plan.answered(Answer { ask, blocks, beyond: Vec::new(), bytes: 200, later_epoch: true, took }, now);
-    assert_eq!(plan.hand(now), [1, 2]);
+    assert_eq!(plan.next_blocks(now), [1, 2]);
     plan.committed(Height(2), now);
     assert_eq!(plan.next(now), None);
     plan.epoch_began();
@@ -246,13 +246,13 @@ fn what_is_of_a_later_epoch_is_asked_for_when_that_has_begun() {
 fn a_distant_peer_is_asked_in_stripes_and_no_block_behind_a_gap_is_fetched_twice() {
     let now = Instant::now();
     let peer = NetworkKey([1; 32]);
-    let mut plan = Plan::<u64>::new(Height::ZERO, now);
-    plan.says(Some(peer), Height(500), now);
+    let mut plan = Scheduler::<u64>::new(Height::ZERO, now);
+    plan.note_claim(Some(peer), Height(500), now);
     plan.distant(|_| true);
     let ask = plan.next(now).unwrap();
     assert_eq!((ask.stripes.ranges().count(), ask.from, ask.to), (STRIPES_MAX, Height(1), Height(64)));
     let stripe = |from: u64, count: u64, bytes| Answer {
-        ask: Ask { from: Height(from), to: Height(from + 7), bytes: 9_000, ..ask },
+        ask: RangeRequest { from: Height(from), to: Height(from + 7), bytes: 9_000, ..ask },
         blocks: Ok((from..from + count).collect()),
         beyond: Vec::new(),
         bytes,
@@ -281,15 +281,15 @@ fn round_trips_for_large_blocks() -> usize {
     const BLOCK_BYTES: usize = 300_000;
     let now = Instant::now();
     let tip = Height(100);
-    let mut plan = Plan::<u64>::new(Height::ZERO, now);
-    plan.says(Some(NetworkKey([1; 32])), tip, now);
+    let mut plan = Scheduler::<u64>::new(Height::ZERO, now);
+    plan.note_claim(Some(NetworkKey([1; 32])), tip, now);
     plan.distant(|_| true);
     let mut round_trips = 0;
     while plan.fetched() < 100 {
         let ask = plan.next(now).expect("the peer is not paused");
         let took = Duration::from_millis(if round_trips == 0 { 1_200 } else { 300 });
         let stripe = |(from, to): (Height, Height)| {
-            let ask = Ask { from, to, bytes: ask.bytes.min(1 << 20), ..ask };
+            let ask = RangeRequest { from, to, bytes: ask.bytes.min(1 << 20), ..ask };
             let blocks: Vec<_> = (from.0..=to.min(tip).0).take(ask.bytes.div_ceil(BLOCK_BYTES)).collect();
             let bytes = blocks.len() * BLOCK_BYTES;
             let blocks = Ok(blocks);

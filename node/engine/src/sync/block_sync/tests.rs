@@ -49,7 +49,7 @@ impl Bench {
     }
 
     /// Tells block sync that a peer has blocks up to height `to`.
-    async fn says(&self, peer: usize, to: u64) {
+    async fn note_claim(&self, peer: usize, to: u64) {
         let peer = Some(self.peers[peer].0.local_key());
         self.jobs.send(SyncJob::Blocks { peer, to: Height(to) }).await.unwrap();
     }
@@ -135,7 +135,7 @@ async fn so_many_bodies_are_fetched_at_once_and_the_next_is_left() {
         bench.jobs.send(SyncJob::Body(*hash)).await.unwrap();
     }
     // Jobs are taken in order: when this one is asked for, the last body has been left.
-    bench.says(0, 1).await;
+    bench.note_claim(0, 1).await;
     let mut asked = Vec::new();
     let mut history = None;
     while asked.len() < BODIES_MAX || history.is_none() {
@@ -161,7 +161,7 @@ async fn so_many_bodies_are_fetched_at_once_and_the_next_is_left() {
 async fn so_many_blocks_are_handed_over_ahead_of_the_tip() {
     let mut bench = Bench::start(1).await;
     let to = AHEAD_MAX + 2;
-    bench.says(0, to).await;
+    bench.note_claim(0, to).await;
     let _serving = serve(&chain(to), bench.peers.remove(0));
     for height in 1..=AHEAD_MAX {
         assert_eq!(bench.handed().await, height);
@@ -179,7 +179,7 @@ async fn so_many_blocks_are_handed_over_ahead_of_the_tip() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn nobody_holds_up_the_others() {
     let mut bench = Bench::start(3).await;
-    bench.says(0, u64::MAX).await;
+    bench.note_claim(0, u64::MAX).await;
     let (_, _held) = bench.asked(0).await;
     let chain = chain(300);
     let _serving = [serve(&chain, bench.peers.remove(2)), serve(&chain, bench.peers.remove(1))];
@@ -197,7 +197,7 @@ async fn nobody_is_blamed_for_blocks_of_an_epoch_that_has_ended_since() {
     let to = Height(3);
     let _serving = serve(&chain(3), peers.remove(0));
     let next = EpochContext { epoch: Epoch(1), start_height: to, ..context() };
-    let asked = scheduler::Ask { peer, from, to, bytes: 1 << 20, stripes: Default::default() };
+    let asked = scheduler::RangeRequest { peer, from, to, bytes: 1 << 20, stripes: Default::default() };
     let answer = requests::range(own, watch::channel(Arc::new(next)).1, asked, false).await;
     assert_eq!(answer.blocks.err(), Some(scheduler::Fault::None));
 }
@@ -214,7 +214,7 @@ async fn only_an_auditor_verifies_what_a_quorum_has_verified() {
     let peer = peers[0].0.local_key();
     let _serving = serve(&chain, peers.remove(0));
     for (to, verify_all, is_taken) in [(1, true, true), (2, true, false), (2, false, true)] {
-        let asked = scheduler::Ask {
+        let asked = scheduler::RangeRequest {
             peer,
             from: Height(1),
             to: Height(to),
@@ -231,7 +231,7 @@ async fn only_an_auditor_verifies_what_a_quorum_has_verified() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn what_proves_nothing_is_not_used() {
     let mut bench = Bench::start(2).await;
-    bench.says(0, 5).await;
+    bench.note_claim(0, 5).await;
     let other = chain(6);
     let chain = chain(5);
     let (_, responder) = bench.asked(0).await;

@@ -4,7 +4,7 @@ use super::backfill_state::{Backfilling, Running};
 use super::{AGAIN_AFTER, Thread};
 use crate::messages::ValidatorKeys;
 use crate::network::wire_format::Request;
-use crate::runtime::cpu_throttle::{CoreShare, Rest};
+use crate::runtime::cpu_throttle::{CoreShare, CpuThrottle};
 use quorate_journal::{Disk, FsDisk};
 use quorate_ledger::state_sync::FAR_HEIGHTS;
 use quorate_ledger::{Backfill, BackfillStep, LedgerError};
@@ -27,9 +27,9 @@ const GIVE_UP_AFTER: Duration = Duration::from_secs(30);
 const OWN_PER_FETCHED: u64 = 10;
 
 /// Keeps the backfill to a quarter of a core, and ends it when the node stops.
-fn pace(rest: &mut Rest) -> ControlFlow<()> {
-    rest.none()?;
-    rest.share(|| CoreShare::Quarter)
+fn pace(throttle: &mut CpuThrottle) -> ControlFlow<()> {
+    throttle.none()?;
+    throttle.share(|| CoreShare::Quarter)
 }
 
 impl Thread {
@@ -37,12 +37,12 @@ impl Thread {
     pub(super) fn start_backfill(&mut self) {
         // The operator has chosen a node without the earlier blocks, which lasts when the option is removed.
         let started = if self.retention.may_discard_retained && self.retention.upkeep.is_archive() {
-            Backfill::give_up(self.with.reader.shelf()).map(|()| None)
+            Backfill::give_up(self.with.reader.snapshot_catalog()).map(|()| None)
         } else {
             Backfill::start(&self.with.reader, self.retention.upkeep)
         };
         match started {
-            Ok(None) => self.backfilling = Backfilling::Needless,
+            Ok(None) => self.backfilling = Backfilling::NotNeeded,
             Ok(Some(backfill)) => {
                 let first = self.with.reader.first_block().0;
                 tracing::info!(
@@ -62,7 +62,7 @@ impl Thread {
     }
 
     fn postpone_backfill(&mut self, error: &LedgerError) {
-        if self.rest.none().is_continue() {
+        if self.throttle.none().is_continue() {
             tracing::warn!(%error, "cannot fetch the earlier blocks that this node may lack. This is tried again");
         }
         self.backfill_at = Instant::now() + AGAIN_AFTER;
@@ -79,10 +79,10 @@ impl Thread {
                 if is_due {
                     match self.fetch_for_a_turn(&mut running) {
                         Ok(BackfillStep::Expired) => {
-                            self.backfilling = Backfilling::Needless;
+                            self.backfilling = Backfilling::NotNeeded;
                             return false;
                         }
-                        Ok(step) => running.is_worth_restart = self.judge(step, &mut running),
+                        Ok(step) => running.is_worth_restart = self.handle_step(step, &mut running),
                         Err(error) => {
                             running.is_worth_restart = false;
                             self.postpone_backfill(&error);
@@ -102,11 +102,11 @@ impl Thread {
         let began = Instant::now();
         let validators = ValidatorKeys::of(&self.with.reader.tip().validators);
         let mut peers = self.with.network.connected();
-        peers.retain(|peer| validators.seat_of(*peer).is_some());
-        running.waited.retain(|peer, _| validators.seat_of(*peer).is_some());
+        peers.retain(|peer| validators.index_of(*peer).is_some());
+        running.waited.retain(|peer, _| validators.index_of(*peer).is_some());
         let journal = &self.with.journal;
         let waited = RefCell::new(&mut running.waited);
-        let rest = RefCell::new(&mut self.rest);
+        let throttle = RefCell::new(&mut self.throttle);
         loop {
             peers.sort_by_key(|peer| waited.borrow().get(peer).copied());
             let charge = |peer: usize, asked_at: Instant| {
@@ -115,17 +115,18 @@ impl Thread {
             let mut fetch = |peer: usize, height: Height| {
                 let asked_at = Instant::now();
                 let request = Request::Range { from: height, to: height, bytes: 1 };
-                let blocks = journal.blocks(peers[peer], &request, &rest.borrow());
+                let blocks = journal.blocks(peers[peer], &request, &throttle.borrow());
                 charge(peer, asked_at);
                 blocks.unwrap_or_default()
             };
             let mut outcome = |peer: usize, height, offset| {
                 let asked_at = Instant::now();
-                let part = journal.request(peers[peer], &Request::Outcome(height, offset), &rest.borrow());
+                let part =
+                    journal.request(peers[peer], &Request::Outcome(height, offset), &throttle.borrow());
                 charge(peer, asked_at);
                 part?
             };
-            let mut pace = || pace(&mut rest.borrow_mut());
+            let mut pace = || pace(&mut throttle.borrow_mut());
             let step = running.backfill.step(peers.len(), &mut fetch, &mut outcome, &mut pace)?;
             if step == BackfillStep::Fetched {
                 running.blocked_since = None;
@@ -137,7 +138,7 @@ impl Thread {
     }
 
     /// Schedules the next turn, and returns whether the fetched blocks are worth a restart.
-    fn judge(&mut self, step: BackfillStep, running: &mut Running) -> bool {
+    fn handle_step(&mut self, step: BackfillStep, running: &mut Running) -> bool {
         if step != BackfillStep::Blocked {
             return step == BackfillStep::Complete;
         }
@@ -150,15 +151,15 @@ impl Thread {
     /// Checks whether the other validators can spare this node now. They can always spare an observer.
     fn is_restart_turn(&self) -> bool {
         let tip = self.with.reader.tip();
-        let seat = ValidatorKeys::of(&tip.validators).seat_of(self.with.network.present_key());
-        let own = seat.or(self.with.core.borrow().me);
+        let index = ValidatorKeys::of(&tip.validators).index_of(self.with.network.present_key());
+        let own = index.or(self.with.core.borrow().me);
         own.is_none_or(|own| self.with.turn.is_now(own, &tip, &self.with.neighbours.borrow()))
     }
 
     /// Lets the next start add the fetched blocks if that is safe, and returns whether the node may restart now.
     fn may_restart(&mut self, running: &mut Running) -> bool {
         let free_bytes = FsDisk.free_bytes(&self.store_directory).unwrap_or_default();
-        match running.backfill.prepare(free_bytes, &mut || pace(&mut self.rest)) {
+        match running.backfill.prepare(free_bytes, &mut || pace(&mut self.throttle)) {
             Ok(is_ready) => is_ready && self.started_at.elapsed() >= SETTLED_AFTER && self.is_restart_turn(),
             Err(error) => {
                 running.is_worth_restart = false;

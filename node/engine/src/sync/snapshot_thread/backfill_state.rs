@@ -13,7 +13,7 @@ pub(super) enum Backfilling {
     Unchecked,
     Running(Box<Running>),
     /// The ledger has all blocks that it should have.
-    Needless,
+    NotNeeded,
 }
 
 pub(super) struct Running {

@@ -6,8 +6,8 @@ use crate::messages::ValidatorKeys;
 use crate::network::peer_status;
 use crate::runtime::clock::now;
 use crate::sync::retention_guard::{Point, Situation, permits};
-use crate::sync::state_transfer::{Choice, Offers, Witnesses};
-use quorate_ledger::state_sync::{FAR_HEIGHTS, Need, Offer};
+use crate::sync::state_transfer::{Choice, Offers, TrustedPeers};
+use quorate_ledger::state_sync::{FAR_HEIGHTS, Offer, SyncReason};
 use quorate_ledger::{Consumer, Tip};
 use quorate_types::codec::List;
 use quorate_types::{Header, Height, TimestampMs};
@@ -16,7 +16,7 @@ use std::time::{Duration, Instant};
 /// A node that receives no block for this long, although peers are ahead, accepts a proven snapshot from any peer.
 const STUCK_AFTER: Duration = Duration::from_secs(10);
 /// The interval between two log lines while blocks are fetched.
-const TELL_EVERY: Duration = Duration::from_secs(5);
+const LOG_INTERVAL: Duration = Duration::from_secs(5);
 
 /// Removes the offered snapshots that would skip a block which a registered reader of the block stream (a
 /// consumer) needs. Fails with advice for the operator if the consumers leave no snapshot above the tip.
@@ -80,17 +80,17 @@ impl Thread {
             return false;
         };
         let known = (tip.epoch, &*tip.validators);
-        let witnesses = self.sources.witnesses(known);
+        let trusted_peers = self.sources.trusted_peers(known);
         // A round that cannot succeed would delay the next one by `ASK_EVERY`.
         let peers = self.with.network.connected();
-        let is_too_early = need == Need::Behind(tip.height)
-            && !witnesses.are_connected(&peers, &mut self.witnesses_since, Instant::now());
+        let is_too_early = need == SyncReason::Behind(tip.height)
+            && !trusted_peers.are_connected(&peers, &mut self.witnesses_since, Instant::now());
         if is_too_early || !is_due(&mut self.transfer_at, ASK_EVERY) {
             return false;
         }
-        let mut offers = self.sources.offers(&witnesses, &self.rest);
-        let is_lost = self.track_missing_block(need, &offers, &witnesses);
-        let consumers = self.consumers_to_wait_for(need, &offers, &witnesses);
+        let mut offers = self.sources.offers(&trusted_peers, &self.throttle);
+        let is_lost = self.track_missing_block(need, &offers, &trusted_peers);
+        let consumers = self.consumers_to_wait_for(need, &offers, &trusted_peers);
         if let Err(other_way) = restrict_offers(offers.values_mut(), &consumers, tip.height) {
             self.stuck = stranded_because(&offers, tip.height, is_lost, &other_way);
             return false;
@@ -99,17 +99,19 @@ impl Thread {
         let mut is_proven = false;
         let is_wanted = |choice: &Choice, header: Option<&Header>| {
             let is_wanted = match header {
-                None => self.may_transfer(choice, None, (need, &offers, &witnesses)),
-                Some(_) => self.is_still_wanted(choice, header, need, &witnesses),
+                None => self.may_transfer(choice, None, (need, &offers, &trusted_peers)),
+                Some(_) => self.is_still_wanted(choice, header, need, &trusted_peers),
             };
             (is_refused, is_proven) = (is_refused || !is_wanted, is_proven || header.is_some());
             // Block sync must go on while a block counts as lost, because its arrival saves the node's history.
-            self.with.is_transferring.send_replace(is_wanted && !is_lost && witnesses.vouch_for(choice));
+            self.with
+                .is_transferring
+                .send_replace(is_wanted && !is_lost && trusted_peers.has_honest_source(choice));
             is_wanted
         };
-        let shelf = self.with.reader.shelf();
-        let choices = witnesses.choices(shelf, need, &offers);
-        self.stuck = match self.sources.take(shelf, choices, known, &self.rest, is_wanted) {
+        let catalog = self.with.reader.snapshot_catalog();
+        let choices = trusted_peers.choices(catalog, need, &offers);
+        self.stuck = match self.sources.take(catalog, choices, known, &self.throttle, is_wanted) {
             Ok(Ok(())) => return true,
             Ok(Err(None)) if is_refused => {
                 let other_way = way_to_snapshot(self.retention.may_discard_retained);
@@ -121,13 +123,14 @@ impl Thread {
         self.with.is_transferring.send_replace(false);
         self.transfer_at = Instant::now() + if is_refused && is_proven { AGAIN_AFTER } else { ASK_EVERY };
         // The disk may have failed after the step that counts.
-        shelf.first() > self.with.reader.tip().height.next()
+        catalog.first() > self.with.reader.tip().height.next()
     }
 
     /// Checks whether the next block cannot be obtained.
-    fn is_stranded(&self, need: Need, offers: &Offers, witnesses: &Witnesses) -> bool {
+    fn is_stranded(&self, need: SyncReason, offers: &Offers, trusted_peers: &TrustedPeers) -> bool {
         let tip = self.with.reader.tip().height;
-        witnesses.is_stranded(offers, tip, need == Need::Stuck(tip)) || self.missing.is_given_up(tip.next())
+        trusted_peers.is_stranded(offers, tip, need == SyncReason::Stuck(tip))
+            || self.missing.is_given_up(tip.next())
     }
 
     /// Advances the wait for the next block, which [`Self::is_stranded`] reads, and asks all peers for the block once
@@ -135,23 +138,33 @@ impl Thread {
     ///
     /// Returns whether peers that are ahead do not supply the block. Their copies may be damaged, which their
     /// offers do not show. A node that damage has set back (R71) suspects this before it gives up on the block.
-    fn track_missing_block(&mut self, need: Need, offers: &Offers, witnesses: &Witnesses) -> bool {
+    fn track_missing_block(
+        &mut self,
+        need: SyncReason,
+        offers: &Offers,
+        trusted_peers: &TrustedPeers,
+    ) -> bool {
         let tip = self.with.reader.tip().height;
-        if need != Need::Stuck(tip) || !witnesses.are_ahead(offers, tip) {
-            self.missing.doubt(Instant::now());
+        if need != SyncReason::Stuck(tip) || !trusted_peers.are_ahead(offers, tip) {
+            self.missing.note_few_peers(Instant::now());
             return false;
         }
         let next = tip.next();
-        self.missing.note(next, Instant::now(), || self.with.journal.fetch_for_core(next, &self.rest));
+        self.missing.note(next, Instant::now(), || self.with.journal.fetch_for_core(next, &self.throttle));
         self.missing.is_given_up(next) || self.with.reader.journal_damage().set_aside_up_to.is_some()
     }
 
     /// Returns the registered block stream readers (consumers) whose blocks state sync must not skip.
     /// Webhooks do not count if the next block cannot be obtained, because they must not keep a validator out
     /// of consensus. They then stop and report the missing blocks.
-    fn consumers_to_wait_for(&self, need: Need, offers: &Offers, witnesses: &Witnesses) -> Vec<Consumer> {
-        let mut consumers = self.with.upkeep.consumers_needing(Height(u64::MAX));
-        if self.is_stranded(need, offers, witnesses) {
+    fn consumers_to_wait_for(
+        &self,
+        need: SyncReason,
+        offers: &Offers,
+        trusted_peers: &TrustedPeers,
+    ) -> Vec<Consumer> {
+        let mut consumers = self.with.maintenance.consumers_needing(Height(u64::MAX));
+        if self.is_stranded(need, offers, trusted_peers) {
             consumers.retain(|consumer| !quorate_webhooks::is_webhook(consumer));
         }
         consumers
@@ -163,19 +176,21 @@ impl Thread {
         &self,
         choice: &Choice,
         header: Option<&Header>,
-        need: Need,
-        witnesses: &Witnesses,
+        need: SyncReason,
+        trusted_peers: &TrustedPeers,
     ) -> bool {
         let is_wanted = |offers: &Offers| {
-            let choices = witnesses.choices(self.with.reader.shelf(), need, offers);
-            let is_outdone = !witnesses.vouch_for(choice)
-                && choices.iter().any(|other| other.id != choice.id && witnesses.vouch_for(other));
-            let consumers = self.consumers_to_wait_for(need, offers, witnesses);
+            let choices = trusted_peers.choices(self.with.reader.snapshot_catalog(), need, offers);
+            let is_outdone = !trusted_peers.has_honest_source(choice)
+                && choices
+                    .iter()
+                    .any(|other| other.id != choice.id && trusted_peers.has_honest_source(other));
+            let consumers = self.consumers_to_wait_for(need, offers, trusted_peers);
             !is_outdone
                 && consumers.iter().all(|consumer| choice.id.height < consumer.next)
-                && self.may_transfer(choice, header, (need, offers, witnesses))
+                && self.may_transfer(choice, header, (need, offers, trusted_peers))
         };
-        witnesses.review(choice, || self.sources.offers(witnesses, &self.rest), is_wanted)
+        trusted_peers.review(choice, || self.sources.offers(trusted_peers, &self.throttle), is_wanted)
     }
 
     /// Checks whether the node may give up its blocks for a snapshot. Until `header` is proven, the check assumes that the
@@ -184,20 +199,20 @@ impl Thread {
         &self,
         choice: &Choice,
         header: Option<&Header>,
-        round: (Need, &Offers, &Witnesses),
+        round: (SyncReason, &Offers, &TrustedPeers),
     ) -> bool {
-        let (need, offers, witnesses) = round;
+        let (need, offers, trusted_peers) = round;
         let tip = self.with.reader.tip();
-        let is_stuck = need == Need::Stuck(tip.height);
+        let is_stuck = need == SyncReason::Stuck(tip.height);
         // Blocks are arriving again, and a single peer's snapshot was only a last resort.
-        let has_resumed = !is_stuck && !witnesses.vouch_for(choice);
+        let has_resumed = !is_stuck && !trusted_peers.has_honest_source(choice);
         let situation = Situation {
             tip: Point { height: tip.height, time: tip.timestamp_ms },
             chain: Point {
                 height: choice.id.height.max(self.reached(&tip).unwrap_or_default()),
                 time: header.map_or_else(now, |header| header.timestamp_ms.max(self.confirmed_time(&tip))),
             },
-            is_stranded: self.is_stranded(need, offers, witnesses),
+            is_stranded: self.is_stranded(need, offers, trusted_peers),
             is_joining: self.is_joining,
         };
         let situation = situation.with_set_aside(self.with.reader.journal_damage().set_aside_bounds);
@@ -206,23 +221,23 @@ impl Thread {
 
     /// Returns the heights that the peers report.
     fn heights(&self) -> Vec<Height> {
-        peer_status::recent(&self.with.neighbours.borrow()).map(|(_, said)| said.height).collect()
+        peer_status::recent(&self.with.neighbours.borrow()).map(|(_, reported)| reported.height).collect()
     }
 
     /// Returns a height that an honest validator has reached. A node with too few validators among its peers knows none.
     pub(super) fn reached(&self, tip: &Tip) -> Option<Height> {
-        let seats = ValidatorKeys::of(&tip.validators);
+        let keys = ValidatorKeys::of(&tip.validators);
         let neighbours = self.with.neighbours.borrow();
-        let validators = peer_status::recent(&neighbours).filter(|(peer, _)| seats.seat_of(*peer).is_some());
-        peer_status::reached(validators.map(|(_, said)| said.height), seats.keys().len())
+        let validators = peer_status::recent(&neighbours).filter(|(peer, _)| keys.index_of(*peer).is_some());
+        peer_status::reached(validators.map(|(_, reported)| reported.height), keys.keys().len())
     }
 
     /// Returns a time that both this node's clock and an honest validator's have reached, or zero if too few are connected.
     fn confirmed_time(&self, tip: &Tip) -> TimestampMs {
-        let seats = ValidatorKeys::of(&tip.validators);
+        let keys = ValidatorKeys::of(&tip.validators);
         let neighbours = self.with.neighbours.borrow();
-        let validators = peer_status::recent(&neighbours).filter(|(peer, _)| seats.seat_of(*peer).is_some());
-        let mut ahead: Vec<_> = validators.map(|(_, said)| said.clock_ahead_ms.min(0)).collect();
+        let validators = peer_status::recent(&neighbours).filter(|(peer, _)| keys.index_of(*peer).is_some());
+        let mut ahead: Vec<_> = validators.map(|(_, reported)| reported.clock_ahead_ms.min(0)).collect();
         ahead.sort_unstable_by(|one, other| other.cmp(one));
         let honest = ahead.get(tip.validators.quorum().f());
         TimestampMs(honest.map_or(0, |ahead| now().0.saturating_add_signed(*ahead)))
@@ -239,13 +254,13 @@ impl Thread {
 
     /// Derives the need for a snapshot from the heights that peers report. Any peer's claim suffices, because
     /// it only decides whether offers are requested.
-    fn need(&mut self, tip: Height) -> Option<Need> {
+    fn need(&mut self, tip: Height) -> Option<SyncReason> {
         let highest = self.heights().into_iter().max();
         let lacks = highest.map_or(0, |highest| highest.0.saturating_sub(tip.0));
         self.is_joining &= highest.is_none() || lacks > 0;
         // R36: another node's state must not hide the reason why this node has halted.
         if lacks == 0 || self.with.core.borrow().halted.is_some() {
-            (self.behind, self.stuck, self.told) = (None, None, (tip, Instant::now()));
+            (self.behind, self.stuck, self.last_logged) = (None, None, (tip, Instant::now()));
             self.missing = MissingBlock::default();
             return None;
         }
@@ -253,19 +268,19 @@ impl Thread {
             self.stuck = None;
         }
         if lacks >= FAR_HEIGHTS {
-            self.tell(tip, lacks);
+            self.log_progress(tip, lacks);
         }
         match self.behind.get_or_insert((tip, Instant::now())).1.elapsed() {
-            since if since >= STUCK_AFTER => Some(Need::Stuck(tip)),
+            since if since >= STUCK_AFTER => Some(SyncReason::Stuck(tip)),
             since => (self.retention.state_transfer && (lacks >= FAR_HEIGHTS || since >= ASK_EVERY))
-                .then_some(Need::Behind(tip)),
+                .then_some(SyncReason::Behind(tip)),
         }
     }
 
-    fn tell(&mut self, tip: Height, lacks: u64) {
-        let before = self.told.0;
-        let since = self.told.1.elapsed();
-        if since >= TELL_EVERY && tip > before {
+    fn log_progress(&mut self, tip: Height, lacks: u64) {
+        let before = self.last_logged.0;
+        let since = self.last_logged.1.elapsed();
+        if since >= LOG_INTERVAL && tip > before {
             let blocks_per_s = (tip.0 - before.0).div_ceil(since.as_secs());
             tracing::info!(
                 height = tip.0,
@@ -274,7 +289,7 @@ impl Thread {
                 seconds_left = lacks / blocks_per_s,
                 "catching up by fetching blocks from peers"
             );
-            self.told = (tip, Instant::now());
+            self.last_logged = (tip, Instant::now());
         }
     }
 }
@@ -283,7 +298,7 @@ impl Thread {
 mod tests {
     use super::*;
     use crate::test_support::Chain;
-    use quorate_ledger::BaseId;
+    use quorate_ledger::SnapshotId;
     use quorate_types::Epoch;
 
     #[test]
@@ -313,7 +328,7 @@ mod tests {
                 consumers.register("indexer", Height(from)).unwrap();
             }
             let digest = [0; 32];
-            let bases = [200, 100].map(|height| BaseId {
+            let bases = [200, 100].map(|height| SnapshotId {
                 height: Height(height),
                 epoch: Epoch::ZERO,
                 bytes: 1,

@@ -5,7 +5,7 @@
 
 use crate::messages::{Job, ValidatorKeys};
 use crate::network::wire_format::{Blocks, Request};
-use crate::runtime::cpu_throttle::{CoreShare, Rest};
+use crate::runtime::cpu_throttle::{CoreShare, CpuThrottle};
 use crate::sync::block_sync::Fetcher;
 use borsh::BorshDeserialize;
 use quorate_consensus::Input;
@@ -31,7 +31,7 @@ const PAUSES: (Duration, Duration) = (Duration::from_secs(1), Duration::from_min
 /// The pause before a step that has failed on this machine is retried.
 const AGAIN_AFTER: Duration = Duration::from_secs(10);
 /// The interval at which a wait for a peer or for the core checks whether it is over.
-const LOOK_EVERY: Duration = Duration::from_millis(5);
+const POLL_INTERVAL: Duration = Duration::from_millis(5);
 /// The time for which the thread waits until the core has committed the blocks that it was given.
 const COMMITTED_WITHIN: Duration = Duration::from_secs(1);
 
@@ -59,10 +59,10 @@ impl JournalRepairs {
     }
 
     /// Does the work that is due and possible now.
-    pub(super) fn step(&mut self, rest: &mut Rest) {
+    pub(super) fn step(&mut self, throttle: &mut CpuThrottle) {
         if self.read_at <= Instant::now()
-            && let Err(error) = self.commit_set_aside(rest)
-            && rest.none().is_continue()
+            && let Err(error) = self.commit_set_aside(throttle)
+            && throttle.none().is_continue()
         {
             tracing::warn!(%error, "cannot use the journal segments that were set aside. This is tried again");
             self.read_at = Instant::now() + AGAIN_AFTER;
@@ -70,7 +70,7 @@ impl JournalRepairs {
         let began = Instant::now();
         if self.repair_at <= began && self.reader.journal_damage().segments > 0 {
             let mut pause = PAUSES.0;
-            if let Err(error) = self.repair_segments(rest) {
+            if let Err(error) = self.repair_segments(throttle) {
                 tracing::warn!(%error, "cannot start the repair of the journal. This is tried again");
                 self.repair.report_failure(error);
                 pause = AGAIN_AFTER;
@@ -82,23 +82,24 @@ impl JournalRepairs {
         }
     }
 
-    fn repair_segments(&self, rest: &mut Rest) -> Result<(), LedgerError> {
+    fn repair_segments(&self, throttle: &mut CpuThrottle) -> Result<(), LedgerError> {
         let segments = self.on_executor(Ledger::release_damaged_segments)?;
         let peers = self.network.connected();
-        let rest = RefCell::new(rest);
-        let mut fetch = |peer: usize, from| self.fetch(peers[peer], from, &rest.borrow()).unwrap_or_default();
+        let throttle = RefCell::new(throttle);
+        let mut fetch =
+            |peer: usize, from| self.fetch(peers[peer], from, &throttle.borrow()).unwrap_or_default();
         let validators = ValidatorKeys::of(&self.reader.tip().validators);
         let mut outcome = |peer: usize, height, offset| {
-            validators.seat_of(peers[peer])?;
-            self.request(peers[peer], &Request::Outcome(height, offset), &rest.borrow())?
+            validators.index_of(peers[peer])?;
+            self.request(peers[peer], &Request::Outcome(height, offset), &throttle.borrow())?
         };
         let mut pace = || {
-            rest.borrow().none()?;
+            throttle.borrow().none()?;
             // Damage to the store needs a restart, which must not wait for a long repair.
             if self.reader.is_store_damaged() {
                 return ControlFlow::Break(());
             }
-            rest.borrow_mut().share(|| CoreShare::Quarter)
+            throttle.borrow_mut().share(|| CoreShare::Quarter)
         };
         self.repair.repair(&segments, peers.len(), &mut fetch, &mut outcome, &mut pace);
         Ok(())
@@ -106,9 +107,9 @@ impl JournalRepairs {
 
     /// Asks the peers in turn for the blocks from a height on, and passes the first valid ones to the core. Returns
     /// whether there were any.
-    pub(super) fn fetch_for_core(&self, from: Height, rest: &Rest) -> bool {
+    pub(super) fn fetch_for_core(&self, from: Height, throttle: &CpuThrottle) -> bool {
         let mut answers =
-            self.network.connected().into_iter().filter_map(|peer| self.fetch(peer, from, rest));
+            self.network.connected().into_iter().filter_map(|peer| self.fetch(peer, from, throttle));
         answers.any(|blocks| self.pass_to_core(blocks, from).is_some())
     }
 
@@ -125,8 +126,8 @@ impl JournalRepairs {
     }
 
     /// Requests the blocks from a height on. Returns `None` if the peer fails or the node stops.
-    fn fetch(&self, peer: NetworkKey, from: Height, rest: &Rest) -> Option<Vec<UnverifiedBlock>> {
-        self.blocks(peer, &Request::Blocks(from), rest)
+    fn fetch(&self, peer: NetworkKey, from: Height, throttle: &CpuThrottle) -> Option<Vec<UnverifiedBlock>> {
+        self.blocks(peer, &Request::Blocks(from), throttle)
     }
 
     /// Sends a request for blocks. Returns `None` if the peer fails or the node stops.
@@ -134,9 +135,9 @@ impl JournalRepairs {
         &self,
         peer: NetworkKey,
         request: &Request,
-        rest: &Rest,
+        throttle: &CpuThrottle,
     ) -> Option<Vec<UnverifiedBlock>> {
-        let blocks = self.request::<Blocks>(peer, request, rest)?.into_inner().into_iter();
+        let blocks = self.request::<Blocks>(peer, request, throttle)?.into_inner().into_iter();
         Some(blocks.map(|one| (one.block, one.path, one.certificate)).collect())
     }
 
@@ -145,7 +146,7 @@ impl JournalRepairs {
         &self,
         peer: NetworkKey,
         request: &Request,
-        rest: &Rest,
+        throttle: &CpuThrottle,
     ) -> Option<T> {
         let network = self.network.clone();
         let (answer, answered) = channel();
@@ -154,8 +155,8 @@ impl JournalRepairs {
             let _ = answer.send(network.request(peer, request).await);
         });
         let response = loop {
-            match answered.recv_timeout(LOOK_EVERY) {
-                Err(RecvTimeoutError::Timeout) => rest.none().continue_value()?,
+            match answered.recv_timeout(POLL_INTERVAL) {
+                Err(RecvTimeoutError::Timeout) => throttle.none().continue_value()?,
                 response => break response.ok()?.ok()?,
             }
         };
@@ -163,21 +164,21 @@ impl JournalRepairs {
     }
 
     /// Passes blocks from the segments that were set aside to the core, for as long as it commits them.
-    fn commit_set_aside(&mut self, rest: &mut Rest) -> Result<(), LedgerError> {
+    fn commit_set_aside(&mut self, throttle: &mut CpuThrottle) -> Result<(), LedgerError> {
         loop {
-            let blocks = self.repair.set_aside_blocks(&mut || rest.none())?;
+            let blocks = self.repair.set_aside_blocks(&mut || throttle.none())?;
             let Some(from) = blocks.first().map(|(block, ..)| block.header.height) else { break };
             // A block with an invalid proof is left to block sync.
             let Some(last) = self.pass_to_core(blocks, from) else { break };
             let until = Instant::now() + COMMITTED_WITHIN;
             while self.reader.tip().height < last && Instant::now() < until {
-                rest.sleep(LOOK_EVERY).continue_value().ok_or(LedgerError::Interrupted)?;
+                throttle.sleep(POLL_INTERVAL).continue_value().ok_or(LedgerError::Interrupted)?;
             }
             if self.reader.tip().height < from {
                 break;
             }
         }
-        let bodies = self.repair.set_aside_bodies(&mut || rest.none())?;
+        let bodies = self.repair.set_aside_bodies(&mut || throttle.none())?;
         if bodies.is_empty() {
             return Ok(());
         }

@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 /// restarting, or may pause the repair of its own copy for ten minutes.
 pub(super) const GIVE_UP_AFTER: Duration = Duration::from_mins(15);
 /// The wait ends once too few peers have been ahead for this long. A single round can miss a peer that answers late.
-const DOUBT_FOR: Duration = Duration::from_mins(1);
+const FEW_PEERS_TIMEOUT: Duration = Duration::from_mins(1);
 /// The interval between two requests to all peers for a block that has been given up.
 const ASK_AGAIN_AFTER: Duration = Duration::from_mins(5);
 
@@ -21,7 +21,7 @@ struct Wait {
     height: Height,
     since: Instant,
     /// The time since which every round has found too few peers ahead.
-    doubted_since: Option<Instant>,
+    few_peers_since: Option<Instant>,
     /// The last time after the wait at which a request to all peers failed.
     given_up_at: Option<Instant>,
 }
@@ -31,8 +31,9 @@ impl MissingBlock {
     /// them for it, because the node may be stuck for a reason of its own. The wait then starts again.
     pub(super) fn note(&mut self, height: Height, now: Instant, is_supplied: impl FnOnce() -> bool) {
         self.0.take_if(|wait| wait.height != height);
-        let wait = self.0.get_or_insert(Wait { height, since: now, doubted_since: None, given_up_at: None });
-        wait.doubted_since = None;
+        let wait =
+            self.0.get_or_insert(Wait { height, since: now, few_peers_since: None, given_up_at: None });
+        wait.few_peers_since = None;
         if now < wait.given_up_at.map_or(wait.since + GIVE_UP_AFTER, |at| at + ASK_AGAIN_AFTER) {
             return;
         }
@@ -44,8 +45,8 @@ impl MissingBlock {
     }
 
     /// Notes a round in which too few peers were ahead.
-    pub(super) fn doubt(&mut self, now: Instant) {
-        self.0.take_if(|wait| now >= *wait.doubted_since.get_or_insert(now) + DOUBT_FOR);
+    pub(super) fn note_few_peers(&mut self, now: Instant) {
+        self.0.take_if(|wait| now >= *wait.few_peers_since.get_or_insert(now) + FEW_PEERS_TIMEOUT);
     }
 
     /// Checks whether the node has given up on the block at this height.
@@ -81,7 +82,7 @@ mod tests {
                 Missing => block.note(Height(5), now, || false),
                 Supplied => block.note(Height(5), now, || true),
                 Other => block.note(Height(6), now, || false),
-                TooFewAhead => block.doubt(now),
+                TooFewAhead => block.note_few_peers(now),
             }
         }
         block.is_given_up(Height(5))

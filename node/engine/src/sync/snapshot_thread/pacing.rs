@@ -38,7 +38,7 @@ impl Pacer {
     }
 
     pub(super) fn share(&mut self, reader: &Reader) -> CoreShare {
-        let share = match reader.shelf().status().work {
+        let share = match reader.snapshot_catalog().status().work {
             Some(work) => {
                 let grown = reader.bytes_since(work.height).unwrap_or(0);
                 self.snapshot_share(work.height, grown, work.done, work.total)

@@ -35,7 +35,10 @@ impl RestartTurn {
         let Some(report) = report.filter(|report| report.common.epoch == tip.epoch) else { return false };
         let recoveries = self.recoveries.borrow().clone();
         let is_recovering = |index: ValidatorIndex| {
-            let supervised = tip.validators.get(index).and_then(|seat| recoveries.seats.get(&seat.identity));
+            let supervised = tip
+                .validators
+                .get(index)
+                .and_then(|validator| recoveries.validators.get(&validator.identity));
             supervised.is_some_and(|supervised| supervised.stage.is_some())
         };
         let available: Vec<_> =
@@ -47,8 +50,8 @@ impl RestartTurn {
 
 /// Returns the median of the validators' clocks, on which they agree even if this node's clock is wrong.
 fn median_time_ms(keys: &ValidatorKeys, neighbours: &PeerStatuses) -> u64 {
-    let validators = peer_status::recent(neighbours).filter(|(peer, _)| keys.seat_of(*peer).is_some());
-    let mut ahead_ms: Vec<_> = validators.map(|(_, said)| said.clock_ahead_ms).chain([0]).collect();
+    let validators = peer_status::recent(neighbours).filter(|(peer, _)| keys.index_of(*peer).is_some());
+    let mut ahead_ms: Vec<_> = validators.map(|(_, reported)| reported.clock_ahead_ms).chain([0]).collect();
     ahead_ms.sort_unstable();
     now().0.saturating_add_signed(ahead_ms[ahead_ms.len() / 2])
 }

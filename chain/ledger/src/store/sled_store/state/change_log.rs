@@ -8,7 +8,7 @@ use crate::store::{Table, checked, seal};
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_types::codec::encode;
 
-/// The bytes of changes at which a row is written. sled's cache needs extra work for values of 4 KiB (`touch.rs`).
+/// The bytes of changes at which a row is written. sled's cache needs extra work for values of 4 KiB (`cache_accounting.rs`).
 const ROW_BYTES: usize = 3_584;
 /// The bytes that a change counts for at least, because a small one takes more in the buffer than in the log.
 const CHANGE_BYTES: u64 = 128;
@@ -17,7 +17,7 @@ const TRIMMED_PER_ROW: u64 = 2;
 
 /// A change of one state entry, as the log records it.
 #[derive(BorshSerialize, BorshDeserialize)]
-pub(super) enum Logged<V> {
+pub(super) enum LoggedChange<V> {
     Removed,
     Set(V),
     /// The entry was written directly to its page, which makes its earlier changes void.
@@ -85,21 +85,21 @@ impl ChangeLog {
             let (_, sealed) = row.ok_or_else(|| damaged(&wanted))?;
             let (_, mut rest) = open_row(&wanted, &sealed)?;
             while !rest.is_empty() {
-                let (key, change) =
-                    <(Vec<u8>, Logged<Box<[u8]>>)>::deserialize(&mut rest).map_err(|_| damaged(&wanted))?;
+                let (key, change) = <(Vec<u8>, LoggedChange<Box<[u8]>>)>::deserialize(&mut rest)
+                    .map_err(|_| damaged(&wanted))?;
                 let key = Key::try_from(&key[..]).map_err(|_| damaged(&wanted))?;
                 match change {
                     _ if is_passed(&key, number) => None,
-                    Logged::Removed => changes.insert(key, None),
-                    Logged::Set(value) => changes.insert(key, Some(value)),
-                    Logged::Folded => changes.remove(&key),
+                    LoggedChange::Removed => changes.insert(key, None),
+                    LoggedChange::Set(value) => changes.insert(key, Some(value)),
+                    LoggedChange::Folded => changes.remove(&key),
                 };
             }
         }
         Ok((log, changes))
     }
 
-    pub(super) fn push(&mut self, key: &[u8], change: Logged<&[u8]>) {
+    pub(super) fn push(&mut self, key: &[u8], change: LoggedChange<&[u8]>) {
         let encoded = encode(&(key, change));
         self.progress.bytes_since_pass += CHANGE_BYTES.max(encoded.len() as u64);
         self.pending.extend(encoded);

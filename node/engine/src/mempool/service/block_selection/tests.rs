@@ -12,7 +12,7 @@ use quorate_p2p::NetworkKey;
 use quorate_rpc_client::types::node::PeerSaid;
 use quorate_types::codec::Bytes;
 use quorate_types::crypto::SecretKey;
-use quorate_types::decision::{Decision, DecisionError};
+use quorate_types::decision::{GovernanceProposal, ProposalError};
 use quorate_types::execution::{Executed, InvalidTransaction, Parent};
 use quorate_types::instruction::fixture::change_seat;
 use quorate_types::parameters::Parameters;
@@ -52,13 +52,14 @@ fn ordinary(account: u8, nonce: u64) -> Transaction {
     sent(account, nonce, Instruction::PutData { namespace: id(account), key, value })
 }
 
-fn approvals(decision: Decision<'_>, at: TimestampMs) -> quorate_types::decision::Approvals {
-    let approve = |seat| decision.approve(CHAIN, ValidatorIndex(seat), at, &identity_key(seat));
+fn approvals(decision: GovernanceProposal<'_>, at: TimestampMs) -> quorate_types::decision::Approvals {
+    let approve =
+        |validator| decision.approve(CHAIN, ValidatorIndex(validator), at, &identity_key(validator));
     List::new((0..3).map(approve).collect()).unwrap()
 }
 
 fn name_admin(account: AccountId, at: TimestampMs) -> Instruction {
-    Instruction::NameAdmin { account, approvals: approvals(Decision::Admin(account), at) }
+    Instruction::NameAdmin { account, approvals: approvals(GovernanceProposal::Admin(account), at) }
 }
 
 /// Builds the instruction that rotates validator 3 to its test keys number `keys`.
@@ -82,7 +83,8 @@ impl Primary {
             round_trip_us: 0,
             clock_ahead_ms: 0,
         });
-        let peers = validators.validators().iter().map(|seat| (NetworkKey(seat.network.0), said.clone()));
+        let peers =
+            validators.validators().iter().map(|validator| (NetworkKey(validator.network.0), said.clone()));
         let readers = Readers::new(watch::channel(peers.collect()).1);
         let accounts = (1..=20).map(account).collect();
         let genesis = GenesisState::new(CHAIN, TimestampMs(1), validators, Parameters::default(), accounts);
@@ -172,7 +174,7 @@ fn approvals_that_are_dated_ahead_wait_for_their_time_and_apply_once() {
     assert_eq!(primary.propose(TimestampMs(signed.0 - 1)), []);
     assert_eq!(primary.propose(signed).len(), 1);
     let again = primary.insert(&sent(1, 1, naming));
-    assert!(matches!(again, Err(Rejection::Undecided(DecisionError::Time { .. }))), "{again:?}");
+    assert!(matches!(again, Err(Rejection::Undecided(ProposalError::Time { .. }))), "{again:?}");
 }
 
 #[test]
@@ -201,10 +203,10 @@ fn copies_with_approvals_that_are_dated_ahead_give_way() {
 #[test]
 fn parameters_that_could_not_be_changed_back_are_rejected() {
     let parameters = Box::new(Parameters { account_work_per_second: 0, ..Parameters::default() });
-    let approvals = approvals(Decision::Parameters(&parameters, 2), now());
+    let approvals = approvals(GovernanceProposal::Parameters(&parameters, 2), now());
     let verdict =
         Primary::new().insert(&sent(1, 0, Instruction::SetParameters { parameters, rules: 2, approvals }));
-    assert!(matches!(verdict, Err(Rejection::Undecided(DecisionError::Parameter(_)))), "{verdict:?}");
+    assert!(matches!(verdict, Err(Rejection::Undecided(ProposalError::Parameter(_)))), "{verdict:?}");
 }
 
 /// A block executor with a validity rule that the mempool does not know.

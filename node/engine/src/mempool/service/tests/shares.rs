@@ -214,8 +214,8 @@ fn v7_an_independent_admin_has_neither_its_organisations_share_nor_priority() {
 /// Only execution checks a setting's approvals, so its transaction must have no priority. Its sender's share is enough.
 #[test]
 fn v6_the_largest_setting_passes_a_flood_without_priority() {
-    let approval = |seat| Approval {
-        seat: quorate_types::ValidatorIndex(seat),
+    let approval = |validator| Approval {
+        seat: quorate_types::ValidatorIndex(validator),
         time_ms: TimestampMs(2),
         signature: Signature([3; 64]),
     };
@@ -244,11 +244,11 @@ fn r41_a_valid_transaction_is_overdue_even_if_the_write_throttle_holds_it_back()
     primary.insert(frozen);
     primary.node.commit(next_block(&primary.node.executor.ledger, vec![freeze(0, FLOOD.start)]));
     let mempool = &mut primary.node.mempool;
-    let began = jobs::pool_time().0;
+    let began = jobs::mempool_time().0;
     assert_eq!(mempool.overdue(TimestampMs(began + 10_000)), None, "an invalid one is not");
     mempool.insert_one(held.clone()).unwrap();
     let writes = next_block(&primary.node.executor.ledger, vec![call(PAYER, 0, 9_000_000); 4]);
     mempool.pace.committed(&writes, u64::from(u32::MAX));
     mempool.pool.defer(&[id(THIRD)]);
-    assert_eq!(mempool.overdue(TimestampMs(jobs::pool_time().0 + 20_000)), Some(held.id()));
+    assert_eq!(mempool.overdue(TimestampMs(jobs::mempool_time().0 + 20_000)), Some(held.id()));
 }

@@ -74,7 +74,7 @@ impl Node {
     }
 
     fn pending(&mut self) -> Pending {
-        self.mempool.show();
+        self.mempool.publish();
         match self.core.try_recv() {
             Ok(Input::Pending(pending)) => pending,
             Err(_) => Pending::Nothing,

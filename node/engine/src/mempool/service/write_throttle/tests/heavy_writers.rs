@@ -87,7 +87,7 @@ fn r41_an_account_that_rewrites_large_entries_does_not_end_the_term() {
     let mut node = node();
     node.commit_all(vec![heaviest(0)]);
     node.mempool.pace.heavy_writers[0].1 += Duration::from_secs(3_600);
-    let after = |ms: u64| TimestampMs(crate::mempool::service::jobs::pool_time().0 + ms);
+    let after = |ms: u64| TimestampMs(crate::mempool::service::jobs::mempool_time().0 + ms);
     node.insert(&[heaviest(1)]);
     assert_eq!(node.mempool.overdue(after(10_000)), None);
     node.commit_all(vec![heaviest(1)]);
@@ -102,10 +102,10 @@ fn r41_an_account_that_rewrites_large_entries_does_not_end_the_term() {
 
 #[test]
 fn a_few_logs_do_not_excuse_the_omission_of_a_call() {
-    let chance = |spent| {
+    let eligibility = |spent| {
         let bucket = Bucket { spent, at: Instant::now() + Duration::from_secs(3_600) };
-        WriteThrottle { bucket, ..WriteThrottle::new() }.allowance().chance(&Empty, &call(2, 1_000_000))
+        WriteThrottle { bucket, ..WriteThrottle::new() }.allowance().eligibility(&Empty, &call(2, 1_000_000))
     };
     let spent = [10_000, EXCESS_MAX - EXCESS_PER_SECOND, EXCESS_MAX];
-    assert_eq!(spent.map(chance), [Chance::Due, Chance::Excused, Chance::None]);
+    assert_eq!(spent.map(eligibility), [Eligibility::Due, Eligibility::Excused, Eligibility::None]);
 }
