@@ -149,15 +149,13 @@ async fn start_with(
     task.set_peers();
     task.accept()?;
     tokio::spawn(task.run(commands));
-    let wanted = Arc::new(wanted_tx);
-    let commands = command_tx;
     let network = Network {
         local,
         present,
         address,
         peers,
-        commands,
-        wanted,
+        commands: command_tx,
+        wanted: Arc::new(wanted_tx),
         connected,
         on_other_chains,
         unreached,

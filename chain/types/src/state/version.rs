@@ -282,10 +282,11 @@ impl Version {
     #[must_use]
     pub fn rooted_as(&self, other: &Self) -> Self {
         let Inner { parent, changed, .. } = &*self.0;
-        let parent = parent.clone();
-        let changed = Arc::clone(changed);
-        let tree = other.0.tree.clone();
-        Self(Arc::new(Inner { parent, changed, tree }))
+        Self(Arc::new(Inner {
+            parent: parent.clone(),
+            changed: Arc::clone(changed),
+            tree: other.0.tree.clone(),
+        }))
     }
 
     /// Returns the number of in-memory state versions (one per block) above the one in the store, including

@@ -146,9 +146,7 @@ async fn so_many_signatures_are_verified_where_proposals_are_read() {
         let mut bench = Bench::start(&[]).await;
         let all = transactions(0..(VERIFIED_HERE_MAX + more) as u64, 200);
         let from = bench.peer.0.local_key();
-        let bytes = Bytes::new();
-        let transactions = all.clone();
-        let delivery = Delivery { from, transactions, verdict: None, bytes };
+        let delivery = Delivery { from, transactions: all.clone(), verdict: None, bytes: Bytes::new() };
         assert!(bench.filler.sources.known.arrived(delivery));
         let (message, _) = proposal(all);
         let here = bench.fill(&message);
