@@ -4,8 +4,7 @@
 
 use bytes::Bytes;
 use futures::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
-use libp2p::StreamProtocol;
-use libp2p::request_response;
+use libp2p::{StreamProtocol, request_response};
 use std::io;
 
 /// Maximum size of a request, in bytes.

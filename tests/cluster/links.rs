@@ -5,8 +5,7 @@
 pub(super) mod memory;
 
 use memory::{Link, Memory};
-use quorate_p2p::NetworkKey;
-use quorate_p2p::{Event, Network, PeerAddress};
+use quorate_p2p::{Event, Network, NetworkKey, PeerAddress};
 use quorate_types::crypto::SecretKey;
 use quorate_types::{ChainId, ValidatorSet};
 use std::net::{Ipv4Addr, SocketAddr};

@@ -1,11 +1,10 @@
 //! The file system interface that a journal uses.
 
-use std::fmt;
 use std::fs::File;
-use std::io;
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 use std::sync::Arc;
+use std::{fmt, io};
 
 /// A file system with directories and files. [`FsDisk`](super::FsDisk) is the real one, and
 /// [`MemDisk`](super::MemDisk) simulates one that can lose power.

@@ -39,8 +39,7 @@ use quorate_types::ids::{
 use quorate_types::instruction::Instruction;
 use quorate_types::instruction::fixture::change_seat;
 use quorate_types::parameters::Parameters;
-use quorate_types::state::BALANCES_MAX;
-use quorate_types::state::{Account, Holding, StateKey, StateReader, StateValue, value_hash};
+use quorate_types::state::{Account, BALANCES_MAX, Holding, StateKey, StateReader, StateValue, value_hash};
 use quorate_types::transaction::{Transaction, TransactionBody};
 use quorate_types::validator::fixture::validator_set;
 use std::collections::BTreeMap;

@@ -1,8 +1,7 @@
 //! Detects a shortage of threads before a library meets it.
 
-use std::io;
 use std::sync::RwLock;
-use std::thread;
+use std::{io, thread};
 
 /// Checks that the process can start `count` more threads at the moment. Call it before a library that hangs or panics
 /// if it cannot start its own.

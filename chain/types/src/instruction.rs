@@ -13,8 +13,10 @@ pub use crate::limits::{
 use crate::codec::{Bytes, List, Text};
 use crate::contracts::{ContractSettings, INPUT_BYTES_MAX, LinkKind};
 use crate::decision::{Approvals, GovernanceProposal};
-use crate::ids::{AccountId, Amount, AssetId, Digest, Height, OrganisationId, PublicKey};
-use crate::ids::{Address, CollectionId, Commitment, Signature, TimestampMs};
+use crate::ids::{
+    AccountId, Address, Amount, AssetId, CollectionId, Commitment, Digest, Height, OrganisationId, PublicKey,
+    Signature, TimestampMs,
+};
 use crate::parameters::Parameters;
 use crate::private::{Terms, TermsSignatures, VaultDescriptor, VaultSignatures};
 use crate::state::{ACCOUNT_KEYS_MAX, AccountKey, AccountStatus, AssetRules, Roles};

@@ -2,10 +2,9 @@
 
 use crate::codec::{Bytes, List, Text};
 use crate::ids::{
-    AccountId, Amount, AssetId, BlockHash, ChainId, Digest, MerkleRoot, OrganisationId, PublicKey,
-    ResultHash, Signature, StateRoot, TransactionId, ValidatorSetHash,
+    AccountId, Address, Amount, AssetId, BlockHash, ChainId, CollectionId, Commitment, Digest, MerkleRoot,
+    OrganisationId, PublicKey, ResultHash, Signature, StateRoot, TransactionId, ValidatorSetHash, Word,
 };
-use crate::ids::{Address, CollectionId, Commitment, Word};
 use crate::proof::HexEncoded;
 use crate::service::ServiceId;
 use crate::state::Roles;

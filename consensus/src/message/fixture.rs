@@ -1,10 +1,9 @@
 //! Small values with known encodings, for the golden tests of the message formats.
 
 use super::*;
-use quorate_types::PreparedCertificate;
-use quorate_types::ResultHash;
 use quorate_types::certificate::{Signatures, ValidatorSignature};
 use quorate_types::codec::List;
+use quorate_types::{PreparedCertificate, ResultHash};
 use std::fmt::Write;
 
 pub(crate) const EPOCH: &str = "0100000000000000";

@@ -7,10 +7,9 @@ use super::outbox::WithheldMessage;
 use super::view_state::ViewState;
 use super::{Phase, Replica};
 use crate::evidence::Evidence;
-use crate::message::HighestCertificates;
 use crate::message::{
-    Anchor, AnchorKind, KeyCertificate, Message, NewView, NewViewContents, Outgoing, SealedBlock, Unsigned,
-    ViewChange,
+    Anchor, AnchorKind, HighestCertificates, KeyCertificate, Message, NewView, NewViewContents, Outgoing,
+    SealedBlock, Unsigned, ViewChange,
 };
 use crate::vote_log::Record;
 use quorate_types::codec::List;

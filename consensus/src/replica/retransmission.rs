@@ -1,8 +1,7 @@
 //! Progress reports (`Status`), retransmission and timer handling, with which a replica catches up and helps
 //! lagging peers (R28–R34, R48).
 
-use super::effect::Effect;
-use super::effect::Peer;
+use super::effect::{Effect, Peer};
 use super::timers::take_due;
 use super::{Phase, Replica};
 use crate::message::{AnchorKind, Message, NewView, Outgoing, Signed, Status, Unsigned};

@@ -1,11 +1,10 @@
 //! Validates blocks and executes them tentatively, keeping one service state for each uncommitted
 //! block (R6, R23).
 
-use super::operation;
 use super::pool::Pool;
 use super::reply::receipt_hash;
 use super::wire::{BLOCK_BYTES_MAX, BLOCK_OPERATIONS_MAX};
-use super::{Error, Service};
+use super::{Error, Service, operation};
 use crate::message::SealedBlock;
 use quorate_types::block::PROTOCOL_VERSION;
 use quorate_types::crypto::{Domain, hash};

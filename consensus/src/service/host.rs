@@ -1,11 +1,12 @@
 //! The host, which combines a replica with a service, a mempool and storage.
 
 use super::execution::Execution;
-use super::operation;
 use super::pool::Pool;
 use super::storage::Key;
 use super::wire::Wire;
-use super::{Committed, Error, OPERATION_BYTES_MAX, Reply, Service, Settings, Storage, Ticket, WAITING_MAX};
+use super::{
+    Committed, Error, OPERATION_BYTES_MAX, Reply, Service, Settings, Storage, Ticket, WAITING_MAX, operation,
+};
 use crate::evidence::Evidence;
 use crate::message::{EpochContext, SealedBlock, Signed};
 use crate::replica::{CommittedTip, Halt, Input, Lost, Replica};

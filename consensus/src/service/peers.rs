@@ -2,10 +2,9 @@
 //! responses for catching up (R30, R33, R34).
 
 use super::host::Host;
-use super::operation;
 use super::storage::Key;
 use super::wire::{CertifiedBlock, SYNC_BLOCKS_MAX, Wire};
-use super::{Error, MESSAGE_BYTES_MAX, Service, Storage};
+use super::{Error, MESSAGE_BYTES_MAX, Service, Storage, operation};
 use crate::message::{SealedBlock, Verified, verify};
 use crate::replica::Input;
 use quorate_types::codec::{List, decode, encode};

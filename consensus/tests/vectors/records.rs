@@ -1,9 +1,9 @@
 //! Golden vectors of vote log records and equivocation evidence, in `tests/vectors/records.json`.
 
 use crate::{
-    CHAIN, EPOCH, HEIGHT, NEXT, PRIMARY, RESULT, VIEW, block, claims, committed, file, prepared, signed,
+    CHAIN, EPOCH, HEIGHT, NEXT, PRIMARY, RESULT, VIEW, bare_claims, block, claims, committed, file, hex,
+    new_view, prepared, signed, signed_claims,
 };
-use crate::{bare_claims, hex, new_view, signed_claims};
 use quorate_consensus::message::{NewView, NewViewContents, Signed};
 use quorate_consensus::vote_log::ViewChangeRecord;
 use quorate_consensus::{DurableState, EpochContext, Evidence, Message, Record, SealedBlock, Unsigned};

@@ -2,8 +2,7 @@
 
 use crate::error::BenchError;
 use crate::fixed_rate::Bench;
-use crate::results::RunResults;
-use crate::results::{TrialResult, evaluate};
+use crate::results::{RunResults, TrialResult, evaluate};
 use std::cmp::Ordering::Equal;
 use std::sync::atomic::Ordering;
 use std::time::Duration;

@@ -7,8 +7,7 @@ use crate::options::Kind;
 use crate::schedule::Schedule;
 use crate::setup::stopped;
 use quorate_rpc_client::types::operations::Operation;
-use quorate_types::codec::List;
-use quorate_types::codec::{Bytes, DecodeError};
+use quorate_types::codec::{Bytes, DecodeError, List};
 use quorate_types::instruction::{Instruction, Step};
 use quorate_types::transaction::TRANSACTION_BYTES_MAX;
 use quorate_types::{

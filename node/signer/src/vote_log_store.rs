@@ -13,8 +13,7 @@ use quorate_journal::{
     DamageScan, Disk, Entry, FsDisk, Journal, Options, Owner, ResourceShortage, ScanItem, Verification,
 };
 use quorate_ledger::LedgerError;
-use quorate_platform::ErrorContext;
-use quorate_platform::files;
+use quorate_platform::{ErrorContext, files};
 use quorate_types::codec::{decode, encode};
 use quorate_types::{ChainId, Height};
 use std::io::{self, ErrorKind};

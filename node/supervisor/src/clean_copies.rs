@@ -12,11 +12,9 @@
 use crate::error::SupervisorError;
 use quorate_config::{ConfigError, ConfigFile, Notice, Requirement, api_tokens, webhooks};
 use quorate_journal::FsDisk;
-use quorate_platform::ErrorContext;
-use quorate_platform::PlatformError;
 use quorate_platform::files::{read_if_there, replace};
-use quorate_platform::leftovers;
 use quorate_platform::output::quoted;
+use quorate_platform::{ErrorContext, PlatformError, leftovers};
 use rustix::fs::OFlags;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};

@@ -4,8 +4,7 @@ mod attacks;
 mod responses;
 
 use super::endpoints::Endpoints;
-use super::links::Wires;
-use super::links::others;
+use super::links::{Wires, others};
 use crate::network::wire_format::{Frame, Request};
 use bytes::Bytes;
 use quorate_config::NodeConfig;

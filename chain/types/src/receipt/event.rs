@@ -1,10 +1,10 @@
 //! The events in a receipt, which report the effects of instructions to clients and indexers.
 
-use crate::codec::Bytes;
-use crate::codec::List;
+use crate::codec::{Bytes, List};
 use crate::contracts::{BalanceChange, ContractSettings, Log, OUTPUT_BOUND, REVERT_BYTES_MAX};
-use crate::ids::{AccountId, Amount, AssetId, Digest, OrganisationId, PublicKey};
-use crate::ids::{Address, CollectionId, Commitment};
+use crate::ids::{
+    AccountId, Address, Amount, AssetId, CollectionId, Commitment, Digest, OrganisationId, PublicKey,
+};
 use crate::limits::DATA_KEY_BYTES_MAX;
 use crate::state::{AccountStatus, Roles};
 use arrayvec::ArrayVec;

@@ -7,8 +7,10 @@ use super::tree::{KeyHash, ValueHash};
 use crate::codec::{Bytes, List, Text};
 use crate::contracts::{CODE_BYTES_MAX, ContractsEntry};
 use crate::crypto::{Domain, hash};
-use crate::ids::{AccountId, AssetId, Digest, Epoch, Height, OrganisationId, PublicKey, TimestampMs};
-use crate::ids::{Address, BlockHash, CollectionId, Commitment, Word};
+use crate::ids::{
+    AccountId, Address, AssetId, BlockHash, CollectionId, Commitment, Digest, Epoch, Height, OrganisationId,
+    PublicKey, TimestampMs, Word,
+};
 use crate::limits::{DATA_KEY_BYTES_MAX, DATA_VALUE_BYTES_MAX, METADATA_BYTES_MAX};
 use crate::parameters::Parameters;
 use crate::private::{CollectionEntry, CollectionHead, RecordEntry, VaultsEntry};

@@ -2,8 +2,7 @@
 
 use super::*;
 use crate::codec::Bytes;
-use crate::ids::Digest;
-use crate::ids::{Amount, AssetId};
+use crate::ids::{Amount, AssetId, Digest};
 use crate::instruction::{DATA_KEY_BYTES_MAX, DATA_VALUE_BYTES_MAX, MEMO_BYTES_MAX, METADATA_BYTES_MAX};
 
 fn body(account: AccountId) -> TransactionBody {

@@ -3,11 +3,10 @@
 
 use super::fixture::*;
 use super::view_change::record;
-use crate::Evidence;
 use crate::message::{HighestCertificates, KeyCertificate, Message, NewView, verify};
 use crate::replica::{Effect, Halt, Input, Phase};
 use crate::vote_log::Record;
-use crate::{Outgoing, SealedBlock, Unsigned, Verified};
+use crate::{Evidence, Outgoing, SealedBlock, Unsigned, Verified};
 use quorate_types::{Height, ValidatorIndex, View};
 use std::sync::Arc;
 

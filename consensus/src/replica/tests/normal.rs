@@ -1,11 +1,10 @@
 //! Tests of PBFT's normal case, without view changes (R4–R11, R15, R44, R47b).
 
 use super::fixture::*;
-use crate::Evidence;
 use crate::message::Message;
 use crate::replica::{Effect, Input};
 use crate::vote_log::Record;
-use crate::{Outgoing, Unsigned};
+use crate::{Evidence, Outgoing, Unsigned};
 use quorate_types::{Height, ResultHash, TimestampMs, ValidatorIndex, View};
 
 #[test]

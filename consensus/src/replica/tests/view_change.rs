@@ -1,12 +1,11 @@
 //! Tests of requesting and performing a view change (R12, R13, R18, R26–R29, R31–R33).
 
 use super::fixture::*;
-use crate::Evidence;
 use crate::message::{AskCounter, Message};
 use crate::replica::view_change_requests::ViewChangeRequests;
 use crate::replica::{Effect, Input, Phase};
 use crate::vote_log::{Record, ViewChangeRecord};
-use crate::{Outgoing, Unsigned};
+use crate::{Evidence, Outgoing, Unsigned};
 use quorate_types::{CommitCertificate, PreparedCertificate, ValidatorIndex, View};
 
 pub(super) fn record(

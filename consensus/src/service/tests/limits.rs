@@ -9,8 +9,7 @@ use crate::service::storage::Key;
 use crate::service::wire::{
     BLOCK_BYTES_MAX, BLOCK_OPERATIONS_MAX, RELAY_BYTES_MAX, RELAY_OPERATIONS_MAX, SYNC_BLOCKS_MAX, Wire,
 };
-use crate::service::{Error, Output, Storage};
-use crate::service::{MESSAGE_BYTES_MAX, WAITING_MAX};
+use crate::service::{Error, MESSAGE_BYTES_MAX, Output, Storage, WAITING_MAX};
 use quorate_types::codec::{List, decode};
 use quorate_types::validator::fixture::consensus_key;
 use quorate_types::{Height, Nonce, ValidatorIndex};

@@ -3,8 +3,7 @@
 mod plot;
 
 use crate::options::Options;
-use crate::results::RunResults;
-use crate::results::TrialResult;
+use crate::results::{RunResults, TrialResult};
 use crate::target_network::Network;
 use maud::{DOCTYPE, Html, html};
 use plot::Plot;

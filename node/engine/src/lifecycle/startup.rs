@@ -8,19 +8,18 @@ use crate::injected_bugs::{InjectedBug, is_injected};
 use crate::mempool::mempool_store;
 use crate::options::Options;
 use crate::runtime::clock::now;
-use crate::runtime::shortage::DataDisks;
-use crate::runtime::shortage::Shortage;
+use crate::runtime::shortage::{DataDisks, Shortage};
 use quorate_config::NodeConfig;
 use quorate_consensus::message::EpochContext;
 use quorate_consensus::{Config, Replica, SealedBlock};
-use quorate_governance::check_trust;
-use quorate_governance::epoch;
+use quorate_governance::{check_trust, epoch};
 use quorate_ledger::{GenesisState, Ledger, LedgerError, Opened, ResourceShortage};
 use quorate_p2p::{Event, Network, PeerAddress};
 use quorate_platform::ErrorContext;
 use quorate_platform::data_permissions::restrict_data;
-use quorate_signer::SignerError;
-use quorate_signer::{HeldKeys, LocalSigner, NodeTicket, RemoteSigner, Signer, SignerAddress, Voter};
+use quorate_signer::{
+    HeldKeys, LocalSigner, NodeTicket, RemoteSigner, Signer, SignerAddress, SignerError, Voter,
+};
 use quorate_types::{ChainId, Height, TimestampMs, Transaction, ValidatorSet};
 use sd_notify::NotifyState;
 use std::fs::File;

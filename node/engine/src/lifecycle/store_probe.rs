@@ -7,12 +7,11 @@
 use quorate_ledger::SledStore;
 use rustix::param::page_size;
 use rustix::process::{Resource, Signal, getrlimit};
-use std::fs;
-use std::io;
 use std::os::unix::process::ExitStatusExt;
 use std::path::Path;
 use std::process::{Child, Command, ExitStatus, Stdio};
 use std::time::{Duration, Instant};
+use std::{fs, io};
 
 /// The subcommand with which a node in a dedicated process runs its own program to test whether its state
 /// store can be opened after a crash.

@@ -12,8 +12,7 @@
 
 use super::token_bucket::TokenBucket;
 use super::transaction_cache::VerifiedTransactions;
-use crate::messages::CoreStatus;
-use crate::messages::Forward;
+use crate::messages::{CoreStatus, Forward};
 use crate::network::link_limits::ValidatorLinks;
 use crate::network::transaction_broadcast::{TransactionSender, is_common};
 use crate::network::wire_format::{Batch, Frame};

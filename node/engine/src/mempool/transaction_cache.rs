@@ -26,8 +26,7 @@ use std::collections::VecDeque;
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 use unverified::Arrived;
-use verified::Origin;
-use verified::Verified;
+use verified::{Origin, Verified};
 
 /// The number of compact proposals that this node has recently sent or relayed and that are kept for peers'
 /// requests. It covers the blocks in flight and peers that lag behind.

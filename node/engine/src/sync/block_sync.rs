@@ -13,10 +13,7 @@ mod tests;
 
 pub(crate) use requests::body;
 
-use crate::messages::CoreStatus;
-use crate::messages::Job;
-use crate::messages::SyncJob;
-use crate::messages::ValidatorKeys;
+use crate::messages::{CoreStatus, Job, SyncJob, ValidatorKeys};
 use crate::network::link_limits::DISTANT;
 use crate::network::peer_status::{self, PeerStatuses};
 use crate::runtime::claims::Claims;

@@ -8,8 +8,7 @@ use crate::mempool::forwarding::Forwarder;
 use crate::mempool::intake::{Intake, SUBMISSIONS_WAITING_MAX};
 use crate::mempool::overload::tests::unlimited;
 use crate::mempool::service::INSERTS_WAITING_MAX;
-use crate::messages::DiskLow;
-use crate::messages::MempoolJob;
+use crate::messages::{DiskLow, MempoolJob};
 use crate::telemetry::metrics::Metrics;
 use crate::test_support::{
     CHAIN, Chain, Wire, broadcaster, context, forged, primary, star, transaction, transactions, until,
