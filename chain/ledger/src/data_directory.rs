@@ -68,9 +68,7 @@ fn format_of(data: &Path, chain: ChainId) -> Result<Option<u32>, LedgerError> {
     let data = data.to_path_buf();
     match parsed {
         Some((id, format)) if id == chain => {
-            let found = format.to_string();
-            let expected = FORMAT_LATEST;
-            Err(LedgerError::OtherFormat { path: data, found, expected })
+            Err(LedgerError::OtherFormat { path: data, found: format.to_string(), expected: FORMAT_LATEST })
         }
         Some((id, _)) => Err(LedgerError::OtherChain { path: data, expected: chain, found: id.to_string() }),
         None => Err(LedgerError::ChainFile(path)),

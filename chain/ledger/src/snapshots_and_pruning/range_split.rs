@@ -23,16 +23,14 @@ pub(super) struct RangeSplitter {
 
 impl RangeSplitter {
     pub(super) fn new(file: File, bytes_max: usize) -> Self {
-        let open = vec![Prefix::ROOT];
-        let bytes_max = bytes_max.min(RANGE_BYTES_MAX) as u64;
         Self {
             file,
             rows: Vec::new(),
-            open,
+            open: vec![Prefix::ROOT],
             held: VecDeque::new(),
             last: None,
             written: HEAD_BYTES,
-            bytes_max,
+            bytes_max: bytes_max.min(RANGE_BYTES_MAX) as u64,
         }
     }
 

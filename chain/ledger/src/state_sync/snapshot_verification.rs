@@ -45,15 +45,13 @@ fn require(holds: bool, or: &str) -> Result<(), InvalidResponse> {
 
 impl SnapshotVerifier {
     pub(crate) fn new(catalog: &SnapshotCatalog, id: SnapshotId, trust: Option<TrustedCheckpoint>) -> Self {
-        let light = LightClient::new(catalog.chain(), catalog.first_validators.clone());
-        let trust = trust.filter(|_| !InjectedBug::RootBeforeSet.is_injected());
         Self {
             id,
-            light,
+            light: LightClient::new(catalog.chain(), catalog.first_validators.clone()),
             ends: Vec::new(),
             ends_bytes: 0,
             note: None,
-            trust,
+            trust: trust.filter(|_| !InjectedBug::RootBeforeSet.is_injected()),
             trusted: None,
             rows: Vec::new(),
         }
