@@ -66,7 +66,7 @@ struct Part {
 
 impl fmt::Debug for DamageScan {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Survey").field("dir", &self.reader.shared.dir).field("done", &self.done).finish()
+        f.debug_struct("DamageScan").field("dir", &self.reader.shared.dir).field("done", &self.done).finish()
     }
 }
 

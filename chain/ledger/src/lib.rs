@@ -40,7 +40,7 @@
 //! | `reader/` | [`Reader`] and [`StateAt`], for any thread |
 //! | `writer/` | [`Ledger`], the single writer, which executes and commits blocks |
 //! | | |
-//! | `snapshots_and_pruning/` | [`Maintenance`]: creates state snapshots and prunes blocks |
+//! | `snapshots_and_pruning/` | [`Upkeep`]: creates state snapshots and prunes blocks |
 //! | `journal_repair/` | [`JournalRepair`]: repairs the journal with blocks from peers. [`Backfill`] fetches earlier ones |
 //! | `state_sync/` | downloads a state snapshot from peers |
 //! | `fixture.rs` | commits blocks without consensus, for tests and benchmarks |
@@ -106,9 +106,7 @@ pub use shared::{JournalDamage, LedgerMemory, VersionReader};
 pub use snapshot::{
     MISSING_BLOCKS_PREFIX, SnapshotCatalog, SnapshotId, SnapshotStatus, Task, TaskProgress, Throttle,
 };
-pub use snapshots_and_pruning::{
-    CONSUMER_LAG_BLOCKS_MAX, CONSUMER_LAG_BYTES_MAX, Maintenance, MaintenanceOptions,
-};
+pub use snapshots_and_pruning::{CONSUMER_LAG_BLOCKS_MAX, CONSUMER_LAG_BYTES_MAX, Upkeep, UpkeepOptions};
 pub use store::{
     Index, Manifest, MemoryStore, Run, RunDirectory, SledStore, Store, StoreBug, StoreCheckpoint, Table,
     TreeFile,

@@ -124,7 +124,7 @@ impl Host for LedgerHost {
 mod tests {
     use super::*;
     use quorate_ledger::fixture::{commit, next_block};
-    use quorate_ledger::{JournalRepair, LedgerOptions, Maintenance, MaintenanceOptions};
+    use quorate_ledger::{JournalRepair, LedgerOptions, Maintenance, UpkeepOptions};
     use quorate_types::Epoch;
     use quorate_types::parameters::Parameters;
     use quorate_types::validator::fixture::validator_set;
@@ -160,7 +160,7 @@ mod tests {
             }
             opened.ledger.checkpoint().unwrap();
             if has_snapshot {
-                let mut options = MaintenanceOptions::default();
+                let mut options = UpkeepOptions::default();
                 options.distance_bytes = 8 * 1024;
                 let mut maintenance = Maintenance::new(&opened.ledger, Arc::new(genesis()), options);
                 assert!(maintenance.step(&mut || ControlFlow::Continue(())).unwrap());

@@ -7,7 +7,7 @@ use quorate_consensus::{DurableState, Record};
 use quorate_genesis::{Genesis, GenesisAccount, HotKeys, KeyFile, KeyKind, member};
 use quorate_journal::{FsDisk, Journal, Options};
 use quorate_ledger::fixture::{commit_vote, next_block};
-use quorate_ledger::{IndexLevel, Ledger, LedgerOptions, Maintenance, MaintenanceOptions};
+use quorate_ledger::{IndexLevel, Ledger, LedgerOptions, Upkeep, UpkeepOptions};
 use quorate_types::certificate::{CommitCertificate, ValidatorSignature};
 use quorate_types::codec::{Bytes, List, encode};
 use quorate_types::crypto::{Domain, SecretKey, check_registrable};
@@ -145,10 +145,10 @@ pub(crate) fn run(arguments: &Arguments) -> Outcome<()> {
     let state = Arc::new(genesis.to_state());
     let mut ledger =
         LedgerOptions { index: arguments.index, ..LedgerOptions::default() }.open(&data, &state)?.ledger;
-    let mut options = MaintenanceOptions::default();
+    let mut options = UpkeepOptions::default();
     options.retain_blocks = arguments.retain_blocks;
     options.distance_bytes = arguments.base_distance_bytes.unwrap_or(options.distance_bytes);
-    let mut upkeep = Maintenance::new(&ledger, state, options);
+    let mut upkeep = Upkeep::new(&ledger, state, options);
     let mut go_on = || ControlFlow::Continue(());
     let count = arguments.accounts;
     let drawn = (0u64..).map(|number| PublicKey(blake3::hash(&number.to_le_bytes()).into()));

@@ -8,8 +8,8 @@ use crate::damage::FragileStore;
 use quorate_journal::{Disk, MemDisk, Options, PowerLoss};
 use quorate_ledger::tools::VerifyOptions;
 use quorate_ledger::{
-    IndexLevel, LedgerError, LedgerOptions, Maintenance, MaintenanceOptions, NativeExecutor, Opened, Reader,
-    ResourceShortage, SnapshotCatalog, Store, Table, Throttle,
+    IndexLevel, LedgerError, LedgerOptions, NativeExecutor, Opened, Reader, ResourceShortage,
+    SnapshotCatalog, Store, Table, Throttle, Upkeep, UpkeepOptions,
 };
 use quorate_types::state::StateKey;
 use quorate_types::{AccountId, Epoch, Height};
@@ -28,9 +28,9 @@ pub struct Machine<'a> {
     pub disk: MemDisk,
     store: FragileStore,
     /// Snapshot and pruning options that take effect at the next start.
-    pub upkeep: MaintenanceOptions,
+    pub upkeep: UpkeepOptions,
     ledger: LedgerOptions,
-    running: Option<(Opened, Maintenance)>,
+    running: Option<(Opened, Upkeep)>,
     /// Height of the highest block that is durable.
     acknowledged: u64,
     /// Heights of the blocks whose bodies were made durable, as a validator does before it votes (R43).
@@ -42,7 +42,7 @@ impl<'a> Machine<'a> {
     #[must_use]
     pub fn new(chain: &'a Chain, retain_blocks: Option<u64>) -> Self {
         let disk = MemDisk::new(1);
-        let mut upkeep = MaintenanceOptions::default();
+        let mut upkeep = UpkeepOptions::default();
         (upkeep.retain_blocks, upkeep.reserve_bytes) = (retain_blocks, 8 * 1024);
         (upkeep.distance_bytes, upkeep.range_bytes, upkeep.sort_bytes) = (12 * 1024, 1024, 1024);
         let segments = Options { segment_bytes: 8 * 1024, record_bytes_max: 7 * 1024 };
@@ -80,7 +80,7 @@ impl<'a> Machine<'a> {
         for height in self.prepared.range(tip.0 + 1..) {
             assert!(opened.uncommitted.contains(&self.chain.block(*height).block), "a prepared body is lost");
         }
-        let upkeep = Maintenance::new(&opened.ledger, Arc::clone(&self.chain.genesis), self.upkeep);
+        let upkeep = Upkeep::new(&opened.ledger, Arc::clone(&self.chain.genesis), self.upkeep);
         self.running = Some((opened, upkeep));
         self.check();
         Ok(())

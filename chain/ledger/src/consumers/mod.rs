@@ -1,7 +1,7 @@
 //! Named consumers of the block stream, such as indexers, and their durable positions.
 //!
 //! A consumer reads blocks with [`Reader::block_with_changes`](crate::Reader::block_with_changes) and
-//! acknowledges them through [`Consumers`](crate::Consumers). [`Maintenance`](crate::Maintenance) saves the positions
+//! acknowledges them through [`Consumers`](crate::Consumers). [`Upkeep`](crate::Upkeep) saves the positions
 //! and keeps the unacknowledged blocks of each consumer that is within the lag limits.
 //!
 //! | file | content |

@@ -11,7 +11,7 @@ use crate::journal_records::length;
 use crate::reader::Reader;
 use crate::shared::JournalDamage;
 use crate::snapshot::{Kind, MISSING_BLOCKS_PREFIX, SnapshotCatalog, Throttle, rest};
-use crate::snapshots_and_pruning::MaintenanceOptions;
+use crate::snapshots_and_pruning::UpkeepOptions;
 use quorate_types::block::Header;
 use quorate_types::execution::Executed;
 use quorate_types::ids::{BlockHash, Height, ResultHash, TimestampMs};
@@ -76,7 +76,7 @@ impl MissingBlock {
 /// [`SnapshotStatus::missing_blocks`](crate::SnapshotStatus::missing_blocks) reports the progress.
 pub struct Backfill {
     reader: Reader,
-    options: MaintenanceOptions,
+    options: UpkeepOptions,
     /// The block before the ledger's first one.
     newest: MissingBlock,
     /// The block that is fetched next.
@@ -110,7 +110,7 @@ impl Backfill {
     ///
     /// # Errors
     /// Fails if the ledger's first block cannot be read, or if the disk cannot be written.
-    pub fn start(reader: &Reader, options: MaintenanceOptions) -> Result<Option<Self>, LedgerError> {
+    pub fn start(reader: &Reader, options: UpkeepOptions) -> Result<Option<Self>, LedgerError> {
         let catalog = reader.snapshot_catalog();
         if !catalog.is_pruned() || (options.is_archive() && !catalog.directory.has_gap()?) {
             return Self::give_up(catalog).map(|()| None);

@@ -11,7 +11,7 @@ use std::sync::Arc;
 /// survive restarts.
 ///
 /// Pruning keeps the blocks that a registered consumer has not acknowledged, up to the limits in
-/// [`MaintenanceOptions`](crate::MaintenanceOptions). Delivery is at least once: after a crash a consumer resumes at the last saved
+/// [`UpkeepOptions`](crate::UpkeepOptions). Delivery is at least once: after a crash a consumer resumes at the last saved
 /// position, which can be slightly before its last acknowledgement.
 ///
 /// The handle is cheap to clone and can be used from any thread. Like a [`Reader`], it keeps the store open.
@@ -80,7 +80,7 @@ impl Consumers {
     /// does no I/O.
     ///
     /// A position never moves back, so acknowledging an earlier block has no effect. The position is saved by
-    /// [`Maintenance::step`](crate::Maintenance::step), by [`Self::flush`], and when the ledger is dropped.
+    /// [`Upkeep::step`](crate::Upkeep::step), by [`Self::flush`], and when the ledger is dropped.
     ///
     /// # Errors
     /// Returns [`StreamError::UnknownConsumer`] if the name is not registered, [`StreamError::NotDelivered`] above

@@ -1,7 +1,7 @@
 //! The blocks that pruning spares for registered consumers of the block stream (such as indexers), and the
 //! periodic saving of their positions.
 
-use super::Maintenance;
+use super::Upkeep;
 use crate::consumers::Consumer;
 use crate::error::LedgerError;
 use quorate_types::Height;
@@ -27,7 +27,7 @@ impl PositionSaver {
     }
 }
 
-impl Maintenance {
+impl Upkeep {
     /// Returns the block stream consumers within the lag limits that still need a block at or below `height`.
     ///
     /// State sync to a snapshot skips and deletes all blocks up to the snapshot's height. If the result for

@@ -38,7 +38,7 @@ use std::time::Duration;
 /// blocks are kept.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct MaintenanceOptions {
+pub struct UpkeepOptions {
     /// Minimum number of recent blocks to keep.
     pub retain_blocks: Option<u64>,
     /// Minimum time span of blocks to keep, measured back from the tip's timestamp.
@@ -66,7 +66,7 @@ pub struct MaintenanceOptions {
     pub consumer_save_interval: Duration,
 }
 
-impl Default for MaintenanceOptions {
+impl Default for UpkeepOptions {
     fn default() -> Self {
         Self {
             retain_blocks: None,
@@ -82,7 +82,7 @@ impl Default for MaintenanceOptions {
     }
 }
 
-impl MaintenanceOptions {
+impl UpkeepOptions {
     /// Whether all blocks are kept.
     #[must_use]
     pub const fn is_archive(&self) -> bool {
@@ -102,10 +102,10 @@ struct BlocksSinceSnapshot {
 
 /// Creates a ledger's state snapshots and prunes its old blocks. It keeps the store open, so drop it with the
 /// ledger.
-pub struct Maintenance {
+pub struct Upkeep {
     shared: Arc<Shared>,
     reader: Reader,
-    options: MaintenanceOptions,
+    options: UpkeepOptions,
     /// The genesis state and the size of its entries in bytes. It is dropped once the first blocks are
     /// pruned.
     genesis: Option<(Arc<GenesisState>, u64)>,
@@ -117,16 +117,16 @@ pub struct Maintenance {
     scrubbed: (Height, u32),
 }
 
-impl std::fmt::Debug for Maintenance {
+impl std::fmt::Debug for Upkeep {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Maintenance").field("options", &self.options).field("counted", &self.counted).finish()
+        f.debug_struct("Upkeep").field("options", &self.options).field("counted", &self.counted).finish()
     }
 }
 
-impl Maintenance {
+impl Upkeep {
     /// Creates the snapshot and pruning service of a ledger. A ledger must have at most one.
     #[must_use]
-    pub fn new(ledger: &Ledger, genesis: Arc<GenesisState>, options: MaintenanceOptions) -> Self {
+    pub fn new(ledger: &Ledger, genesis: Arc<GenesisState>, options: UpkeepOptions) -> Self {
         let bytes = genesis.entries.iter().map(|entry| length(&entry)).sum();
         Self {
             shared: Arc::clone(&ledger.shared),

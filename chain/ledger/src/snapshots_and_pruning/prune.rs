@@ -5,7 +5,7 @@
 //! The snapshot catalog first records the new lowest height durably. All deletions follow from that record,
 //! and are repeated after a crash.
 
-use super::Maintenance;
+use super::Upkeep;
 use crate::error::LedgerError;
 use crate::snapshot::{Snapshot, Throttle, rest};
 use crate::write_behind::WriteBehind;
@@ -36,7 +36,7 @@ impl Pruning {
     }
 }
 
-impl Maintenance {
+impl Upkeep {
     pub(super) fn prune(&mut self, older: Option<&Snapshot>, pace: Throttle<'_>) -> Result<(), LedgerError> {
         let catalog = &self.shared.catalog;
         let older = older.filter(|_| !self.options.is_archive());

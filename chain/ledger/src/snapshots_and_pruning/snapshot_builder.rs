@@ -3,7 +3,7 @@
 
 use super::range_split::RangeSplitter;
 use super::sort::{Sorted, Sorter};
-use super::{BlocksSinceSnapshot, Maintenance};
+use super::{BlocksSinceSnapshot, Upkeep};
 use crate::error::LedgerError;
 use crate::replay::damaged;
 use crate::shared::change_counter::changed_bytes;
@@ -37,7 +37,7 @@ fn changes_up_to(
     Ok(is_changed)
 }
 
-impl Maintenance {
+impl Upkeep {
     /// Creates the state snapshot at the height at which it became due, starting from the snapshot `before`
     /// or from genesis.
     pub(super) fn make(&self, before: Option<&Snapshot>, pace: Throttle<'_>) -> Result<(), LedgerError> {

@@ -1,6 +1,6 @@
 //! Decides when the next state snapshot is due, by the bytes that have changed since the last one.
 
-use super::{BlocksSinceSnapshot, Maintenance};
+use super::{BlocksSinceSnapshot, Upkeep};
 use crate::error::LedgerError;
 use crate::shared::change_counter::changed_bytes;
 use crate::snapshot::{Throttle, rest};
@@ -10,7 +10,7 @@ use quorate_types::Height;
 /// chain of empty blocks is also pruned.
 const BLOCK_BYTES: u64 = 1024;
 
-impl Maintenance {
+impl Upkeep {
     /// Saves the positions of the block stream's consumers, prunes old blocks, and makes the next snapshot if
     /// it is due. Returns whether it made one.
     ///

@@ -34,12 +34,9 @@ fn a_slow_backup_survives_the_pruning_of_its_snapshot_and_blocks() {
     opened.ledger.append_body(&early).unwrap();
     (0..8).for_each(|_| opened.ledger.journal.start_segment().unwrap());
     fixture::commit(&mut opened.ledger, &early, &[0, 1, 2]).unwrap();
-    let options = MaintenanceOptions {
-        retain_blocks: Some(1),
-        distance_bytes: 8 * 1024,
-        ..MaintenanceOptions::default()
-    };
-    let mut upkeep = Maintenance::new(&opened.ledger, Arc::new(genesis()), options);
+    let options =
+        UpkeepOptions { retain_blocks: Some(1), distance_bytes: 8 * 1024, ..UpkeepOptions::default() };
+    let mut upkeep = Upkeep::new(&opened.ledger, Arc::new(genesis()), options);
     let reader = opened.reader.clone();
     let mut grow = || {
         commit_next(&mut opened.ledger).unwrap();

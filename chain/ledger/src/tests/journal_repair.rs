@@ -103,9 +103,9 @@ impl Node {
     }
 
     /// Makes a snapshot every few blocks, and prunes as far as `options` allow.
-    fn upkeep(&self, options: MaintenanceOptions) {
-        let options = MaintenanceOptions { distance_bytes: 9_000, ..options };
-        let mut upkeep = Maintenance::new(&self.opened.ledger, Arc::new(genesis()), options);
+    fn upkeep(&self, options: UpkeepOptions) {
+        let options = UpkeepOptions { distance_bytes: 9_000, ..options };
+        let mut upkeep = Upkeep::new(&self.opened.ledger, Arc::new(genesis()), options);
         while upkeep.step(&mut go_on).unwrap() {}
     }
 
@@ -315,7 +315,7 @@ fn a_smaller_segment_size_takes_effect_at_the_next_start() {
 /// Returns a node that has pruned its first blocks, and keeps some below its oldest snapshot.
 fn pruned() -> Node {
     let node = Node::new(3, false);
-    node.upkeep(MaintenanceOptions { retain_blocks: Some(TIP - 3), ..MaintenanceOptions::default() });
+    node.upkeep(UpkeepOptions { retain_blocks: Some(TIP - 3), ..UpkeepOptions::default() });
     node
 }
 
@@ -351,11 +351,11 @@ fn a_damaged_uncommitted_body_is_stored_again_with_its_commit() {
 #[test]
 fn a_lost_segment_does_not_stop_pruning_by_time() {
     let node = Node::new(3, false);
-    node.upkeep(MaintenanceOptions::default());
+    node.upkeep(UpkeepOptions::default());
     let lost = node.place(3).body.segment;
     let node = node.restart(|data| fs::remove_file(segment(data, lost)).unwrap());
     let retain_time = Some(std::time::Duration::from_millis(1));
-    node.upkeep(MaintenanceOptions { retain_time, ..MaintenanceOptions::default() });
+    node.upkeep(UpkeepOptions { retain_time, ..UpkeepOptions::default() });
     assert!(node.opened.ledger.journal.first().segment > lost);
     assert_eq!(node.opened.reader.journal_damage(), JournalDamage::default());
 }

@@ -25,8 +25,8 @@ fn an_interrupted_rebuild_from_a_snapshot_is_not_damage() {
     let (directory, whole) = closed(20);
     let open = || open_in(directory.path(), &genesis()).unwrap();
     let opened = open();
-    let options = MaintenanceOptions { distance_bytes: 8 * 1024, ..MaintenanceOptions::default() };
-    let mut upkeep = Maintenance::new(&opened.ledger, Arc::new(genesis()), options);
+    let options = UpkeepOptions { distance_bytes: 8 * 1024, ..UpkeepOptions::default() };
+    let mut upkeep = Upkeep::new(&opened.ledger, Arc::new(genesis()), options);
     while upkeep.step(&mut || ControlFlow::Continue(())).unwrap() {}
     let snapshot = opened.reader.snapshot_catalog().good().pop().unwrap().id.height.0;
     drop((upkeep, opened));

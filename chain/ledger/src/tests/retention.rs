@@ -7,32 +7,32 @@ use std::time::Duration;
 /// A pruning ledger with segments and snapshots so small that a few dozen blocks fill several.
 struct Node {
     disk: MemDisk,
-    options: MaintenanceOptions,
+    options: UpkeepOptions,
     opened: Opened,
-    upkeep: Maintenance,
+    upkeep: Upkeep,
 }
 
-fn pruning() -> MaintenanceOptions {
-    MaintenanceOptions {
+fn pruning() -> UpkeepOptions {
+    UpkeepOptions {
         retain_blocks: Some(1),
         distance_bytes: 8 * 1024,
         consumer_save_interval: Duration::MAX,
-        ..MaintenanceOptions::default()
+        ..UpkeepOptions::default()
     }
 }
 
 impl Node {
-    fn new(options: MaintenanceOptions) -> Self {
+    fn new(options: UpkeepOptions) -> Self {
         Self::open(MemDisk::new(1), options)
     }
 
-    fn open(disk: MemDisk, options: MaintenanceOptions) -> Self {
+    fn open(disk: MemDisk, options: UpkeepOptions) -> Self {
         let segments = Options { segment_bytes: 8 * 1024, record_bytes_max: 7 * 1024 };
         let store = Box::new(MemoryStore::default());
         let opened = LedgerOptions { segments, ..manual() }
             .open_with(Arc::new(disk.clone()), Path::new("/journal"), store, &genesis())
             .unwrap();
-        let upkeep = Maintenance::new(&opened.ledger, Arc::new(genesis()), options);
+        let upkeep = Upkeep::new(&opened.ledger, Arc::new(genesis()), options);
         Self { disk, options, opened, upkeep }
     }
 
@@ -130,8 +130,7 @@ fn a_crash_never_moves_a_consumer_back_to_a_pruned_block() {
 #[test]
 fn an_archive_node_saves_positions_when_the_interval_has_passed() {
     for (consumer_save_interval, expected) in [(Duration::ZERO, 3), (Duration::MAX, 1)] {
-        let mut node =
-            Node::new(MaintenanceOptions { consumer_save_interval, ..MaintenanceOptions::default() });
+        let mut node = Node::new(UpkeepOptions { consumer_save_interval, ..UpkeepOptions::default() });
         node.consumers().register("indexer", Height(1)).unwrap();
         node.grow_to(2);
         node.consumers().acknowledge("indexer", Height(2)).unwrap();
@@ -142,8 +141,8 @@ fn an_archive_node_saves_positions_when_the_interval_has_passed() {
 
 #[test]
 fn pruning_passes_a_consumer_that_lags_by_too_many_blocks() {
-    assert_eq!(MaintenanceOptions::default().consumer_lag_blocks_max, CONSUMER_LAG_BLOCKS_MAX);
-    let mut node = Node::new(MaintenanceOptions { consumer_lag_blocks_max: 30, ..pruning() });
+    assert_eq!(UpkeepOptions::default().consumer_lag_blocks_max, CONSUMER_LAG_BLOCKS_MAX);
+    let mut node = Node::new(UpkeepOptions { consumer_lag_blocks_max: 30, ..pruning() });
     node.consumers().register("stopped", Height(1)).unwrap();
     node.grow_to(30);
     assert_eq!((node.first(), node.needing(100).len()), (1, 1));
@@ -155,9 +154,9 @@ fn pruning_passes_a_consumer_that_lags_by_too_many_blocks() {
 
 #[test]
 fn pruning_passes_a_consumer_that_lags_by_too_many_bytes() {
-    assert_eq!(MaintenanceOptions::default().consumer_lag_bytes_max, CONSUMER_LAG_BYTES_MAX);
+    assert_eq!(UpkeepOptions::default().consumer_lag_bytes_max, CONSUMER_LAG_BYTES_MAX);
     let limit = 80 * 1024;
-    let mut node = Node::new(MaintenanceOptions { consumer_lag_bytes_max: limit, ..pruning() });
+    let mut node = Node::new(UpkeepOptions { consumer_lag_bytes_max: limit, ..pruning() });
     node.consumers().register("stopped", Height(1)).unwrap();
     while node.opened.reader.bytes_since(Height(1)).unwrap_or(0) <= limit {
         node.step();

@@ -47,7 +47,7 @@ use crate::telemetry::metrics::Metrics;
 use quorate_config::NodeConfig;
 use quorate_governance::evidence_files;
 use quorate_history::History;
-use quorate_ledger::{JournalRepair, Maintenance, Reader, Workers};
+use quorate_ledger::{JournalRepair, Reader, Upkeep, Workers};
 use quorate_p2p::{Event, Network, NetworkKey};
 use quorate_rpc::{Diagnosis, MoreMetrics, NodeStatus, NodeView, Submission};
 use quorate_signer::HeldKeys;
@@ -108,7 +108,7 @@ impl Tasks {
         let recovery = Recovery::start(config, &opened, &network, fatal)?;
         let scratch = config.home.join(REPAIR_SCRATCH);
         let repair = JournalRepair::new(&opened.ledger, genesis.clone(), scratch, config.disk_reserve_bytes);
-        let maintenance = Maintenance::new(&opened.ledger, genesis, config.retention.upkeep);
+        let upkeep = Upkeep::new(&opened.ledger, genesis, config.retention.upkeep);
         let reader = opened.reader.clone();
         let chain = context.chain;
         let height = opened.ledger.tip().height;
@@ -188,7 +188,7 @@ impl Tasks {
         let (report, reported) = watch::channel(None);
         let turn = RestartTurn { report: reported.clone(), recoveries: recovery.recoveries.clone() };
         let snapshots =
-            SnapshotService::new(maintenance, repair, reader.clone(), neighbours.clone(), turn, &fetcher)
+            SnapshotService::new(upkeep, repair, reader.clone(), neighbours.clone(), turn, &fetcher)
                 .start(config, fatal)?;
         let server =
             Server::new(reader.clone(), executor.clone(), mempool.clone(), known.clone()).reporting(reported);

@@ -26,7 +26,7 @@ use missing_block::MissingBlock;
 use pacing::Pacer;
 use quorate_config::{NodeConfig, Retention};
 use quorate_ledger::state_sync::SyncReason;
-use quorate_ledger::{JournalRepair, LedgerError, Maintenance, Reader};
+use quorate_ledger::{JournalRepair, LedgerError, Reader, Upkeep};
 use quorate_p2p::Network;
 use quorate_types::Height;
 use std::ops::ControlFlow;
@@ -52,7 +52,7 @@ const AGAIN_AFTER: Duration = Duration::from_secs(10);
 
 /// The handles and settings that the snapshot thread uses.
 pub(crate) struct SnapshotService {
-    maintenance: Maintenance,
+    upkeep: Upkeep,
     journal: JournalRepairs,
     reader: Reader,
     network: Network,
@@ -110,7 +110,7 @@ struct Thread {
 
 impl SnapshotService {
     pub(crate) fn new(
-        maintenance: Maintenance,
+        upkeep: Upkeep,
         repair: JournalRepair,
         reader: Reader,
         neighbours: watch::Receiver<PeerStatuses>,
@@ -119,7 +119,7 @@ impl SnapshotService {
     ) -> Self {
         let Fetcher { network, status: core, is_transferring, .. } = blocks.clone();
         let journal = JournalRepairs::new(repair, reader.clone(), blocks);
-        Self { maintenance, journal, reader, network, neighbours, core, turn, is_transferring }
+        Self { upkeep, journal, reader, network, neighbours, core, turn, is_transferring }
     }
 
     pub(crate) fn start(self, config: &NodeConfig, fatal: &Fatal) -> Result<SnapshotThread, EngineError> {
@@ -253,8 +253,7 @@ impl Thread {
         if !is_due(&mut self.make_at, Duration::ZERO) || self.with.reader.failure().is_some() {
             return false;
         }
-        let made =
-            self.with.maintenance.step(&mut || self.throttle.share(|| self.pacer.share(&self.with.reader)));
+        let made = self.with.upkeep.step(&mut || self.throttle.share(|| self.pacer.share(&self.with.reader)));
         if matches!(made, Ok(false)) {
             self.pacer.caught_up();
         }
@@ -275,7 +274,7 @@ impl Thread {
         if self.scrub_at.is_none_or(|at| at > Instant::now()) {
             return false;
         }
-        let pause = match self.with.maintenance.scrub() {
+        let pause = match self.with.upkeep.scrub() {
             Ok(true) => return true,
             Ok(false) => self.scrub_interval,
             Err(error) => {

@@ -1,5 +1,5 @@
 //! Simulates validator set changes (R45–R55). The changes are real transactions that the real execution
-//! checks. The real core decides which keys are erased, and the real `roll_call` and `seal` functions make
+//! checks. The real core decides which keys are erased, and the real `readiness` and `disaster_recovery` modules make
 //! the same decisions as in the commands. Operators and attackers are simulated.
 //!
 //! | File | Contents |

@@ -9,7 +9,7 @@ fn with_gap() -> Node {
     let mut node = Node::new(3, true);
     let uncommitted = next_block(&node.opened.ledger);
     node.opened.ledger.append_body(&uncommitted).unwrap();
-    node.upkeep(MaintenanceOptions { retain_blocks: Some(1), ..MaintenanceOptions::default() });
+    node.upkeep(UpkeepOptions { retain_blocks: Some(1), ..UpkeepOptions::default() });
     assert!(node.first() > 5, "the gap includes the end of an epoch");
     node.opened.reader.snapshot_catalog().directory.mark(Kind::Gap, 0).unwrap();
     node
@@ -39,7 +39,7 @@ impl Node {
     }
 
     /// Fetches blocks, and lets the next opening add them.
-    fn backfill(&self, options: MaintenanceOptions, peer: &Self, first: u64) -> Option<BackfillStep> {
+    fn backfill(&self, options: UpkeepOptions, peer: &Self, first: u64) -> Option<BackfillStep> {
         let (mut backfill, step) = self.fetch_earlier(options, peer, first)?;
         backfill.prepare(u64::MAX, &mut go_on).unwrap();
         Some(step)
@@ -48,7 +48,7 @@ impl Node {
     /// Fetches blocks until that ends. Peer 0 sends each block's child instead, and the others have the blocks from `first` on.
     fn fetch_earlier(
         &self,
-        options: MaintenanceOptions,
+        options: UpkeepOptions,
         peer: &Self,
         first: u64,
     ) -> Option<(Backfill, BackfillStep)> {
@@ -68,21 +68,21 @@ impl Node {
 fn r77_a_ledger_regains_as_many_blocks_as_it_retains_and_its_peers_have() {
     let peer = Node::new(4, false);
     let mut node = with_gap();
-    let retaining = MaintenanceOptions { retain_blocks: Some(TIP - 4), ..MaintenanceOptions::default() };
+    let retaining = UpkeepOptions { retain_blocks: Some(TIP - 4), ..UpkeepOptions::default() };
     assert_eq!(node.backfill(retaining, &peer, 1), Some(BackfillStep::Complete));
     node = node.restart(|_| {}).assert_whole(&peer);
     assert_eq!(node.first(), 5);
     assert_eq!(node.backfill(retaining, &peer, 1), None);
     assert_eq!(node.missing_blocks(), None);
-    assert_eq!(node.backfill(MaintenanceOptions::default(), &peer, 1), None, "no loss is recorded any more");
+    assert_eq!(node.backfill(UpkeepOptions::default(), &peer, 1), None, "no loss is recorded any more");
 
-    let retaining = MaintenanceOptions { retain_blocks: Some(TIP), ..MaintenanceOptions::default() };
+    let retaining = UpkeepOptions { retain_blocks: Some(TIP), ..UpkeepOptions::default() };
     assert_eq!(node.backfill(retaining, &peer, 3), Some(BackfillStep::Blocked));
     assert!(node.missing_blocks().unwrap().contains("cannot fetch block 2: fewer than 2 other validators"));
     node = node.restart(|_| {}).assert_whole(&peer);
     assert_eq!(node.first(), 3);
 
-    assert_eq!(node.backfill(MaintenanceOptions::default(), &peer, 1), Some(BackfillStep::Complete));
+    assert_eq!(node.backfill(UpkeepOptions::default(), &peer, 1), Some(BackfillStep::Complete));
     node = node.restart(|_| {}).assert_whole(&peer);
     assert_eq!(node.first(), 1);
     assert_eq!(node.opened.uncommitted, [next_block(&node.opened.ledger)]);
@@ -94,7 +94,7 @@ fn r77_a_retention_time_reaches_to_the_first_expired_block() {
     let node = with_gap();
     let time = |height| peer.opened.reader.header(Height(height)).unwrap().unwrap().timestamp_ms.0;
     let retain_time = Some(Duration::from_millis(time(TIP) - time(4)));
-    let retaining = MaintenanceOptions { retain_time, ..MaintenanceOptions::default() };
+    let retaining = UpkeepOptions { retain_time, ..UpkeepOptions::default() };
     assert_eq!(node.backfill(retaining, &peer, 5), Some(BackfillStep::Blocked));
     let node = node.restart(|_| {});
     assert_eq!(node.backfill(retaining, &peer, 1), Some(BackfillStep::Complete));
@@ -108,16 +108,16 @@ fn r77_nothing_is_fetched_without_disk_space_and_damage_costs_only_the_fetched_b
     let peer = Node::new(3, false);
     let node = with_gap();
     let first = node.first();
-    let no_room = MaintenanceOptions { reserve_bytes: u64::MAX, ..MaintenanceOptions::default() };
+    let no_room = UpkeepOptions { reserve_bytes: u64::MAX, ..UpkeepOptions::default() };
     assert_eq!(node.backfill(no_room, &peer, 1), Some(BackfillStep::Blocked));
     assert!(node.missing_blocks().unwrap().contains("free disk space"));
 
-    node.backfill(MaintenanceOptions::default(), &peer, 1);
+    node.backfill(UpkeepOptions::default(), &peer, 1);
     let fetched = node.opened.reader.snapshot_catalog().directory.path(Kind::Blocks, 1);
     let node = node.restart(|_| fs::write(&fetched, "damaged").unwrap()).assert_whole(&peer);
     assert_eq!(node.first(), first);
 
-    let (mut backfill, _) = node.fetch_earlier(MaintenanceOptions::default(), &peer, 1).unwrap();
+    let (mut backfill, _) = node.fetch_earlier(UpkeepOptions::default(), &peer, 1).unwrap();
     assert!(!backfill.prepare(u64::MAX, &mut go_on).unwrap(), "a failure ends the automatic restarts");
     assert!(node.missing_blocks().unwrap().contains("failed or was interrupted"));
     drop(backfill);
@@ -129,7 +129,7 @@ fn r77_fetched_blocks_wait_for_the_marker_and_are_not_fetched_again() {
     let peer = Node::new(3, false);
     let node = with_gap();
     let first = node.first();
-    let (mut backfill, _) = node.fetch_earlier(MaintenanceOptions::default(), &peer, 3).unwrap();
+    let (mut backfill, _) = node.fetch_earlier(UpkeepOptions::default(), &peer, 3).unwrap();
     assert!(backfill.prepare(u64::MAX, &mut go_on).unwrap());
     assert!(!backfill.prepare(0, &mut go_on).unwrap());
     assert!(node.missing_blocks().unwrap().contains("free disk space"));
@@ -139,7 +139,7 @@ fn r77_fetched_blocks_wait_for_the_marker_and_are_not_fetched_again() {
     let node = node.restart(|_| {});
     assert!(node.missing_blocks().is_some(), "the fetched blocks show the gap");
     assert_eq!(node.first(), first);
-    assert_eq!(node.backfill(MaintenanceOptions::default(), &peer, TIP), Some(BackfillStep::Blocked));
+    assert_eq!(node.backfill(UpkeepOptions::default(), &peer, TIP), Some(BackfillStep::Blocked));
     assert_eq!(node.restart(|_| {}).assert_whole(&peer).first(), 3);
 }
 
@@ -148,14 +148,14 @@ fn r77_a_store_that_no_snapshot_can_replace_is_kept() {
     let peer = Node::new(3, false);
     let node = with_gap();
     let first = node.first();
-    node.backfill(MaintenanceOptions::default(), &peer, 1);
+    node.backfill(UpkeepOptions::default(), &peer, 1);
     let directory = &node.opened.reader.snapshot_catalog().directory;
     for height in directory.list(Kind::Snapshot).unwrap() {
         fs::write(directory.path(Kind::Snapshot, height), "damaged").unwrap();
     }
     let node = node.restart(|_| {});
     assert_eq!((node.first(), node.opened.ledger.tip().height), (first, Height(TIP)));
-    node.backfill(MaintenanceOptions::default(), &peer, 1);
+    node.backfill(UpkeepOptions::default(), &peer, 1);
     assert!(node.missing_blocks().unwrap().contains("must repair its ledger"));
 }
 
@@ -201,7 +201,7 @@ fn r77_an_unfinished_or_damaged_new_journal_leaves_the_old_one() {
     for fault in [unfinished, empty, short, corrupt] {
         let node = with_gap();
         let first = node.first();
-        node.backfill(MaintenanceOptions::default(), &peer, 1);
+        node.backfill(UpkeepOptions::default(), &peer, 1);
         let node = node.restart(fault).assert_whole(&peer);
         assert_eq!(node.first(), first);
         assert_eq!(node.opened.uncommitted.len(), 1);
@@ -233,7 +233,7 @@ fn r77_opening_continues_after_a_crash_at_each_step() {
     let peer = Node::new(3, false);
     for crash in [with_tools, while_removing, while_moving] {
         let node = with_gap();
-        node.backfill(MaintenanceOptions::default(), &peer, 1);
+        node.backfill(UpkeepOptions::default(), &peer, 1);
         let node = node.restart(crash).assert_whole(&peer);
         assert_eq!(node.first(), 1);
         assert_eq!(node.opened.uncommitted.len(), 1);

@@ -64,11 +64,11 @@ fn a_repair_needs_the_space_for_the_damaged_segments_own_size() {
 #[test]
 fn the_obstacle_of_a_pruned_segment_is_not_reported_for_other_damage() {
     let mut node = Node::new(3, false);
-    node.upkeep(MaintenanceOptions::default());
+    node.upkeep(UpkeepOptions::default());
     flip(node.data.path(), node.place(1).body);
     node.scrub();
     assert!(node.repair(&[]).obstacle.is_some());
-    node.upkeep(MaintenanceOptions { retain_blocks: Some(1), ..MaintenanceOptions::default() });
+    node.upkeep(UpkeepOptions { retain_blocks: Some(1), ..UpkeepOptions::default() });
     flip(node.data.path(), node.place(TIP).body);
     let damage = node.scrub();
     assert_eq!((damage.segments, damage.obstacle), (1, None));

@@ -163,7 +163,7 @@ impl Thread {
         offers: &Offers,
         trusted_peers: &TrustedPeers,
     ) -> Vec<Consumer> {
-        let mut consumers = self.with.maintenance.consumers_needing(Height(u64::MAX));
+        let mut consumers = self.with.upkeep.consumers_needing(Height(u64::MAX));
         if self.is_stranded(need, offers, trusted_peers) {
             consumers.retain(|consumer| !quorate_webhooks::is_webhook(consumer));
         }
