@@ -83,7 +83,7 @@ pub(super) fn execute_step<R: StateReader>(
         }
         Instruction::NameAdmin { account, approvals: _ } => accounts::name_admin(draft, actor, *account),
         Instruction::ChangeSeat { leaves, card, approvals: _, presence: _ } => {
-            governance_proposals::change_seat(
+            governance_proposals::change_validator_set(
                 draft,
                 ValidatorSetChange { leaves: *leaves, card: card.as_deref() },
             )

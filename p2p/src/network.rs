@@ -140,7 +140,7 @@ async fn start_with(
         dialer: Dialer::new(local),
         dials: HashMap::new(),
         relaying,
-        standing: GossipPenalties::default(),
+        penalties: GossipPenalties::default(),
         bans: Bans::default(),
         full: HashSet::new(),
         behind: Backlog::default(),

@@ -15,7 +15,7 @@ pub(crate) fn run_of(transacted: EvmOutput) -> Run {
     let accounts = if transacted.result.is_success() { changes(&transacted) } else { Vec::new() };
     let result = match transacted.result {
         ExecutionResult::Success { logs, output, .. } => {
-            let created = output.address().copied().map(ours);
+            let created = output.address().copied().map(native_address);
             let output = output.into_data().into();
             let logs = logs.into_iter().map(log).collect::<Option<_>>();
             logs.map_or(RunResult::Fault, |logs| {
@@ -63,7 +63,7 @@ fn change(address: Address, before: &EvmAccount, after: &Account) -> Option<Acco
 /// an address that is always warm unless its storage was accessed.
 pub(crate) fn accesses(transacted: &EvmOutput, call: &Call<'_>) -> AccessList {
     let precompiles = EthPrecompiles::new(FORK);
-    let created = transacted.result.created_address().map(ours);
+    let created = transacted.result.created_address().map(native_address);
     let always_warm = [Some(call.sender), call.to, created, Some(Address::default())];
     let mut list = AccessList::new();
     for (address, account) in transacted.after.iter().filter(|(address, _)| !precompiles.contains(address)) {

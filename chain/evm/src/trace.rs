@@ -232,7 +232,7 @@ impl<'a> Inspector<MainnetContext<Database<'a>>> for Recorder {
         outcome: &mut CreateOutcome,
     ) {
         if let Some(frame) = self.end(&outcome.result) {
-            frame.to = outcome.address.filter(|_| outcome.result.is_ok()).map(ours);
+            frame.to = outcome.address.filter(|_| outcome.result.is_ok()).map(native_address);
         }
     }
 

@@ -209,12 +209,12 @@ impl ValidatorSet {
     pub fn primary(&self, epoch: Epoch, view: View) -> ValidatorIndex {
         let n = self.0.len() as u64;
         let turn = ((epoch.0 % n) + (view.0 % n)) % n;
-        let validator = |recovering: bool| {
+        let indices = |recovering: bool| {
             self.enumerate()
                 .filter(move |(_, validator)| validator.recovering == recovering)
                 .map(|(index, _)| index)
         };
-        let mut order = validator(false).chain(validator(true));
+        let mut order = indices(false).chain(indices(true));
         order.nth(usize::try_from(turn).unwrap_or(0)).unwrap_or(ValidatorIndex::ZERO)
     }
 

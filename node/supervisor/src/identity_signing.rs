@@ -104,7 +104,7 @@ mod tests {
         let key = file.secret();
         let member = MemberKey::from(file.clone());
         let sign = |message: Vec<u8>| sign_rotation(&member, &message[..], now).ok();
-        let other = descriptor(1, 9);
+        let other = card(1, 9);
         let validator = Validator { identity: key.public(), ..other.validator.clone() };
         let own = Card::sign(validator, other.address.clone(), key, &consensus_key(9), &network_key(9));
         let of = |descriptor: &Card| {

@@ -91,7 +91,7 @@ impl Supervisor {
         let Some((place, validator)) = chain.set.find_by_identity(self.memory.validator.identity) else {
             return Ok(!has_caught_up);
         };
-        let member = chain.submit_rotation(validator.identity).map_err(words)?;
+        let member = chain.seat(validator.identity).map_err(words)?;
         let memory = &mut self.memory;
         if member.seat.validator != *validator {
             return Err("this validator's entry in the validator set changed during the query".to_owned());

@@ -12,7 +12,7 @@ use quorate_types::{TimestampMs, ValidatorIndex};
 use serde::{Deserialize, Serialize};
 use std::path::Path;
 
-const FILE: &str = "memory.json";
+const FILE: &str = "state.json";
 
 /// The state that a supervisor saves across restarts. Except for `peers`, and for `seats`, which the running
 /// node's reports can raise, it all comes from trusted sources: the first start, the local clock, or a node
@@ -45,8 +45,8 @@ impl SavedState {
         home: &Path,
         genesis: &Genesis,
     ) -> Result<Self, SupervisorError> {
-        if let Some(memory) = directory.read(FILE)? {
-            return Ok(memory);
+        if let Some(state) = directory.read(FILE)? {
+            return Ok(state);
         }
         let descriptor = member::load_card(&member::card_path(home)).map_err(|error| {
             SupervisorError::Invalid(format!(
@@ -55,7 +55,7 @@ impl SavedState {
             ))
         })?;
         let set = genesis.validator_set();
-        let memory = Self {
+        let state = Self {
             place: set
                 .find_by_identity(descriptor.validator.identity)
                 .map(|(place, _)| place)
@@ -71,7 +71,7 @@ impl SavedState {
             unfinished: None,
             last: None,
         };
-        memory.keep(directory).map(|()| memory)
+        state.keep(directory).map(|()| state)
     }
 
     pub(crate) fn keep(&self, directory: &Directory) -> Result<(), SupervisorError> {

@@ -124,7 +124,7 @@ impl Host for LedgerHost {
 mod tests {
     use super::*;
     use quorate_ledger::fixture::{commit, next_block};
-    use quorate_ledger::{JournalRepair, LedgerOptions, Maintenance, UpkeepOptions};
+    use quorate_ledger::{JournalRepair, LedgerOptions, Upkeep, UpkeepOptions};
     use quorate_types::Epoch;
     use quorate_types::parameters::Parameters;
     use quorate_types::validator::fixture::validator_set;
@@ -162,8 +162,8 @@ mod tests {
             if has_snapshot {
                 let mut options = UpkeepOptions::default();
                 options.distance_bytes = 8 * 1024;
-                let mut maintenance = Maintenance::new(&opened.ledger, Arc::new(genesis()), options);
-                assert!(maintenance.step(&mut || ControlFlow::Continue(())).unwrap());
+                let mut upkeep = Upkeep::new(&opened.ledger, Arc::new(genesis()), options);
+                assert!(upkeep.step(&mut || ControlFlow::Continue(())).unwrap());
             }
             let segment = directory.path().join("journal/chain/0000000001.journal");
             let segment = File::options().read(true).write(true).open(segment).unwrap();

@@ -241,11 +241,8 @@ impl<'a> Machine<'a> {
         );
         for epoch in (0..tip.epoch.0).map(Epoch) {
             assert_eq!(reader.validators_of(epoch).unwrap(), truth.validators_of(epoch).unwrap());
-            assert!(
-                reader
-                    .end_of(epoch)
-                    .map_or(reader.snapshot_catalog().is_bare(), |end| end == truth.end_of(epoch).unwrap())
-            );
+            assert!(reader.end_of(epoch).map_or(reader.snapshot_catalog().cannot_rebuild_state(), |end| end
+                == truth.end_of(epoch).unwrap()));
         }
         for key in (0..120).step_by(11).map(|id| StateKey::Account(AccountId([id; 32]))) {
             assert_eq!(reader.get(&key).unwrap(), truth.at(tip.height).unwrap().get(&key).unwrap());

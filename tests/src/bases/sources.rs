@@ -39,7 +39,7 @@ pub fn transfer(
     let mut ms = 0;
     let at = |ms| began + Duration::from_millis(ms);
     for choice in choose(catalog, need, &offers, 2, |_| true) {
-        let leaps = choice.leaps;
+        let leaps = choice.discards_older_blocks;
         let mut transfer = Transfer::new(catalog, choice, trust, 0);
         let mut under_way = BTreeMap::new();
         let mut free = vec![0; sources.len()];

@@ -96,7 +96,7 @@ impl<'a> World<'a> {
                         .is_none_or(|error| error.resource_shortage() == Some(ResourceShortage::Space))
                 );
                 one.fill_disk(u64::MAX);
-                assert!(!one.snapshot_catalog().is_bare(), "the last base went for space");
+                assert!(!one.snapshot_catalog().cannot_rebuild_state(), "the last base went for space");
                 self.count("disks nearly full");
             }
             _ => {}
@@ -145,7 +145,7 @@ impl<'a> World<'a> {
                 assert!(with_bases, "its own base is enough");
                 let mut sources: Vec<_> = self.machines.iter().map(Machine::source).collect();
                 assert!(
-                    transfer(&one.snapshot_catalog(), SyncReason::Mend(None), None, &mut sources)
+                    transfer(&one.snapshot_catalog(), SyncReason::Repair(None), None, &mut sources)
                         .unwrap()
                         .is_some()
                 );
@@ -195,8 +195,8 @@ impl<'a> World<'a> {
         if let Err(error) = one.start() {
             let catalog = one.snapshot_catalog();
             self.count("ledgers that did not open");
-            return if catalog.is_bare() {
-                self.take(&catalog, SyncReason::Mend(None), is_hard).map(|_| false)
+            return if catalog.cannot_rebuild_state() {
+                self.take(&catalog, SyncReason::Repair(None), is_hard).map(|_| false)
             } else {
                 Err(error)
             };
@@ -216,14 +216,14 @@ impl<'a> World<'a> {
             return Ok(false);
         }
         one.commit_up_to(self.height)?;
-        let need = SyncReason::Mend(Some(reader.tip().height));
-        while (!one.scrub() || reader.snapshot_catalog().is_bare())
+        let need = SyncReason::Repair(Some(reader.tip().height));
+        while (!one.scrub() || reader.snapshot_catalog().cannot_rebuild_state())
             && self.take(reader.snapshot_catalog(), need, is_hard)?
         {
             self.count("bases mended");
         }
         one.advance(self.height)?;
-        let is_whole = one.scrub() && !reader.snapshot_catalog().is_bare();
+        let is_whole = one.scrub() && !reader.snapshot_catalog().cannot_rebuild_state();
         if !is_whole && !is_hard {
             self.drop_unmendable(one);
         }

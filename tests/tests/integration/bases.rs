@@ -6,7 +6,7 @@ use quorate_ledger::state_sync::{SnapshotRequest, SyncReason, Transfer, choose};
 use quorate_ledger::{IndexLevel, LedgerError, ResourceShortage, Table};
 use quorate_tests::bases::{Chain, Lie, Machine, Source, Tally, go_on, run, transfer};
 use quorate_types::codec::decode;
-use quorate_types::injected_bugs::{InjectedBug, make};
+use quorate_types::injected_bugs::{InjectedBug, inject};
 use quorate_types::{Epoch, Height};
 use std::cell::Cell;
 use std::collections::BTreeMap;
@@ -71,7 +71,7 @@ fn planted_mistakes_are_found() {
         (InjectedBug::VoteBeforeRootFits, "it would vote on another state"),
         (InjectedBug::RootBeforeSet, "the tip is of another chain"),
     ] {
-        make(Some(mistake));
+        inject(Some(mistake));
         let (seed, said) =
             play(0..40, &mut Tally::new()).unwrap_or_else(|| panic!("{mistake:?} is not found"));
         println!("{mistake:?}: seed {seed}: {}", said.lines().next().unwrap());
@@ -93,7 +93,7 @@ fn at_each_write(
                 return assert!(write > 20);
             }
             machine.stop(loss);
-            assert!(!machine.snapshot_catalog().is_bare());
+            assert!(!machine.snapshot_catalog().cannot_rebuild_state());
             work(&mut machine).unwrap();
             machine.stop(PowerLoss::Drop);
             machine.start().unwrap();
@@ -148,7 +148,7 @@ fn a_ledger_with_nothing_else_goes_on_from_a_base_above_its_journal() {
     machine.files(".base").iter().for_each(|base| machine.rot(base, 100));
     let taken = transfer(
         &machine.snapshot_catalog(),
-        SyncReason::Mend(Some(Height(100))),
+        SyncReason::Repair(Some(Height(100))),
         None,
         &mut [source.source()],
     )
@@ -281,7 +281,7 @@ fn only_what_is_missing_or_damaged_comes_from_peers() {
         !new.source()(SnapshotRequest::Range(Height(heights(&new)[0]), *row)).unwrap().is_empty()
     });
     assert_eq!(served.count(), 15, "all but the damaged one");
-    transfer(&new.snapshot_catalog(), SyncReason::Mend(None), None, &mut sending(99)).unwrap().unwrap();
+    transfer(&new.snapshot_catalog(), SyncReason::Repair(None), None, &mut sending(99)).unwrap().unwrap();
     assert_eq!(ranges.get(), 1);
     new.advance(110).unwrap();
 }

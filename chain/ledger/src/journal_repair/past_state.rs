@@ -159,9 +159,9 @@ impl State {
         snapshot: &Snapshot,
         pace: Throttle<'_>,
     ) -> Result<Self, Obstacle> {
-        let file = snapshot.convert_read(shared.catalog.file(snapshot))?;
-        for row in snapshot.convert_read(file.table())? {
-            for item in snapshot.convert_read(file.items(&row))? {
+        let file = snapshot.note_damage(shared.catalog.file(snapshot))?;
+        for row in snapshot.note_damage(file.table())? {
+            for item in snapshot.note_damage(file.items(&row))? {
                 self.set(item.pair.0, Some(item.bytes), pace)?;
             }
         }

@@ -2,7 +2,7 @@
 //! compressed in the background.
 
 use super::Ledger;
-use crate::background::{IDLE_AFTER, Urgency, rest, stagger};
+use crate::background::{IDLE_AFTER, Urgency, sleep_time, stagger};
 use crate::error::LedgerError;
 use crate::journal_records::{self, BODY, CommitRef, find_references};
 use crate::scrub::pause;
@@ -88,7 +88,7 @@ impl Worker {
             let rest = if is_old {
                 worked * BACKLOG_SLEEP_FACTOR
             } else {
-                rest(worked, urgency(), self.shared.is_idle())
+                sleep_time(worked, urgency(), self.shared.is_idle())
             };
             let continues = pause(stop, rest.min(IDLE_PAUSE));
             since = Instant::now();

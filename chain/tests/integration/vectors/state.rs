@@ -29,7 +29,7 @@ every! {
         Document { 0: account(1), 1: Digest([0xd0; 32]) }
         Rules {}
         Admins {}
-        MembershipFlags { 0: account(5) }
+        Standing { 0: account(5) }
         HoldingNote { 0: account(2), 1: euro() }
         Seat { 0: identity_key(0).public() }
         DataValue { 0: account(1), 1: long_key() }
@@ -93,7 +93,7 @@ every! {
         } }
         Rules { 0: RulesEntry { version: 2, decided: TimestampMs(1_700_000_000_009) } }
         Admins { 0: List::new(vec![account(1), account(5)]).unwrap() }
-        MembershipFlags { 0: MembershipFlags { agreed: true, frozen_by_chain: false } }
+        Standing { 0: MembershipFlags { agreed: true, frozen_by_chain: false } }
         HoldingNote { 0: HoldingNote { payer: account(1), frozen: true } }
         Seat { 0: ValidatorEntry {
             address: Text::new("bank.example:26601").unwrap(),

@@ -22,7 +22,7 @@ pub fn change_seat(
     joins: Option<(u16, u16)>,
     at: TimestampMs,
 ) -> Instruction {
-    let descriptor = joins.map(|(identity, keys)| descriptor(identity, keys));
+    let descriptor = joins.map(|(identity, keys)| card(identity, keys));
     let change = ValidatorSetChange {
         leaves: leaves.map(|number| identity_key(number).public()),
         card: descriptor.as_ref(),

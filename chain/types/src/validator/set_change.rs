@@ -193,11 +193,11 @@ mod tests {
     #[test]
     fn r52_a_renewal_changes_keys_and_nothing_else() {
         let present = validator_set(4);
-        let own = descriptor(1, 9);
-        let is_renewal = |descriptor: &Card| {
+        let own = card(1, 9);
+        let is_key_rotation = |descriptor: &Card| {
             ValidatorSetChange { leaves: identity(1), card: Some(descriptor) }.is_key_rotation(&present)
         };
-        assert!(is_key_rotation(&own) && !is_key_rotation(&descriptor(5, 5)));
+        assert!(is_key_rotation(&own) && !is_key_rotation(&card(5, 5)));
         let mut renamed = own.clone();
         renamed.validator.name = present.validators()[0].name.clone();
         assert!(!is_key_rotation(&renamed), "nobody takes another's name by itself");

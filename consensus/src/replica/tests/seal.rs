@@ -150,7 +150,7 @@ fn r47_r49_a_record_that_could_hide_a_vote_seals_nothing() {
 #[test]
 fn r49_a_seal_that_was_changed_is_refused() {
     let block = first(0, 1);
-    let good = statement(0, Some(c(0, &block)), Some(p(0, &block)), &[]);
+    let good = seal(0, Some(c(0, &block)), Some(p(0, &block)), &[]);
     let add = |statement: &FinalStatement| of(&genesis_tip(), &[]).add(statement, strict);
     let with = |change: &dyn Fn(&mut FinalMessage)| {
         let mut word = good.words[0].clone();

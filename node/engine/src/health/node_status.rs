@@ -213,7 +213,7 @@ impl StatusTask {
             } else {
                 neighbours.get(&key).map(|received| received.status().at_ms)
             },
-            on_other_chains: on_other_chains.get(&key).and_then(|chain| chain.parse().ok()),
+            elsewhere: on_other_chains.get(&key).and_then(|chain| chain.parse().ok()),
         });
         let peers = snapshot.connected.iter().map(|key| PeerInfo {
             said: neighbours.get(key).map(Received::status),

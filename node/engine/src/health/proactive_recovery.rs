@@ -189,7 +189,7 @@ async fn follow_notice(clean: PathBuf, shown: watch::Sender<Recoveries>) {
         if let Ok(Ok(notice)) = tokio::task::spawn_blocking(move || Notice::read(&clean)).await {
             shown.send_modify(|shown| {
                 (shown.own, shown.bound_ms) = (Some(notice.identity), Some(notice.bound_ms));
-                shown.validators.insert(notice.identity, notice.supervised);
+                shown.seats.insert(notice.identity, notice.supervised);
             });
         }
         sleep(READ_EVERY).await;
@@ -199,7 +199,7 @@ async fn follow_notice(clean: PathBuf, shown: watch::Sender<Recoveries>) {
 /// Returns this node's proactive recovery status as JSON, which is the response to a peer's
 /// [`Request::Recovery`].
 pub(crate) fn encode_status(recoveries: &Recoveries) -> Bytes {
-    json!(recoveries.own.and_then(|own| recoveries.validators.get(&own))).to_string().into()
+    json!(recoveries.own.and_then(|own| recoveries.seats.get(&own))).to_string().into()
 }
 
 fn parse_status(answer: &[u8]) -> Option<Supervised> {
@@ -231,12 +231,12 @@ async fn ask_others(network: Network, reader: Reader, shown: watch::Sender<Recov
             // A peer that responds as this validator has stolen its key.
             shown.send_modify(|shown| match parse_status(&answer) {
                 _ if shown.own == Some(identity) => {}
-                Some(status) => drop(shown.validators.insert(identity, status)),
-                None => drop(shown.validators.remove(&identity)),
+                Some(status) => drop(shown.seats.insert(identity, status)),
+                None => drop(shown.seats.remove(&identity)),
             });
         }
         shown.send_modify(|shown| {
-            shown.validators.retain(|identity, _| tip.validators.find_by_identity(*identity).is_some())
+            shown.seats.retain(|identity, _| tip.validators.find_by_identity(*identity).is_some())
         });
     }
 }
@@ -248,7 +248,7 @@ mod tests {
     #[test]
     fn a_validator_may_say_so_much_and_it_stays_text() {
         let words = Supervised { stage: Some("a\nwarning  \u{1b}[2J".to_owned()), ..Supervised::default() };
-        let answer = format!("{:SAID_BYTES_MAX$}", json!(words).to_string());
+        let answer = format!("{:STATUS_BYTES_MAX$}", json!(words).to_string());
         let rows = parse_status(answer.as_bytes()).unwrap().rows(crate::runtime::clock::now());
         assert!(!rows[0].1.contains(char::is_control), "{rows:?}");
         assert_eq!(parse_status((answer + " ").as_bytes()), None);

@@ -33,12 +33,11 @@ struct Account<'a> {
 
 impl<'a> Account<'a> {
     fn of(report: &'a Report) -> Self {
-        let validators = |list: &[ValidatorIndex]| {
-            list.iter().fold(0, |validators: ValidatorMask, index| validators | bit(*index))
-        };
-        let connected = enumerate(&report.voting) | enumerate(&report.not_voting);
+        let mask =
+            |list: &[ValidatorIndex]| list.iter().fold(0, |mask: ValidatorMask, index| mask | bit(*index));
+        let connected = mask(&report.voting) | mask(&report.not_voting);
         match &report.routes {
-            Some(routes) => Self { connected, relayed: enumerate(&routes.relayed), relays: &routes.relays },
+            Some(routes) => Self { connected, relayed: mask(&routes.relayed), relays: &routes.relays },
             None => Self { connected, relayed: 0, relays: &[] },
         }
     }

@@ -39,7 +39,7 @@ pub(crate) fn rescue(config: &NodeConfig, host: &Host) -> Result<(), EngineError
     let catalog = Arc::new(SnapshotCatalog::open(&data, &genesis)?);
     let (_running, rest) = CpuThrottle::new();
     catalog.check(&mut || rest.none())?;
-    if !catalog.is_bare() {
+    if !catalog.cannot_rebuild_state() {
         return Ok(());
     }
     let last =

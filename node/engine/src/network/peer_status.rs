@@ -272,15 +272,9 @@ mod tests {
             height: Height(7),
             version: Text::new("1").unwrap(),
         };
-        let judge = |clock| to_peer_status(status(clock), TimestampMs(10_000), Duration::from_millis(40));
-        assert_eq!(
-            (to_peer_status(10_020).clock_ahead_ms, to_peer_status(10_020).round_trip_us),
-            (0, 40_000)
-        );
-        assert_eq!(
-            (to_peer_status(12_020).clock_ahead_ms, to_peer_status(20).clock_ahead_ms),
-            (2_000, -10_000)
-        );
-        assert_eq!(to_peer_status(u64::MAX).clock_ahead_ms, i64::MAX, "nothing overflows");
+        let status = |clock| to_peer_status(response(clock), TimestampMs(10_000), Duration::from_millis(40));
+        assert_eq!((status(10_020).clock_ahead_ms, status(10_020).round_trip_us), (0, 40_000));
+        assert_eq!((status(12_020).clock_ahead_ms, status(20).clock_ahead_ms), (2_000, -10_000));
+        assert_eq!(status(u64::MAX).clock_ahead_ms, i64::MAX, "nothing overflows");
     }
 }

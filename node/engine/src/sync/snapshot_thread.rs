@@ -232,8 +232,8 @@ impl Thread {
         {
             tracing::warn!(%error, "cannot check that the files of the state snapshots exist. This is tried again");
         }
-        let is_damaged =
-            catalog.is_bare() || catalog.status().bases.iter().any(|(_, damage)| damage.is_some());
+        let is_damaged = catalog.cannot_rebuild_state()
+            || catalog.status().bases.iter().any(|(_, damage)| damage.is_some());
         if !is_damaged || !is_due(&mut self.repair_at, AGAIN_AFTER) {
             return;
         }
@@ -261,7 +261,7 @@ impl Thread {
         self.failed = made.as_ref().err().filter(|error| !error.is_under_repair()).map(reason);
         if made.is_err() {
             self.make_at = Instant::now() + AGAIN_AFTER;
-        } else if self.with.reader.snapshot_catalog().is_bare() {
+        } else if self.with.reader.snapshot_catalog().cannot_rebuild_state() {
             self.failed = Some(
                 "no local state snapshot is intact and no peer has sent one, so pruning is paused and no backup can be \
                  created. Without peers, follow docs/operating/ledger-tools.md#recover-a-node-without-snapshots-or-peers".to_owned(),

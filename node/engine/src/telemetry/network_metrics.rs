@@ -27,7 +27,7 @@ impl NetworkMetrics {
     pub(super) fn of(network: &Network) -> Self {
         Self {
             stats: network.stats(),
-            refusals: network.refusals(),
+            refusals: network.bans(),
             most_waiting: network.most_waiting(),
             circuits: network.circuits(),
             relayed_bytes: network.relayed_bytes(),

@@ -109,7 +109,7 @@ impl ChainEnd {
             rules: old.opened.ledger.version_at(block),
             sealed_by: List::new(names.collect()).map_err(unfit)?,
             seals_needed: u16::try_from(count.needed).unwrap_or(u16::MAX),
-            byzantine: terms.byzantine,
+            liars: terms.byzantine,
         };
         let inheritance = Inheritance::new(&predecessor, entries).map_err(|_| {
             GovernanceError::LedgerDamaged(

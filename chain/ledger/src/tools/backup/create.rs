@@ -131,7 +131,7 @@ fn open_live_journal(directory: &Path, chain: ChainId) -> Result<journal::Reader
         journal.scan(Position::start_of(journal.end().segment)).try_for_each(|entry| entry.map(drop))?;
         Ok(journal)
     };
-    (1..ATTEMPTS_MAX).fold(open_live_journal(), |looked, _| looked.or_else(|_| open_live_journal()))
+    (1..ATTEMPTS_MAX).fold(open(), |opened, _| opened.or_else(|_| open()))
 }
 
 fn commits(

@@ -277,7 +277,7 @@ impl MempoolService {
             self.decisions.push(id, subject, &self.pool);
         }
         self.links.metrics.pool_displaced.inc_by(displaced.len() as u64);
-        transaction_trace::publish_with(&displaced, "displaced", None);
+        transaction_trace::trace(&displaced, "displaced", None);
         // Logged only at powers of two, so that a flood does not fill the log.
         let displaced = self.pool.displaced();
         if before.checked_ilog2() != displaced.checked_ilog2() {

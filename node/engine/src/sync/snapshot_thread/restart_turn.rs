@@ -35,10 +35,8 @@ impl RestartTurn {
         let Some(report) = report.filter(|report| report.common.epoch == tip.epoch) else { return false };
         let recoveries = self.recoveries.borrow().clone();
         let is_recovering = |index: ValidatorIndex| {
-            let supervised = tip
-                .validators
-                .get(index)
-                .and_then(|validator| recoveries.validators.get(&validator.identity));
+            let supervised =
+                tip.validators.get(index).and_then(|validator| recoveries.seats.get(&validator.identity));
             supervised.is_some_and(|supervised| supervised.stage.is_some())
         };
         let available: Vec<_> =
