@@ -112,11 +112,11 @@ impl Dispatcher {
         let work = peer_rate_limit::signatures(&frame);
         self.spending.committed(self.commit_latency.tip());
         let credit = self.spending.charge(from, work, Instant::now());
-        if credit == RateStatus::FarOverLimit {
+        if credit == RateStatus::Banned {
             self.network.refuse(from, "it exceeded the rate limit for consensus messages");
             return true;
         }
-        if credit == RateStatus::WithinLimit && Frame::is_short_message(&frame) {
+        if credit == RateStatus::Allowed && Frame::is_short_message(&frame) {
             match self.core.try_reserve() {
                 Ok(place) => {
                     match self.message_verifier.short(from, &frame) {
@@ -129,7 +129,7 @@ impl Dispatcher {
                 Err(TrySendError::Closed(())) => return false,
             }
         }
-        if credit == RateStatus::WithinLimit
+        if credit == RateStatus::Allowed
             && Frame::is_short_batch(&frame)
             && let Ok(Frame::Transactions(batch)) = decode(&frame)
         {

@@ -40,11 +40,11 @@ pub(crate) fn signatures(frame: &[u8]) -> u32 {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum RateStatus {
     /// The peer is within its limit, so the frame is verified immediately.
-    WithinLimit,
+    Allowed,
     /// The peer is over its limit, so the frame is queued fairly with those of other peers.
-    OverLimit,
+    Throttled,
     /// The peer is far over its limit, so the frame is dropped and the peer is banned temporarily.
-    FarOverLimit,
+    Banned,
 }
 
 /// The rate limiter's state, which is the time at which each peer will have paid off its usage (GCRA, ITU-T
@@ -72,10 +72,10 @@ impl PeerRateLimiter {
         let after = (*even).max(now) + EACH * signatures;
         let ahead = after - now;
         if ahead > AHEAD_AT_ALL_MAX {
-            return RateStatus::FarOverLimit;
+            return RateStatus::Banned;
         }
         *even = after;
-        if ahead > AHEAD_MAX { RateStatus::OverLimit } else { RateStatus::WithinLimit }
+        if ahead > AHEAD_MAX { RateStatus::Throttled } else { RateStatus::Allowed }
     }
 }
 
@@ -92,18 +92,14 @@ mod tests {
         let [slowed, refused] =
             [AHEAD_MAX, AHEAD_AT_ALL_MAX].map(|ahead| ahead.div_duration_f64(EACH) as u32);
         for frame in 1..=refused {
-            let expected = if frame <= slowed { RateStatus::WithinLimit } else { RateStatus::OverLimit };
+            let expected = if frame <= slowed { RateStatus::Allowed } else { RateStatus::Throttled };
             assert_eq!(spending.charge(PEER, 1, now), expected, "{frame}");
         }
-        assert_eq!(spending.charge(PEER, 1, now), RateStatus::FarOverLimit);
-        assert_eq!(
-            spending.charge(NetworkKey([2; 32]), 1, now),
-            RateStatus::WithinLimit,
-            "another has its own"
-        );
+        assert_eq!(spending.charge(PEER, 1, now), RateStatus::Banned);
+        assert_eq!(spending.charge(NetworkKey([2; 32]), 1, now), RateStatus::Allowed, "another has its own");
         assert_eq!(
             spending.charge(PEER, 1, now + AHEAD_AT_ALL_MAX),
-            RateStatus::WithinLimit,
+            RateStatus::Allowed,
             "it has made up for it"
         );
     }
@@ -115,7 +111,7 @@ mod tests {
         let start = Instant::now();
         for height in 1..200_000 {
             let now = start + EACH * height;
-            assert_eq!(spending.charge(PEER, SIGNATURES_A_BLOCK, now), RateStatus::WithinLimit, "{height}");
+            assert_eq!(spending.charge(PEER, SIGNATURES_A_BLOCK, now), RateStatus::Allowed, "{height}");
             spending.committed(Height(height.into()));
         }
     }
@@ -125,7 +121,7 @@ mod tests {
         let mut spending = PeerRateLimiter::default();
         let start = Instant::now();
         for frame in 0..100_000 {
-            assert_eq!(spending.charge(PEER, 1, start + EACH * frame), RateStatus::WithinLimit, "{frame}");
+            assert_eq!(spending.charge(PEER, 1, start + EACH * frame), RateStatus::Allowed, "{frame}");
         }
     }
 }
