@@ -14,7 +14,7 @@ use quorate_types::contracts::{ContractMode, ContractSettings};
 use quorate_types::crypto::{Domain, hash};
 use quorate_types::parameters::Parameters;
 use quorate_types::proof::LightClient;
-use quorate_types::rules::{RULES_LATEST, Rules, check_parameters};
+use quorate_types::rules::{ProtocolVersion, RULES_LATEST, check_parameters};
 use quorate_types::state::Roles;
 use quorate_types::validator::{Card, NAME_BYTES_MAX};
 use quorate_types::{ChainId, OrganisationId, TimestampMs, ValidatorSet};
@@ -150,7 +150,7 @@ impl Document {
                     .or(named)
                     .ok_or_else(|| invalid_field("protocol_version", unsupported))
             }
-            (Some(old), true) if self.accounts.is_empty() => Rules::of(old.rules)
+            (Some(old), true) if self.accounts.is_empty() => ProtocolVersion::of(old.rules)
                 .map(|_| old.rules)
                 .ok_or_else(|| invalid_field("predecessor", unsupported)),
             _ => Err(invalid_field(
@@ -224,7 +224,7 @@ impl Genesis {
     /// # Errors
     /// Fails if this release does not support that protocol version, or if an account needs a later one.
     pub fn with_protocol_version(self, rules: u16) -> Result<Self, GenesisError> {
-        if Rules::of(rules).is_none() {
+        if ProtocolVersion::of(rules).is_none() {
             return Err(GenesisError::NotExact {
                 place: "rules".to_owned(),
                 what: format!(

@@ -73,7 +73,7 @@ impl Arguments {
             network.broadcast(vote.clone().into());
         }
         let vote = CommitVote { epoch, view, height: now.height, block, result: now.result_hash };
-        let signed = set.seats().filter_map(|(validator, _)| {
+        let signed = set.enumerate().filter_map(|(validator, _)| {
             let signature = self.keys(validator.0)?.consensus().secret().sign(Domain::Commit, chain, &vote);
             Some(ValidatorSignature { validator, signature })
         });

@@ -99,7 +99,6 @@ pub use listener::{Listener, ServeError};
 pub use mempool_access::{AccountQueue, MempoolAccess, MempoolAnswer, MempoolContent};
 pub use narrow::visible_logs;
 pub use openapi::{call_table, openapi_document};
-pub use rest_transport::typed_parameter;
 pub use route_table::{CallEntry, Calls};
 pub use saved_proof::build_saved_proof;
 pub use server::Server;

@@ -14,7 +14,7 @@ use quorate_rpc_types::links::LinkView;
 use quorate_rpc_types::recovery::RecoveryView;
 use quorate_rpc_types::sync::SyncView;
 use quorate_types::ValidatorIndex;
-use quorate_types::rules::Rules;
+use quorate_types::rules::ProtocolVersion;
 use std::fmt::{Display, Write};
 use std::sync::atomic::Ordering;
 
@@ -80,7 +80,7 @@ impl Text {
         value: impl Fn(ValidatorIndex) -> Option<T>,
     ) {
         self.head(name, help);
-        for (index, seat) in tip.validators.seats() {
+        for (index, seat) in tip.validators.enumerate() {
             if let Some(value) = value(index) {
                 let seat = escaped(&seat.name);
                 let _ = writeln!(self.0, "quorate_{name}{{validator=\"{index}\",name=\"{seat}\"}} {value}");
@@ -97,7 +97,7 @@ fn escaped(value: &str) -> String {
 fn of_build(text: &mut Text, view: &NodeView) {
     let version = escaped(view.version);
     let build = escaped(view.build);
-    let latest = (1..u16::MAX).take_while(|version| Rules::of(*version).is_some()).count();
+    let latest = (1..u16::MAX).take_while(|version| ProtocolVersion::of(*version).is_some()).count();
     text.head(
         "build_info",
         "Always 1. The labels give the program's version and its latest protocol version.",

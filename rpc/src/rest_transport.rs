@@ -17,7 +17,7 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
 use axum::{Extension, Json, Router};
 use quorate_access::{Allowed, Grant, Scope};
-use quorate_rpc_types::schemas::SCHEMAS;
+use quorate_rpc_types::schemas::typed_value;
 use quorate_types::Height;
 use serde::Deserialize;
 use serde_json::value::RawValue;
@@ -151,32 +151,12 @@ pub(crate) fn named(
     let mut named = Map::new();
     for (name, text) in of_path.chain(query) {
         let schema = entry.parameters().find(|(known, _)| **known == name).map(|(_, schema)| schema);
-        let value = typed(schema, text);
+        let value = typed_value(schema, text);
         if named.insert(name.clone(), value).is_some() {
             return Err(ApiError::BadParameters(format!("the parameter {name} is given twice")));
         }
     }
     Ok(named)
-}
-
-/// Converts a URL parameter to a number or boolean if the schema expects one and the text parses. Otherwise
-/// it stays a string.
-fn typed(schema: Option<&Value>, text: String) -> Value {
-    let wants = |kind: &str| match schema.and_then(|schema| schema.get("type")) {
-        Some(Value::String(only)) => only == kind,
-        Some(Value::Array(kinds)) => kinds.iter().any(|one| one == kind),
-        _ => false,
-    };
-    let number = text.parse::<u64>().ok().filter(|_| wants("integer")).map(Value::from);
-    let truth = text.parse::<bool>().ok().filter(|_| wants("boolean")).map(Value::from);
-    number.or(truth).unwrap_or(Value::String(text))
-}
-
-/// Converts the text of a method's parameter to a number or a Boolean if its schema says so, as REST does with a URL.
-#[must_use]
-pub fn typed_parameter(method: &str, name: &str, text: &str) -> Value {
-    let schema = SCHEMAS.calls.get(method).and_then(|call| call.params.get("properties")?.get(name));
-    typed(schema, text.to_owned())
 }
 
 fn json(text: String) -> Response {

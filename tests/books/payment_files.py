@@ -129,14 +129,16 @@ def a_file_is_paid_once_and_a_changed_one_is_a_conflict(office: Office) -> None:
     by_hand = office.send("transfer", "--to", office.payee, "--amount", "3.00 EUR", "--idempotency-key", "B3")
     text = "Empfänger;Betrag;Referenz;Zweck;Name\r\n@;1.250,50 €;B1;März;x\r\n@;2 UNIT;B2;=1+1;y\r\n@;3 €;B3;;z\r\n"
     file = office.write("german", text, "cp1252")
-    checked = office.pay(file, "--check")
+    assert "--encoding" in office.pay(file, "--check", status=1)["problems"][0]["message"]
+    encoding = ("--encoding", "windows-1252")
+    checked = office.pay(file, *encoding, "--check")
     assert outcomes(checked) == ["unpaid", "unpaid", "paid"] and checked["ignored_columns"] == ['E "Name"'], checked
     assert {total["symbol"]: total["amount"] for total in checked["totals"]} == {"EUR": "125350", "UNIT": "2"}
-    assert "--yes" in office.pay(file, status=1)["error"]["message"]
-    assert "already exists" in office.pay(file, "--yes", "--out", file, status=1)["error"]["message"]
+    assert "--yes" in office.pay(file, *encoding, status=1)["error"]["message"]
+    assert "already exists" in office.pay(file, *encoding, "--yes", "--out", file, status=1)["error"]["message"]
     assert office.cents(office.payee) == before + 300 and not file.with_suffix(".result.csv").exists()
 
-    transactions = [row["transaction"] for row in office.pay(file, "--yes")["rows"]]
+    transactions = [row["transaction"] for row in office.pay(file, *encoding, "--yes")["rows"]]
     assert transactions[2] == by_hand["id"]
     written = [(row["row"], row["outcome"], row["amount"], row["memo"]) for row in results(file, ";")]
     assert written == [("2", "paid", "1250,50", "März"), ("3", "paid", "2", "'=1+1"), ("4", "paid", "3,00", "")]

@@ -11,7 +11,7 @@ import kubernetes_validate
 import yaml
 
 VERSIONS = ["1.25", kubernetes_validate.latest_version()]
-VARIABLES = set(re.findall(r'env = "(QUORATE_\w+)"', Path("node/src/cli/start_node.rs").read_text()))
+VARIABLES = set(re.findall(r'env = "(QUORATE_\w+)"', Path("node/commands/operator/src/node/arguments.rs").read_text()))
 # What an operator makes first, by the commands that are written down.
 COMMANDS = Path("docs/operating/kubernetes.md").read_text() + Path("docker/kubernetes/four/kustomization.yaml").read_text()
 BROUGHT = re.findall(r"kubectl create (?:secret generic|configmap) (\S+)", COMMANDS)

@@ -133,7 +133,7 @@ fn block_at(timestamp_ms: u64, transactions: Vec<Transaction>) -> Block {
 }
 
 /// Returns `state` with the given protocol version and a set of four validators.
-fn by_rules(version: u16, mut state: Memory) -> Memory {
+fn with_protocol_version(version: u16, mut state: Memory) -> Memory {
     let rules = RulesEntry { version, decided: TimestampMs(1) };
     state.0.insert(StateKey::Rules, Some(StateValue::Rules(rules)));
     let validators = StateValue::Validators(Epoch(0), validator_set(4));

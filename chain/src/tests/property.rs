@@ -248,7 +248,7 @@ fn check_charges(first: &Memory, state: &Memory) {
 }
 
 fn run(version: u16, plans: &[Plan]) -> (Memory, Vec<Transaction>) {
-    let first = by_rules(version, state());
+    let first = with_protocol_version(version, state());
     let mut state = first.clone();
     let mut accepted = Vec::new();
     for (step, plan) in plans.iter().enumerate() {
@@ -288,7 +288,7 @@ proptest! {
     fn a_block_does_what_its_transactions_do_one_by_one(
         (version, plans) in (1..3u16).prop_flat_map(|version| (Just(version), prop::collection::vec(plan(version), 1..12)))
     ) {
-        let first = by_rules(version, state());
+        let first = with_protocol_version(version, state());
         let mut one_by_one = first.clone();
         let mut together = Vec::new();
         for plan in &plans {

@@ -14,7 +14,7 @@ struct Chain {
 
 fn on_every_version(story: impl Fn(&mut Chain)) {
     for version in 1..=RULES_LATEST {
-        story(&mut Chain { state: by_rules(version, state()), now: 5_000_000 });
+        story(&mut Chain { state: with_protocol_version(version, state()), now: 5_000_000 });
     }
 }
 

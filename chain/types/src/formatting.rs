@@ -1,6 +1,7 @@
 //! Human-readable forms of amounts, with their decimals, and of timestamps.
 
 use crate::ids::{Amount, TimestampMs};
+use time::UtcDateTime;
 
 impl Amount {
     /// Formats the amount with the given number of decimals. For example, 525 with two decimals is `5.25`.
@@ -33,34 +34,15 @@ impl Amount {
 }
 
 impl TimestampMs {
-    /// Formats the time as `YYYY-MM-DD hh:mm:ss.mmm UTC`.
+    /// Formats the time as `YYYY-MM-DD hh:mm:ss.mmm UTC`. A time after the year 9999 becomes its last millisecond.
     #[must_use]
     pub fn utc(self) -> String {
-        let days = self.0 / 86_400_000;
-        let rest = self.0 % 86_400_000;
-        let (year, month, day) = civil(days);
-        let hour = rest / 3_600_000;
-        let minute = rest / 60_000 % 60;
-        let second = rest / 1000 % 60;
-        let ms = rest % 1000;
-        format!("{year:04}-{month:02}-{day:02} {hour:02}:{minute:02}:{second:02}.{ms:03} UTC")
+        let time = UtcDateTime::from_unix_timestamp_nanos(i128::from(self.0) * 1_000_000)
+            .unwrap_or(UtcDateTime::MAX);
+        let (year, month, day) = time.to_calendar_date();
+        let (hour, minute, second, ms) = time.as_hms_milli();
+        format!("{year:04}-{:02}-{day:02} {hour:02}:{minute:02}:{second:02}.{ms:03} UTC", u8::from(month))
     }
-}
-
-/// Converts a number of days since 1970-01-01 into year, month and day. The calculation starts each
-/// year in March, so that the leap day comes last. An era is the 400 years after which the calendar
-/// repeats.
-const fn civil(days: u64) -> (u64, u64, u64) {
-    const ERA_DAYS: u64 = 146_097;
-    let days = days + 719_468;
-    let era = days / ERA_DAYS;
-    let day_of_era = days % ERA_DAYS;
-    let year_of_era = (day_of_era - day_of_era / 1460 + day_of_era / 36_524 - day_of_era / 146_096) / 365;
-    let day_of_year = day_of_era - (365 * year_of_era + year_of_era / 4 - year_of_era / 100);
-    let month_from_march = (5 * day_of_year + 2) / 153;
-    let day = day_of_year - (153 * month_from_march + 2) / 5 + 1;
-    let month = if month_from_march < 10 { month_from_march + 3 } else { month_from_march - 9 };
-    (era * 400 + year_of_era + (month <= 2) as u64, month, day)
 }
 
 #[cfg(test)]
@@ -75,6 +57,7 @@ mod tests {
             (951_868_800_000, "2000-03-01 00:00:00.000 UTC"),
             (1_735_689_599_999, "2024-12-31 23:59:59.999 UTC"),
             (4_107_542_400_000, "2100-03-01 00:00:00.000 UTC"),
+            (u64::MAX, "9999-12-31 23:59:59.999 UTC"),
         ] {
             assert_eq!(TimestampMs(ms).utc(), text);
         }

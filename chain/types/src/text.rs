@@ -25,25 +25,25 @@ pub enum TextError {
     /// The file is UTF-16, but contains an incomplete character.
     #[error("the file looks like UTF-16, but has an incomplete character. Save it as UTF-8")]
     Utf16,
-    /// The file is UTF-32, which is not supported.
-    #[error("the file is UTF-32, which is not supported. Save it as UTF-8")]
-    Utf32,
+    /// The file has a zero byte, which no text has.
+    #[error(
+        "the file has zero bytes, so it is damaged, or is UTF-32 or UTF-16 without a byte order mark. Save it as UTF-8"
+    )]
+    ZeroByte,
 }
 
-/// Decodes the bytes of a UTF-8 or UTF-16 file, and removes any byte order mark.
+/// Decodes a file as UTF-16 if its byte order mark says so, and otherwise as UTF-8. The result has no byte order mark.
 ///
 /// # Errors
 /// Fails if the bytes have another encoding or contain an invalid character.
 pub fn read(bytes: Vec<u8>) -> Result<String, TextError> {
-    match *bytes.as_slice() {
-        [0xff, 0xfe, 0, 0, ..] | [0, 0, 0xfe, 0xff, ..] => Err(TextError::Utf32),
-        [0xff, 0xfe, ref units @ ..] => utf16(units, u16::from_le_bytes),
-        [0xfe, 0xff, ref units @ ..] => utf16(units, u16::from_be_bytes),
-        // Without a byte order mark, detect UTF-16 from the first character, which is ASCII in all our files.
-        [1..=u8::MAX, 0, 1..=u8::MAX, ..] => utf16(&bytes, u16::from_le_bytes),
-        [0, 1..=u8::MAX, 0, ..] => utf16(&bytes, u16::from_be_bytes),
+    let text = match bytes.as_slice() {
+        [0xff, 0xfe, units @ ..] => String::from_utf16le(units).map_err(|_| TextError::Utf16),
+        [0xfe, 0xff, units @ ..] => String::from_utf16be(units).map_err(|_| TextError::Utf16),
+        _ if bytes.contains(&0) => Err(TextError::ZeroByte),
         _ => utf8(bytes),
-    }
+    }?;
+    if text.as_bytes().contains(&0) { Err(TextError::ZeroByte) } else { Ok(text) }
 }
 
 fn utf8(bytes: Vec<u8>) -> Result<String, TextError> {
@@ -55,12 +55,6 @@ fn utf8(bytes: Vec<u8>) -> Result<String, TextError> {
         text.remove(0);
     }
     Ok(text)
-}
-
-fn utf16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<String, TextError> {
-    let (units, rest) = bytes.as_chunks::<2>();
-    let text = char::decode_utf16(units.iter().map(|pair| unit(*pair))).collect::<Result<String, _>>();
-    text.ok().filter(|_| rest.is_empty()).ok_or(TextError::Utf16)
 }
 
 /// Reads at most `max` bytes from a source and decodes them as [`read`] does.
@@ -178,13 +172,11 @@ mod tests {
         let text = "{\"name\": \"Zürich 🏦\"}\r\n";
         let with_mark = format!("\u{feff}{text}");
         let utf16 = |text: &str, bytes: fn(u16) -> [u8; 2]| text.encode_utf16().flat_map(bytes).collect();
-        let saved: [Vec<u8>; 6] = [
+        let saved: [Vec<u8>; 4] = [
             text.into(),
             with_mark.clone().into(),
             utf16(&with_mark, u16::to_le_bytes),
             utf16(&with_mark, u16::to_be_bytes),
-            utf16(text, u16::to_le_bytes),
-            utf16(text, u16::to_be_bytes),
         ];
         for bytes in saved {
             assert_eq!(read(bytes.clone()).as_deref(), Ok(text), "{bytes:x?}");
@@ -199,7 +191,8 @@ mod tests {
             Err(TextError::CodePage { line: 2 })
         );
         assert_eq!(read(b"\xff\xfe{\0}".to_vec()), Err(TextError::Utf16));
-        assert_eq!(read(b"\xff\xfe\0\0{\0\0\0".to_vec()), Err(TextError::Utf32));
+        assert_eq!(read(b"\xff\xfe\0\0{\0\0\0".to_vec()), Err(TextError::ZeroByte));
+        assert_eq!(read(b"{\0\xfc\0}\0".to_vec()), Err(TextError::ZeroByte));
     }
 
     #[test]

@@ -4,7 +4,7 @@ use quorate_genesis::{Genesis, GenesisAccount, Inheritance, Predecessor};
 use quorate_types::codec::{Bytes, List, Text, encode};
 use quorate_types::crypto::{Domain, hash};
 use quorate_types::parameters::Parameters;
-use quorate_types::state::{Document, SeatEntry, StateKey, StateValue};
+use quorate_types::state::{Document, StateKey, StateValue, ValidatorEntry};
 use quorate_types::validator::fixture::{card, consensus_key, identity_key};
 use quorate_types::{
     AccountId, Amount, AssetId, BlockHash, Digest, Epoch, Height, OrganisationId, TimestampMs,
@@ -40,7 +40,7 @@ fn old_with(
     let genesis =
         Genesis::merge(vec![card(0, 0), card(1, 1)], accounts, Parameters::default(), "old", TimestampMs(1));
     let mut state = genesis.unwrap().with_protocol_version(rules).unwrap().to_state();
-    let seat = SeatEntry {
+    let seat = ValidatorEntry {
         address: Text::new("burnt:1").unwrap(),
         taken_ms: TimestampMs(0),
         changed_ms: TimestampMs(8),

@@ -68,7 +68,7 @@ pub fn run(options: &Options, output: Output) -> Result<(), BenchError> {
     }
     let stop = stop_flag()?;
     // Check the report's path now instead of failing after the run.
-    options.report.as_deref().map_or(Ok(()), |path| files::check_out(path, html_report::is_one))?;
+    options.report.as_deref().map_or(Ok(()), |path| files::check_output_path(path, html_report::is_one))?;
     let network = Network::open(options, output)?;
     let lanes = options.clients.map_or(network.nodes.len() * CLIENTS_EACH, |clients| clients as usize);
     // Every lane has as many accounts as the others.
@@ -93,7 +93,7 @@ pub fn run(options: &Options, output: Output) -> Result<(), BenchError> {
         if options.find_peak { peak_search::find(&mut bench)? } else { (bench.run_once()?, Vec::new()) };
     if let Some(path) = &options.report {
         let page = html_report::page(options, &network, &best, &steps);
-        files::write_out(path, page.as_bytes(), html_report::is_one)?;
+        files::write_output(path, page.as_bytes(), html_report::is_one)?;
         output.progress(&format!("wrote the HTML report to {}", path.display()));
     }
     output.answer(&best.text(&steps), &best.json(&steps))?;

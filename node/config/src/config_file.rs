@@ -6,7 +6,7 @@ use quorate_access::sso::SsoSettings;
 use quorate_input::FileKind;
 use quorate_platform::ErrorContext;
 use quorate_platform::files::read_optional;
-use quorate_types::proof::Pin;
+use quorate_types::proof::TrustedCheckpoint;
 use serde::Deserialize;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
@@ -110,7 +110,7 @@ pub struct ConfigFile {
     /// `docs/concepts/trusted-checkpoints.md`.
     ///
     /// Default: none.
-    pub trust: Option<Pin>,
+    pub trust: Option<TrustedCheckpoint>,
     /// The address of the remote signer, which is a Unix socket path or `tls://HOST:PORT`. See
     /// `docs/operating/remote-signer.md`.
     ///

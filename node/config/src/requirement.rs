@@ -7,7 +7,7 @@ use crate::error::ConfigError;
 use quorate_access::ServerConfig;
 use quorate_ledger::tools::REQUIREMENT_FILES;
 use quorate_platform::ErrorContext;
-use quorate_platform::files::sync_name;
+use quorate_platform::files::sync_parent_directory;
 use std::fs::File;
 use std::io::ErrorKind;
 use std::path::Path;
@@ -68,7 +68,9 @@ impl Requirement {
         let path = directory.join(self.file_name());
         match File::create_new(&path) {
             Err(error) if error.kind() == ErrorKind::AlreadyExists => Ok(()),
-            created => created.and_then(|_| sync_name(&path)).map_err(ConfigError::file("create", &path)),
+            created => {
+                created.and_then(|_| sync_parent_directory(&path)).map_err(ConfigError::file("create", &path))
+            }
         }
     }
 }

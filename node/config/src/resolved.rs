@@ -19,7 +19,7 @@ use quorate_genesis::{Genesis, OwnKeys, member};
 use quorate_ledger::{GenesisState, LedgerOptions};
 use quorate_platform::certificate_expiry::Bundle;
 use quorate_signer::SignerAddress;
-use quorate_types::proof::Pin;
+use quorate_types::proof::TrustedCheckpoint;
 use quorate_types::validator::Card;
 use quorate_webhooks::Target;
 use std::net::SocketAddr;
@@ -51,7 +51,7 @@ pub struct NodeConfig {
     /// The address of the remote signer, if the keys are not in the home directory.
     pub signer: Option<SignerAddress>,
     /// The trusted checkpoint (an epoch and the hash of its validator set) that the chain must match.
-    pub trust: Option<Pin>,
+    pub trust: Option<TrustedCheckpoint>,
     /// The configuration of the client API.
     pub rpc: ServerConfig,
     /// Whether an API port that is not on a loopback address may serve clients without credentials.

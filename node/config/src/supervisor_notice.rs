@@ -4,10 +4,10 @@
 
 use crate::error::ConfigError;
 use quorate_platform::ErrorContext;
-use quorate_platform::files::{read_text, unnamed_in};
+use quorate_platform::files::{read_text, temporary_file_in};
 use quorate_rpc_types::recovery::Supervised;
 use quorate_types::PublicKey;
-use quorate_types::proof::Pin;
+use quorate_types::proof::TrustedCheckpoint;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::fs::{self, File, Permissions};
@@ -53,7 +53,7 @@ pub struct Notice {
     /// holds if all validators keep this schedule of proactive recoveries.
     pub bound_ms: u64,
     /// The trusted checkpoint (an epoch and the hash of its validator set) as of the last proactive recovery.
-    pub trust: Option<Pin>,
+    pub trust: Option<TrustedCheckpoint>,
     /// Peers to admit during a proactive recovery, as `KEY@HOST:PORT`, because an old or empty ledger lacks
     /// their current keys.
     pub peers: Vec<String>,
@@ -81,7 +81,7 @@ impl Notice {
     pub fn write(&self, folder: &Path) -> Result<(), ConfigError> {
         let path = folder.join(FILE);
         let write = || {
-            let mut file = unnamed_in(folder, 0o600)?;
+            let mut file = temporary_file_in(folder, 0o600)?;
             file.write_all(json!(self).to_string().as_bytes())?;
             // Set the mode regardless of the supervisor's umask, because the directory controls who may read.
             // The file is rewritten at each start.

@@ -3,7 +3,7 @@
 use crate::error::ConfigError;
 use quorate_input::FileKind;
 use quorate_platform::ErrorContext;
-use quorate_platform::files::{read_optional, unnamed_in};
+use quorate_platform::files::{read_optional, temporary_file_in};
 use quorate_webhooks::{Target, TargetSettings};
 use serde::{Deserialize, Serialize};
 use std::fs::{File, Metadata, Permissions};
@@ -65,7 +65,7 @@ pub fn edit<E: From<ConfigError>>(
 }
 
 fn write(directory: &File, home: &Path, text: &str) -> io::Result<()> {
-    let mut file = unnamed_in(home, 0o600)?;
+    let mut file = temporary_file_in(home, 0o600)?;
     if file.as_file().metadata()?.uid() == 0 {
         let old = home.join(FILE).symlink_metadata().ok().filter(Metadata::is_file);
         let is_shared = old.as_ref().is_some_and(|old| old.mode() & 0o077 == 0o040);

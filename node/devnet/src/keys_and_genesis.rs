@@ -63,8 +63,8 @@ pub(crate) fn generate(
             accounts.push(GenesisAccount { organisation, ..account(dir, name, Roles::MEMBER)? });
         }
     }
-    let mut genesis =
-        Genesis::merge(descriptors, accounts, parameters, "devnet", now())?.by_rules(protocol_version)?;
+    let mut genesis = Genesis::merge(descriptors, accounts, parameters, "devnet", now())?
+        .with_protocol_version(protocol_version)?;
     if let Some(contracts) = contracts {
         genesis = genesis.with_contracts(contracts)?;
     }

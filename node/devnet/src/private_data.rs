@@ -9,7 +9,7 @@ use crate::topology::Plan;
 use crate::validator_process::run_program;
 use quorate_genesis::{KeyFile, KeyKind};
 use quorate_platform::ErrorContext;
-use quorate_platform::files::{folder_of, unnamed_in};
+use quorate_platform::files::{parent_directory, temporary_file_in};
 use quorate_types::codec::{DecodeError, List, Text};
 use quorate_types::private::{Member, Terms};
 use quorate_types::{AccountId, CollectionId, OrganisationId, PublicKey, TimestampMs};
@@ -154,10 +154,10 @@ fn add_token(home: &Path, name: &str, path: &Path) -> Result<(), DevnetError> {
     let words = ["token", "add", name, "--collection", "all", "--private", "read,write,erase", "--home"];
     let arguments: Vec<_> = words.into_iter().map(Path::new).chain([home]).collect();
     let secret = run_program(&arguments, false)?;
-    let tokens = folder_of(path);
+    let tokens = parent_directory(path);
     std::fs::create_dir_all(tokens).map_err(DevnetError::file("create the directory", tokens))?;
     // `interruption::create_file` would install a signal handler that ends the devnet before its validators.
-    let mut file = unnamed_in(tokens, 0o600).map_err(DevnetError::file("write", path))?;
+    let mut file = temporary_file_in(tokens, 0o600).map_err(DevnetError::file("write", path))?;
     let written = file.write_all(&secret).and_then(|()| file.persist(path)?.sync_all());
     written.map_err(DevnetError::file("write", path))
 }

@@ -3,7 +3,7 @@
 //! The node writes evidence to `data/evidence/`, and reports it for as long as it is there. An acknowledgement moves it to
 //! `data/evidence/acknowledged/`. Only the names are read here, so a damaged file is still reported.
 
-use quorate_platform::files::sync_name;
+use quorate_platform::files::sync_parent_directory;
 use quorate_platform::{ErrorContext, PlatformError};
 use quorate_types::{Epoch, ValidatorIndex};
 use std::fs;
@@ -74,10 +74,10 @@ impl EvidenceFile {
         let to = self.path(&acknowledged);
         let rename = || {
             fs::create_dir_all(&acknowledged)?;
-            sync_name(&acknowledged)?;
+            sync_parent_directory(&acknowledged)?;
             fs::rename(&from, &to)?;
-            sync_name(&to)?;
-            sync_name(&from)
+            sync_parent_directory(&to)?;
+            sync_parent_directory(&from)
         };
         rename().map_err(PlatformError::file("move", &from))?;
         Ok(to)

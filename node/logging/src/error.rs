@@ -6,9 +6,6 @@ pub enum LogError {
     /// The filter or an exporter setting is invalid, or the process already has a log.
     #[error("{0}")]
     Setting(String),
-    /// The configuration could not be read.
-    #[error(transparent)]
-    Config(#[from] quorate_config::ConfigError),
     /// The signal handler could not be installed.
     #[error(transparent)]
     Platform(#[from] quorate_platform::PlatformError),

@@ -13,13 +13,12 @@ mod rate_limit;
 
 pub use error::LogError;
 use filter::parse;
-use quorate_config::ConfigFile;
 use quorate_platform::ErrorContext;
 use rate_limit::{Budget, Suppressed};
 use std::backtrace::{Backtrace, BacktraceStatus};
+use std::fmt::Display;
 use std::io::Write;
 use std::panic::PanicHookInfo;
-use std::path::PathBuf;
 use std::sync::mpsc;
 use std::time::Duration;
 use tokio::signal::unix::{Signal, SignalKind, signal};
@@ -81,18 +80,19 @@ pub struct Log {
 }
 
 impl Log {
-    /// Starts logging. Dropping the guard writes the queued lines, unless standard error is blocked.
+    /// Starts logging with a filter, as JSON or as text. `node_name` labels the exported spans. Dropping the guard writes the
+    /// queued lines, unless standard error is blocked.
     ///
     /// # Errors
     /// Fails if the filter is invalid, or if the process already has a log.
-    pub fn start(settings: &ConfigFile) -> Result<(Self, LogGuard), LogError> {
-        let first = settings.log().to_owned();
+    #[cfg_attr(not(feature = "otel"), expect(unused_variables, reason = "only spans have the name"))]
+    pub fn start(filter: &str, json: bool, node_name: Option<&str>) -> Result<(Self, LogGuard), LogError> {
+        let first = filter.to_owned();
         let (filtered, filter) = reload::Layer::new(parse(&first)?);
         let (lines, written) = background_writer(std::io::stderr());
         let budget = Budget::default();
         let lost = lines.error_counter();
         let text = tracing_subscriber::fmt::layer().with_writer(lines);
-        let json = settings.log_json.unwrap_or(false);
         let text = if json { text.json().boxed() } else { text.with_ansi(false).boxed() };
         // The WebSocket library logs whole messages, which may contain private records, so no filter can enable it.
         let without_tungstenite = filter_fn(|line| !line.target().contains("tungstenite"));
@@ -101,7 +101,7 @@ impl Log {
             .with(without_tungstenite)
             .with(text.with_filter(budget.clone()));
         #[cfg(feature = "otel")]
-        let log = log.with(otel::layer(settings.name.as_deref())?);
+        let log = log.with(otel::layer(node_name)?);
         let started = log.try_init();
         started.map_err(|error| LogError::Setting(format!("cannot set up logging: {error}")))?;
         std::panic::set_hook(Box::new(panicked));
@@ -119,14 +119,18 @@ impl Log {
         }
     }
 
-    /// Reloads the filter from config.toml at each signal, and periodically reports suppressed and dropped lines.
-    pub async fn follow(self, mut signals: Signal, home: PathBuf) {
+    /// Reloads the filter with `read_filter` at each signal, and periodically reports suppressed and dropped lines.
+    pub async fn follow<E: Display + Send + 'static>(
+        self,
+        mut signals: Signal,
+        read_filter: impl Fn() -> Result<Option<String>, E> + Clone + Send + 'static,
+    ) {
         let mut tell = tokio::time::interval(TELL_EVERY);
         let mut lost = 0;
         loop {
             tokio::select! {
                 signal = signals.recv() => match signal {
-                    Some(()) => self.read_again(home.clone()).await,
+                    Some(()) => self.read_again(read_filter.clone()).await,
                     None => return,
                 },
                 _ = tell.tick() => {
@@ -145,11 +149,15 @@ impl Log {
 
     /// Reloads the log filter from `config.toml`. The file now overrides the command-line options, because it
     /// is newer. An unreadable file changes nothing.
-    async fn read_again(&self, home: PathBuf) {
-        let read = tokio::task::spawn_blocking(move || ConfigFile::load(&home)).await;
+    async fn read_again<E: Display + Send + 'static>(
+        &self,
+        read_filter: impl FnOnce() -> Result<Option<String>, E> + Send + 'static,
+    ) {
+        let read = tokio::task::spawn_blocking(read_filter).await;
         let Ok(read) = read else { return };
-        let text = read.map(|file| file.log.unwrap_or_else(|| self.first.clone()));
-        let changed = text.map_err(LogError::from).and_then(|text| Ok((parse(&text)?, text)));
+        let text = read.map(|text| text.unwrap_or_else(|| self.first.clone()));
+        let text = text.map_err(|error| LogError::Setting(error.to_string()));
+        let changed = text.and_then(|text| Ok((parse(&text)?, text)));
         match changed {
             Ok((filter, text)) => match self.filter.reload(filter) {
                 Ok(()) => tracing::info!(log = text, "changed the log filter"),

@@ -1,6 +1,6 @@
 //! The error type of this crate.
 
-use quorate_journal::Lack;
+use quorate_journal::ResourceShortage;
 use std::fmt::Display;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 #[non_exhaustive]
 pub enum PlatformError {
     /// An operation on a file or directory failed.
-    #[error("cannot {action} {}: {source}{}", path.display(), Lack::next_step(source))]
+    #[error("cannot {action} {}: {source}{}", path.display(), ResourceShortage::advice(source))]
     File {
         /// The operation, such as `read` or `write`.
         action: &'static str,

@@ -14,7 +14,7 @@ use crate::sandbox::Sandbox;
 use quorate_config::{ConfigFile, api_tokens, clean_copy_name, load_genesis};
 use quorate_genesis::HotKeyFiles;
 use quorate_platform::ErrorContext;
-use quorate_platform::files::{folder_of, read_text};
+use quorate_platform::files::{parent_directory, read_text};
 use quorate_platform::output::quoted;
 use quorate_platform::ownership::OwnerGuard;
 use serde::{Deserialize, Serialize};
@@ -186,7 +186,7 @@ fn check_signer(
     address: Option<&str>,
     command: Option<&str>,
 ) -> Result<(), SupervisorError> {
-    let is_exposed = |socket: &str| sandbox.exposes(folder_of(&sandbox.host_path(socket.as_ref())));
+    let is_exposed = |socket: &str| sandbox.exposes(parent_directory(&sandbox.host_path(socket.as_ref())));
     let why = match (address, command) {
         (Some(_), None) => {
             "the node uses a remote signer, so the supervisor needs --signer-command to rotate the keys there. See \

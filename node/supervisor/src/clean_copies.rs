@@ -12,7 +12,7 @@
 use crate::error::SupervisorError;
 use quorate_config::{ConfigError, ConfigFile, Notice, Requirement, api_tokens, webhooks};
 use quorate_journal::FsDisk;
-use quorate_platform::files::{read_if_there, replace};
+use quorate_platform::files::{read_optional_text, replace};
 use quorate_platform::output::quoted;
 use quorate_platform::{ErrorContext, PlatformError, leftovers};
 use rustix::fs::OFlags;
@@ -219,7 +219,7 @@ impl Directory {
         let read = |text: String| {
             serde_json::from_str(&text).map_err(|error| SupervisorError::in_file(&path, error))
         };
-        read_if_there(&path)?.map(read).transpose()
+        read_optional_text(&path)?.map(read).transpose()
     }
 
     /// Durably writes a value as JSON to a file in the supervisor's directory.

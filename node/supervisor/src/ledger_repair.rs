@@ -14,7 +14,7 @@ use quorate_ledger::tools::{ToolError, VerifyOptions, complete_replacement};
 use quorate_ledger::{GenesisState, LedgerOptions, MemoryStore, NativeExecutor, SledStore};
 use quorate_platform::ErrorContext;
 use quorate_platform::clock::now;
-use quorate_platform::files::sync_name;
+use quorate_platform::files::sync_parent_directory;
 use quorate_signer::{SignerError, VoteJournal};
 use serde::{Deserialize, Serialize};
 use std::ops::ControlFlow;
@@ -167,7 +167,7 @@ fn set_aside(data: &Path) -> Result<(), SupervisorError> {
     let store = data.join("state");
     if store.symlink_metadata().is_ok() {
         SledStore::move_aside(&store)
-            .and_then(|moved| sync_name(&moved))
+            .and_then(|moved| sync_parent_directory(&moved))
             .map_err(SupervisorError::file("move aside", &store))?;
     }
     for part in
@@ -176,8 +176,8 @@ fn set_aside(data: &Path) -> Result<(), SupervisorError> {
         let from = data.join(part);
         let to = aside.join(part);
         std::fs::rename(&from, &to)
-            .and_then(|()| sync_name(&to))
-            .and_then(|()| sync_name(&from))
+            .and_then(|()| sync_parent_directory(&to))
+            .and_then(|()| sync_parent_directory(&from))
             .map_err(SupervisorError::file("move aside", &from))?;
     }
     tracing::warn!(

@@ -69,7 +69,7 @@ fn a_list_is_never_read_by_position() {
     workspace.write("p.json", "[false, 5]");
     workspace.assert_rejected(
         "genesis merge v/card.json --parameters p.json --out g.json",
-        "p.json: line 1: expected an object",
+        "p.json: expected an object",
     );
 
     let card: Value =
@@ -77,10 +77,8 @@ fn a_list_is_never_read_by_position() {
     let mut listed = card.clone();
     listed["validator"] = card["validator"].as_object().unwrap().values().cloned().collect();
     workspace.write("card.json", &listed.to_string());
-    workspace.assert_rejected(
-        "genesis merge card.json --out g.json",
-        "card.json: validator at line 1: expected an object",
-    );
+    workspace
+        .assert_rejected("genesis merge card.json --out g.json", "card.json: validator: expected an object");
 
     workspace.write("v/tokens.toml", &format!("token = [[\"a\", {}, true, true]]", json!("00".repeat(32))));
     workspace.assert_rejected("token list --home v", "expected a map");

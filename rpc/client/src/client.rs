@@ -4,10 +4,10 @@ use crate::access::Access;
 use crate::error::ClientError;
 use quorate_rpc_types::block::{Block, BlockAnswer, BlockView, CommittedView, TransactionAnswer, Tx};
 use quorate_rpc_types::node::{Health, HealthOf, Status, StatusOf};
+use quorate_rpc_types::node_url::NodeUrl;
 use quorate_rpc_types::state::{Account, AccountView};
 use quorate_rpc_types::submit::SubmittedView;
 use quorate_rpc_types::{Call, RpcError, VALUES_MAX, fits};
-use quorate_system::resolver::CachingResolver;
 use quorate_types::{AccountId, Height, Transaction, TransactionId};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
@@ -17,14 +17,10 @@ use std::io::{BufReader, Read};
 use std::sync::Arc;
 use std::time::Duration;
 use ureq::http::Response;
-use ureq::unversioned::transport::DefaultConnector;
 use ureq::{Agent, Body, RequestBuilder};
-use url::Url;
 
 /// The default time limit of a request. It is longer than a node waits for a transaction to be committed.
 pub const TIMEOUT: Duration = Duration::from_secs(60);
-/// How long a DNS result is reused. A node's new address is found after this time.
-const ADDRESSES_FRESH_FOR: Duration = Duration::from_secs(1);
 /// How long an event stream may take to connect, including the TLS handshake.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 /// The maximum size of a response that the client reads, in bytes (64 MiB).
@@ -59,15 +55,7 @@ pub(crate) struct Failed {
 /// Validates a node's URL and returns it with a trailing slash. It rejects an invalid port, credentials, a
 /// query and a fragment, so that an API token is never sent to an unintended place.
 fn parse_url(text: &str) -> Option<String> {
-    // The URL library repairs typing errors as browsers do, so reject those first.
-    let is_plain = !text.contains(char::is_whitespace) && !text.split_once("://")?.1.starts_with(['/', '\\']);
-    let url = Url::parse(text).ok().filter(|_| is_plain)?;
-    let plain = url.username().is_empty()
-        && url.password().is_none()
-        && url.query().is_none()
-        && url.fragment().is_none();
-    let is_node = matches!(url.scheme(), "http" | "https") && url.has_host() && plain;
-    is_node.then(|| url.as_str().trim_end_matches('/').to_owned() + "/")
+    Some(NodeUrl::parse(text)?.uri().to_string().trim_end_matches('/').to_owned() + "/")
 }
 
 /// Returns the message for [`ClientError::ExposedToken`] if the network could read a token for `url`.
@@ -123,23 +111,18 @@ impl Client {
         if access.token.is_some() {
             check_token_url(&url, access.allow_http_token).map_err(ClientError::ExposedToken)?;
         }
-        let config = Agent::config_builder()
-            .timeout_global(whole)
-            // Without a limit on the whole call, each step needs its own. Connecting includes the TLS handshake.
-            .timeout_resolve(between)
-            .timeout_connect(between.map(|limit| limit.min(CONNECT_TIMEOUT)))
-            .timeout_send_request(between)
-            .timeout_recv_response(between)
-            .timeout_recv_body(between)
-            .http_status_as_error(false)
-            .max_redirects(0)
-            .max_idle_connections_per_host(IDLE_CONNECTIONS_MAX)
-            // A proxy in the environment is meant for web traffic, so connect to the node directly.
-            .proxy(None)
-            .tls_config(access.tls()?)
-            .build();
-        let agent =
-            Agent::with_parts(config, DefaultConnector::default(), CachingResolver::new(ADDRESSES_FRESH_FOR));
+        let tls = access.tls().map_err(|error| ClientError::Certificate(error.to_string()))?;
+        let agent = quorate_system::http::agent(tls, |config| {
+            config
+                .timeout_global(whole)
+                // Without a limit on the whole call, each step needs its own. Connecting includes the TLS handshake.
+                .timeout_resolve(between)
+                .timeout_connect(between.map(|limit| limit.min(CONNECT_TIMEOUT)))
+                .timeout_send_request(between)
+                .timeout_recv_response(between)
+                .timeout_recv_body(between)
+                .max_idle_connections_per_host(IDLE_CONNECTIONS_MAX)
+        });
         Ok(Self { agent, url, access })
     }
 

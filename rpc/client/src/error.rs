@@ -3,6 +3,7 @@
 use quorate_rpc_types::{RpcError, Unproven};
 use quorate_sdk::delivery::{Failure, may_be_done};
 use quorate_sdk::{ForkFound, InvalidResponse, TrustFileError};
+use quorate_system::http::rejected_certificate;
 use quorate_types::proof::ProofError;
 use quorate_types::text::shown;
 use std::io::ErrorKind;
@@ -68,28 +69,6 @@ pub enum ClientError {
     Sdk(quorate_sdk::Error),
 }
 
-/// Fragments of rustls's certificate errors, each with the explanation to show to the user.
-const CERTIFICATES: [(&str, &str); 4] = [
-    (
-        "CaUsedAsEndEntity",
-        "the node uses a CA certificate as its TLS server certificate. Its operator must create one with \
-         CA:FALSE (openssl req -x509 … -addext basicConstraints=critical,CA:FALSE)",
-    ),
-    (
-        "UnknownIssuer",
-        "the node's TLS certificate is not signed by a trusted CA. Give the client the certificate of that \
-         CA, or the node's own certificate if it is self-signed",
-    ),
-    ("not valid for name", "the node's TLS certificate is not valid for the host name in the URL"),
-    ("expired", "the node's TLS certificate has expired"),
-];
-
-fn of_certificate(error: &ureq::Error) -> Option<&'static str> {
-    let said = error.to_string();
-    let is_it = |(sign, _): &&(&str, &str)| said.contains(sign);
-    said.contains("certificate").then(|| CERTIFICATES.iter().find(is_it).map_or("", |(_, what)| *what))
-}
-
 /// Checks whether a TLS server has ended the connection. A client learns of a refused certificate only after the handshake.
 fn is_tls_hang_up(url: &str, error: &ureq::Error) -> bool {
     let ureq::Error::Io(cause) = error else { return false };
@@ -98,8 +77,8 @@ fn is_tls_hang_up(url: &str, error: &ureq::Error) -> bool {
 }
 
 fn explain(url: &str, error: &ureq::Error) -> String {
-    match of_certificate(error).filter(|what| !what.is_empty()) {
-        Some(what) => what.to_owned(),
+    match rejected_certificate(error) {
+        Some(rejected) => rejected.with_remedy("--tls-ca (`Access::ca` in Rust)"),
         None if is_tls_hang_up(url, error) => {
             format!(
                 "{error}. If the node requires a client certificate, check that yours is valid and not revoked"
@@ -116,7 +95,7 @@ impl ClientError {
     #[must_use]
     pub fn is_transient(&self) -> bool {
         match self {
-            Self::Unreachable { source, .. } => of_certificate(source).is_none(),
+            Self::Unreachable { source, .. } => rejected_certificate(source).is_none(),
             // A proxy returns these statuses while the node behind it is down.
             Self::NotANode { status: 502..=504, .. } => true,
             Self::Rpc(error) => error.retry_after().is_some(),
@@ -141,7 +120,7 @@ impl ClientError {
             Self::Unreachable { source, .. } => match &**source {
                 ureq::Error::Io(error) if error.kind() == ErrorKind::ConnectionRefused => false,
                 ureq::Error::HostNotFound | ureq::Error::ConnectionFailed => false,
-                source => of_certificate(source).is_none(),
+                source => rejected_certificate(source).is_none(),
             },
             // A response that cannot be decoded may be that of a successful call.
             Self::NotANode { status, .. } => matches!(status, 200..=299 | 500..=599),

@@ -8,7 +8,7 @@ use quorate_types::contracts::{
     ContractMode, ContractRejection, ESCROW, EthereumTransaction, INIT_CODE_BYTES_MAX, INPUT_BYTES_MAX,
     REGISTRY, SERVICE, TRANSACTION_GAS_MAX,
 };
-use quorate_types::rules::{Rules, intrinsic_gas};
+use quorate_types::rules::{ProtocolVersion, intrinsic_gas};
 use quorate_types::state::{ContractReader, Roles, StateReader, code_bytes_max, evm_account};
 use quorate_types::{Address, Amount, Rejection, Transaction, Word};
 use std::time::Duration;
@@ -104,7 +104,7 @@ fn check_form(state: &impl StateReader, inner: &EthereumTransaction<'_>) -> Resu
 /// Rejects value for a system address that is not active yet. The call would succeed, and nobody could spend the value.
 pub(crate) fn check_value(state: &dyn StateReader, to: Option<Address>, value: Word) -> Result<()> {
     let (address, condition) = match to.filter(|_| value != Word::ZERO) {
-        Some(address @ (REGISTRY | ESCROW)) if Rules::after(state)?.version < 4 => {
+        Some(address @ (REGISTRY | ESCROW)) if ProtocolVersion::after(state)?.version < 4 => {
             (address, "the chain has protocol version 4")
         }
         Some(SERVICE) if state.code_hash(SERVICE)?.is_none() => (SERVICE, "the chain runs a service"),

@@ -86,7 +86,7 @@ async fn sign(explorer: &Explorer, order: &Order) -> Result<Transaction, Explore
     let nonce = explorer.call(&PendingNonce { address: account }).await?.pending_nonce;
     let body =
         TransactionBody::new(chain, account, nonce, vec![step]).map_err(|error| bad("transaction", error))?;
-    let signature = from.key.sign_anew(Domain::Transaction, chain, &body);
+    let signature = from.key.sign_randomized(Domain::Transaction, chain, &body);
     Transaction::with_signatures(body, vec![(from.key.public(), signature)])
         .map_err(|error| bad("transaction", error))
 }

@@ -18,7 +18,7 @@ pub const DAMAGED_DIRECTORY: &str = "damaged";
 /// Keeps the previous index if it has history of retained blocks that a new index from `floor` on will lack.
 pub(crate) fn keep(options: &Options, reader: &Reader, floor: Height) -> io::Result<()> {
     let old = options.directory.join(old_index::NAME);
-    let first_block = reader.shelf().first_retained();
+    let first_block = reader.snapshot_catalog().first_retained();
     let has_more = |coverage: Coverage| {
         coverage.history
             && coverage.chain == reader.chain()

@@ -286,7 +286,7 @@ impl Worker {
         let merge = || {
             let mut scrub = Scrub::new(self.options.scrub_interval);
             while !is_done() {
-                let first_retained = self.reader.shelf().first_retained();
+                let first_retained = self.reader.snapshot_catalog().first_retained();
                 let is_kept = damaged_index::review(&self.options, store.coverage(), first_retained);
                 self.keeps_damaged.store(is_kept, Ordering::Relaxed);
                 if !store.merge(first_retained.previous(), &is_done)? {

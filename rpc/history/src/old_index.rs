@@ -13,7 +13,7 @@ use crate::keys::{Table, damaged};
 use crate::memory::MemoryLimit;
 use crate::past_tree;
 use crate::store::{MANIFEST_FILES, Store, is_run};
-use quorate_ledger::{Lack, Reader};
+use quorate_ledger::{Reader, ResourceShortage};
 use quorate_types::state::tree::Prefix;
 use quorate_types::state::{StateKey, StateValue};
 use quorate_types::{ChainId, Height, StateRoot, TimestampMs};
@@ -109,7 +109,7 @@ pub(crate) fn must_stay(directory: &Path, options: &Options, reader: &Reader) ->
         return !options.deletes_history && Store::has_history(directory) != Some(false);
     }
     // After the loss of a ledger, the index has blocks that the ledger lacks.
-    let is_backfilling = reader.shelf().status().missing_blocks.is_some();
+    let is_backfilling = reader.snapshot_catalog().status().missing_blocks.is_some();
     Store::recorded_coverage(directory).is_some_and(|coverage| {
         let is_ahead = coverage.durable > Some(reader.tip().height);
         let starts_earlier = coverage.floor.next() < reader.first_block();
@@ -132,7 +132,11 @@ pub(crate) fn remove(options: &Options, reader: &Reader) {
 /// and damage costs the history that only this index can restore.
 fn classify_error(error: HistoryError) -> HistoryError {
     match error {
-        HistoryError::Io(error) if Lack::of(&error).is_some_and(Lack::passes) => error.into(),
+        HistoryError::Io(error)
+            if ResourceShortage::from_io_error(&error).is_some_and(ResourceShortage::is_temporary) =>
+        {
+            error.into()
+        }
         error if error.is_disk_failure() => unreadable(),
         error => HistoryError::Unusable(format!("the previous index cannot be read: {error}")),
     }

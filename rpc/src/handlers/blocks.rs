@@ -12,7 +12,7 @@ use quorate_rpc_types::search::{Blockchain, Cursor, FoundBlocks};
 use quorate_rpc_types::state::PER_PAGE_MAX;
 use quorate_rpc_types::{At, SavedProof};
 use quorate_types::codec::List;
-use quorate_types::proof::{Content, Hexed, Proof};
+use quorate_types::proof::{Content, HexEncoded, Proof};
 use quorate_types::{Epoch, Height};
 use std::sync::Arc;
 
@@ -44,7 +44,7 @@ impl Api {
         let read = move |reader: &Reader| {
             let block = find_block(reader, call.height)?;
             let value = ResultsView::new(&block.block.header, &block.receipts);
-            let receipts = || block.receipts.iter().cloned().map(Hexed).collect();
+            let receipts = || block.receipts.iter().cloned().map(HexEncoded).collect();
             prove(&block, call.prove, value, || listed(receipts()).map(Content::Receipts))
         };
         self.reads.run(read).await
@@ -87,7 +87,7 @@ impl Api {
 
     /// Adds the validator set changes that a downloadable proof file needs to be verified from genesis.
     pub(crate) async fn with_epoch_ends(&self, mut saved: SavedProof) -> Result<SavedProof, ApiError> {
-        while let Some(from) = saved.lacks_end_of() {
+        while let Some(from) = saved.missing_epoch_end() {
             let ends = self.clone().light(Light { from }).await?.ends;
             if ends.is_empty() {
                 break;
@@ -135,7 +135,7 @@ fn listed<T, const MIN: usize, const MAX: usize>(items: Vec<T>) -> Result<List<T
 fn whole(block: &CommittedBlock, wanted: bool) -> Result<BlockAnswer<BlockView>, ApiError> {
     let transactions = &block.block.transactions;
     let value = BlockView::new(block.certified(), transactions.iter());
-    let all = || transactions.iter().cloned().map(Hexed).collect();
+    let all = || transactions.iter().cloned().map(HexEncoded).collect();
     prove(block, wanted, value, || listed(all()).map(Content::Transactions))
 }
 

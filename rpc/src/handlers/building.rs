@@ -159,7 +159,7 @@ mod version_3 {
     use quorate_rpc_types::version_4::{check_version_4, needs_version_4};
     use quorate_types::contracts::system_abi;
     use quorate_types::crypto::{Domain, KeyKind, signed_bytes};
-    use quorate_types::rules::Rules;
+    use quorate_types::rules::ProtocolVersion;
     use quorate_types::state::ContractReader;
     use quorate_types::{AssetId, Instruction};
 
@@ -254,7 +254,7 @@ mod version_3 {
     }
 
     fn version(reader: &Reader) -> Result<u16, ApiError> {
-        Ok(Rules::after(&reader.latest()?).map_err(LedgerError::from)?.version)
+        Ok(ProtocolVersion::after(&reader.latest()?).map_err(LedgerError::from)?.version)
     }
 }
 

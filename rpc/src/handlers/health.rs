@@ -41,7 +41,7 @@ impl NodeView {
     pub(super) fn health_with(&self, diagnosis: &Diagnosis, index: IndexCondition) -> Health {
         let (mut node, tip) = self.status_with_tip();
         node.halted = node.halted.or_else(|| self.ledger_failure());
-        let bases = self.reader.shelf().status();
+        let bases = self.reader.snapshot_catalog().status();
         let damage = damage::notes(&self.reader, &bases, index);
         let has_lost_blocks = self.reader.journal_damage().set_aside_up_to.is_some();
         let mut health =
@@ -80,7 +80,7 @@ struct HealthInputs<'a> {
 impl<'a> HealthInputs<'a> {
     fn new(node: &'a NodeStatus, diagnosis: &'a Diagnosis, tip: &'a Tip, now: TimestampMs) -> Self {
         let mut absent = Vec::new();
-        for (index, validator) in tip.validators.seats() {
+        for (index, validator) in tip.validators.enumerate() {
             let presence = node.validators.get(usize::from(index.0)).copied().unwrap_or_default();
             if !presence.present {
                 let name = validator.name.to_string();

@@ -18,7 +18,7 @@ impl Source for LatestState {
     fn state<C: StateCall>(&self, call: C) -> Result<Option<C::Value>, HistoryError> {
         Ok(self.0.at_tip(|state| {
             let after = After { height: state.height(), timestamp_ms: state.tip().timestamp_ms };
-            state.judge(call.read(state, after))
+            state.convert_read(call.read(state, after))
         })?)
     }
 

@@ -24,7 +24,7 @@ impl Api {
         let mut reports =
             self.sources.recoveries.as_ref().map(|reports| reports.borrow().clone()).unwrap_or_default();
         let mut seats = Vec::new();
-        for (validator, seat) in tip.validators.seats() {
+        for (validator, seat) in tip.validators.enumerate() {
             let entry = match reader.get(&StateKey::Seat(seat.identity))? {
                 Some(StateValue::Seat(entry)) => Some(entry),
                 _ => None,

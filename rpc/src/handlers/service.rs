@@ -39,7 +39,7 @@ fn answer(reader: &Reader, call: &ServiceQuery) -> Result<ServiceQueryView, ApiE
     let read = |state: &StateAt| -> Result<_, LedgerError> {
         let Some(service) = reader.executor().services().of_chain(state)? else { return Ok(None) };
         let time_ms = state.tip().timestamp_ms;
-        let result = state.judge(query(service, state, time_ms, &call.query))?;
+        let result = state.convert_read(query(service, state, time_ms, &call.query))?;
         Ok(Some(ServiceQueryView::new(result, state.height(), time_ms)))
     };
     let found = match call.height {

@@ -11,7 +11,7 @@ use quorate_types::block::{Block, transactions_root};
 use quorate_types::codec::{List, decode};
 use quorate_types::execution::InvalidTransaction;
 use quorate_types::rejection::Rejection;
-use quorate_types::rules::{Rules, check_form};
+use quorate_types::rules::{ProtocolVersion, check_form};
 use quorate_types::state::StateReader;
 use quorate_types::{Header, PublicKey, Signature, TimestampMs, Transaction, TransactionBody};
 use std::sync::Arc;
@@ -100,7 +100,7 @@ fn calls_contracts(transaction: &Transaction) -> bool {
 fn check_runnable(state: &StateAt, transaction: &Transaction) -> Result<(), ApiError> {
     use quorate_types::contracts::ContractRejection;
     use quorate_types::state::ContractReader;
-    let rules = Rules::after(state).map_err(LedgerError::from)?;
+    let rules = ProtocolVersion::after(state).map_err(LedgerError::from)?;
     if transaction.protocol_version() > rules.version.max(2) {
         return Err(Rejection::NotYet { rules: rules.version }.into());
     }
@@ -139,7 +139,7 @@ fn check(reader: &Reader, transaction: &Transaction) -> Result<CheckedView, ApiE
 fn simulate(reader: &Reader, state: &StateAt, transaction: Transaction) -> Result<SimulatedView, ApiError> {
     let tip = state.tip();
     let id = transaction.id();
-    let rules = Rules::after(state).map_err(LedgerError::from)?;
+    let rules = ProtocolVersion::after(state).map_err(LedgerError::from)?;
     let work = rules.work(&transaction);
     let transactions = vec![transaction];
     let header = Header {

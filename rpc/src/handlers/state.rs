@@ -167,7 +167,7 @@ fn read<C: StateCall>(
 ) -> Result<Read<C::Value>, LedgerError> {
     let after = After { height: state.height(), timestamp_ms: state.tip().timestamp_ms };
     if !prove {
-        let value = state.judge(call.read(state, after))?;
+        let value = state.convert_read(call.read(state, after))?;
         return Ok(Read { after, value, proof: None });
     }
     // The genesis state has no commit certificate, so it cannot be proven.

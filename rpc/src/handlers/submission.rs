@@ -14,7 +14,7 @@ use quorate_rpc_types::idempotency::is_same_payment;
 use quorate_rpc_types::state::{Account, StateCall};
 use quorate_rpc_types::submit::{BroadcastTxAsync, BroadcastTxCommit, BroadcastTxSync, SubmittedView};
 use quorate_types::rejection::Rejection;
-use quorate_types::rules::Rules;
+use quorate_types::rules::ProtocolVersion;
 use quorate_types::transaction::{TRANSACTION_BYTES_BEFORE_V3, TRANSACTION_BYTES_MAX};
 use quorate_types::{AccountId, Height, Transaction};
 use std::ops::RangeInclusive;
@@ -54,8 +54,9 @@ impl Api {
         if bytes <= TRANSACTION_BYTES_BEFORE_V3 {
             return Ok(());
         }
-        let max =
-            Rules::after(&self.view.reader.latest()?).map_err(LedgerError::from)?.transaction_bytes_max();
+        let max = ProtocolVersion::after(&self.view.reader.latest()?)
+            .map_err(LedgerError::from)?
+            .transaction_bytes_max();
         if bytes > max { Err(Rejection::TooLarge { bytes, max }.into()) } else { Ok(()) }
     }
 

@@ -2,26 +2,26 @@
 
 use super::{Api, now};
 use crate::errors::ApiError;
-use quorate_ledger::{Reader, Work};
+use quorate_ledger::{Reader, TaskProgress};
 use quorate_rpc_types::node::Trust;
 use quorate_rpc_types::sync::{BaseView, Searched, SyncView, WorkView};
 use quorate_types::Height;
 
 /// Returns the height of the oldest stored block, or `None` if the node has all blocks.
 pub(crate) fn pruned_below(reader: &Reader) -> Option<Height> {
-    reader.shelf().is_pruned().then(|| reader.first_block())
+    reader.snapshot_catalog().is_pruned().then(|| reader.first_block())
 }
 
 impl Api {
     /// Returns the blocks and state snapshots that the node stores, and its sync progress.
     #[must_use]
     pub fn sync(&self) -> SyncView {
-        let status = self.view.reader.shelf().status();
+        let status = self.view.reader.snapshot_catalog().status();
         let node = self.node();
         let height = self.height();
         let blocks_per_s = self.recent.blocks_per_s(height, now());
         let highest = node.highest.max(height);
-        let work = |work: Work| WorkView {
+        let work = |work: TaskProgress| WorkView {
             task: work.task.name().to_owned(),
             height: work.height,
             done_bytes: work.done,

@@ -4,7 +4,7 @@
 use crate::error::Unproven;
 use crate::json;
 use crate::saved::{SavedProof, malformed_file, parse};
-use quorate_types::proof::{Fork, Forked, LightClient, Pin, ProofError};
+use quorate_types::proof::{Fork, Forked, LightClient, ProofError, TrustedCheckpoint};
 use quorate_types::text::shown;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -38,8 +38,8 @@ impl SavedFork {
     ///
     /// Unless this is the genesis validator set, a verifier must already trust this set or a later one.
     #[must_use]
-    pub fn begins_at(&self) -> Pin {
-        Pin { epoch: self.fork.first_epoch(), set: self.fork.validators.hash() }
+    pub fn begins_at(&self) -> TrustedCheckpoint {
+        TrustedCheckpoint { epoch: self.fork.first_epoch(), set: self.fork.validators.hash() }
     }
 
     /// Verifies the evidence, and returns the conflict and the validators that signed both blocks.

@@ -1,13 +1,14 @@
-//! A strict JSON parser for untrusted input.
+//! Reads untrusted JSON, such as responses and proofs.
 //!
 //! The parser limits the number of values before it allocates memory, and rejects duplicate keys. Unlike `serde_json`,
 //! its deserialiser reads a struct only from an object, and never from an array. That also keeps the WebAssembly
 //! verifier small.
 
+use quorate_input::json::{UniqueKeys, count_values};
 use serde::de::value::{BorrowedStrDeserializer, MapAccessDeserializer, SeqDeserializer};
-use serde::de::{DeserializeSeed, Deserializer, Error as _, IntoDeserializer, MapAccess, SeqAccess, Visitor};
+use serde::de::{DeserializeSeed, Deserializer, Error as _, IntoDeserializer, MapAccess, Visitor};
 use serde::{Deserialize, forward_to_deserialize_any};
-use serde_json::{Error, Map, Number, Value};
+use serde_json::{Error, Map, Value};
 
 /// The maximum number of JSON values in a response or file. A parsed value can take 50 times the memory of its text.
 pub const VALUES_MAX: usize = 2_000_000;
@@ -15,22 +16,7 @@ pub const VALUES_MAX: usize = 2_000_000;
 /// Checks that a JSON text has at most [`VALUES_MAX`] values, without parsing it or allocating memory.
 #[must_use]
 pub fn fits(json: &[u8]) -> bool {
-    let mut quoted = false;
-    let mut escaped = false;
-    let mut values = 1;
-    if json.len() <= VALUES_MAX {
-        return true;
-    }
-    for byte in json {
-        match byte {
-            _ if escaped => escaped = false,
-            b'\\' => escaped = quoted,
-            b'"' => quoted = !quoted,
-            b',' | b'[' | b'{' if !quoted => values += 1,
-            _ => {}
-        }
-    }
-    values <= VALUES_MAX
+    json.len() <= VALUES_MAX || count_values(json) <= VALUES_MAX
 }
 
 /// Parses JSON, and rejects duplicate keys because different parsers would choose different values for them.
@@ -41,72 +27,7 @@ pub fn parse(text: &str) -> Result<Value, Error> {
     if !fits(text.as_bytes()) {
         return Err(Error::custom(format_args!("the JSON has more than {VALUES_MAX} values")));
     }
-    serde_json::from_str::<Once>(text).map(|once| once.0)
-}
-
-/// A JSON value that was parsed with a check that no object has a duplicate key.
-struct Once(Value);
-
-impl<'de> Deserialize<'de> for Once {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        deserializer.deserialize_any(OnceVisitor).map(Self)
-    }
-}
-
-struct OnceVisitor;
-
-impl<'de> Visitor<'de> for OnceVisitor {
-    type Value = Value;
-
-    fn expecting(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str("JSON")
-    }
-
-    fn visit_unit<E>(self) -> Result<Value, E> {
-        Ok(Value::Null)
-    }
-
-    fn visit_bool<E>(self, value: bool) -> Result<Value, E> {
-        Ok(Value::Bool(value))
-    }
-
-    fn visit_u64<E>(self, value: u64) -> Result<Value, E> {
-        Ok(value.into())
-    }
-
-    fn visit_i64<E>(self, value: i64) -> Result<Value, E> {
-        Ok(value.into())
-    }
-
-    fn visit_f64<E>(self, value: f64) -> Result<Value, E> {
-        Ok(Number::from_f64(value).map_or(Value::Null, Value::Number))
-    }
-
-    fn visit_str<E>(self, value: &str) -> Result<Value, E> {
-        Ok(value.into())
-    }
-
-    fn visit_seq<A: SeqAccess<'de>>(self, mut items: A) -> Result<Value, A::Error> {
-        let mut array = Vec::new();
-        while let Some(Once(item)) = items.next_element()? {
-            array.push(item);
-        }
-        Ok(Value::Array(array))
-    }
-
-    fn visit_map<A: MapAccess<'de>>(self, mut fields: A) -> Result<Value, A::Error> {
-        let mut object = Map::new();
-        while let Some(name) = fields.next_key::<String>()? {
-            if object.contains_key(&name) {
-                return Err(A::Error::custom(format_args!(
-                    "the key {name:?} occurs twice in one JSON object"
-                )));
-            }
-            let Once(value) = fields.next_value()?;
-            object.insert(name, value);
-        }
-        Ok(Value::Object(object))
-    }
+    serde_json::from_str(text).map(|UniqueKeys(value)| value)
 }
 
 /// Deserialises a typed value from parsed JSON.

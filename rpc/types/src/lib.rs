@@ -81,6 +81,7 @@ pub mod lists;
 mod movement;
 pub mod movements;
 pub mod node;
+pub mod node_url;
 pub mod operations;
 pub mod payees;
 pub mod private;

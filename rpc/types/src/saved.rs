@@ -134,7 +134,7 @@ impl SavedProof {
     /// Turns a proof of `collection_record`, or of the first page of `collection_records`, into a disclosure
     /// file, which also proves chosen fields of the private records.
     ///
-    /// Further pages can be from a later epoch, so check [`Self::lacks_end_of`] again afterwards. The verified value of
+    /// Further pages can be from a later epoch, so check [`Self::missing_epoch_end`] again afterwards. The verified value of
     /// the file has the additional member `disclosure`, which is a [`Disclosed`](crate::private::Disclosed).
     #[must_use]
     pub fn with_disclosure(self, disclosure: Disclosure) -> Self {
@@ -201,7 +201,7 @@ impl SavedProof {
     /// Returns the next epoch whose last block must be added with [`Self::add_ends`], or `None` if the proof file has
     /// all that it needs.
     #[must_use]
-    pub fn lacks_end_of(&self) -> Option<Epoch> {
+    pub fn missing_epoch_end(&self) -> Option<Epoch> {
         let known = Epoch(self.light.len() as u64);
         (known < self.epoch()).then_some(known)
     }
@@ -212,7 +212,7 @@ impl SavedProof {
     }
 
     /// Appends consecutive epoch ends (each epoch's last block with the next validator set), which must start
-    /// at [`Self::lacks_end_of`]. Ends that the proof does not need are dropped.
+    /// at [`Self::missing_epoch_end`]. Ends that the proof does not need are dropped.
     pub fn add_ends(&mut self, ends: Vec<EpochEnd>) {
         self.light.extend(ends);
         self.light.truncate(usize::try_from(self.epoch().0).unwrap_or(usize::MAX));

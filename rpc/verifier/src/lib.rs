@@ -20,7 +20,7 @@ mod variable;
 use quorate_genesis::{DOCUMENT_BYTES_MAX, Genesis, GenesisError};
 use quorate_rpc_types::json::{parse, reader};
 use quorate_rpc_types::{Saved, SavedFork, Unproven, fork_in_words, resume};
-use quorate_types::proof::{LightClient, Pin, ProofError};
+use quorate_types::proof::{LightClient, ProofError, TrustedCheckpoint};
 use quorate_types::text::{self, shown_lines};
 use serde_json::{Map, Value, json};
 
@@ -102,7 +102,7 @@ impl Answer {
     fn trusts(&mut self, trusted: &LightClient) {
         let epoch = trusted.epoch();
         if let Ok(set) = trusted.validators(epoch) {
-            self.set("trusted", json!(Pin { epoch, set: set.hash() }));
+            self.set("trusted", json!(TrustedCheckpoint { epoch, set: set.hash() }));
         }
     }
 }
@@ -121,7 +121,8 @@ fn trust(genesis: &[u8], pin: &str, known: &str, answer: &mut Answer) -> Result<
     if pin.is_empty() {
         return Ok(trusted);
     }
-    let pin: Pin = pin.parse().map_err(|error| format!("The trusted checkpoint is malformed: {error}."))?;
+    let pin: TrustedCheckpoint =
+        pin.parse().map_err(|error| format!("The trusted checkpoint is malformed: {error}."))?;
     trusted.pinned(pin).map_err(|error| reason::of(&error.into()))
 }
 

@@ -8,12 +8,13 @@
 //! contract gets twenty. The chain is kept in `DIRECTORY` for further runs, if you name one. Each figure is the median of five
 //! rounds.
 
+use quorate_access::ServerConfig;
 use quorate_ethereum_api::{EthereumApi, Metrics, Tracer};
 use quorate_evm::EvmExecutor;
 use quorate_history::{Follower, History, Options};
 use quorate_ledger::fixture::{commit_vote, next_block};
 use quorate_ledger::{GenesisState, Ledger, LedgerOptions, Reader};
-use quorate_rpc::{AccountQueue, MempoolAccess, MempoolAnswer, NodeView, Server, ServerConfig};
+use quorate_rpc::{AccountQueue, MempoolAccess, MempoolAnswer, NodeView, Server};
 use quorate_types::Rejection;
 use quorate_types::certificate::fixture::commit_certificate;
 use quorate_types::codec::{Bytes, List};

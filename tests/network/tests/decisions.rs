@@ -9,7 +9,7 @@ use quorate_genesis::{KeyFile, KeyKind};
 use quorate_rpc_client::Client;
 use quorate_rpc_client::types::state::ConsensusParams;
 use quorate_types::codec::List;
-use quorate_types::decision::Decision;
+use quorate_types::decision::GovernanceProposal;
 use quorate_types::{AccountId, Instruction, TimestampMs, TransactionBody, ValidatorIndex};
 use serde_json::{Value, json};
 use std::fs;
@@ -89,7 +89,7 @@ fn approved_upgrade(devnet: &Devnet) -> Instruction {
         let identity =
             KeyFile::load(&devnet.home(index.into()).join("keys/identity.json"), KeyKind::Identity);
         let chain = devnet.chain().genesis.chain_id();
-        Decision::Parameters(&parameters, 3).approve(
+        GovernanceProposal::Parameters(&parameters, 3).approve(
             chain,
             ValidatorIndex(index),
             now,

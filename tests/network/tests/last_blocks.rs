@@ -8,7 +8,7 @@ use crate::devnet::Devnet;
 use crate::nodes::Node;
 use crate::program::{command, text};
 use crate::wallet::Wallet;
-use quorate_consensus::seal::{LastWord, Seal};
+use quorate_consensus::disaster_recovery::{FinalMessage, FinalStatement};
 use quorate_consensus::{DurableState, EpochContext, SealedBlock};
 use quorate_genesis::{Genesis, Inheritance, Predecessor};
 use quorate_ledger::fixture::{block_by, commit, next_block};
@@ -97,8 +97,8 @@ fn seal_too_late(folder: &Path, state: &GenesisState, payer: &mut Wallet) {
     {
         let record = DurableState { highest_prepared, ..DurableState::default() };
         let sign = |claims: &_| consensus_key(key).sign(Domain::ViewChange, chain, claims);
-        let word = LastWord::sign(&context, None, &record, consensus_key(key).public(), sign).unwrap();
-        let seal = Seal {
+        let word = FinalMessage::sign(&context, None, &record, consensus_key(key).public(), sign).unwrap();
+        let seal = FinalStatement {
             chain,
             words: List::new(vec![word]).unwrap(),
             blocks: List::new(blocks.to_vec()).unwrap(),

@@ -11,8 +11,8 @@ use quorate_types::certificate::ValidatorSignature;
 use quorate_types::codec::List;
 use quorate_types::crypto::{Domain, SecretKey};
 use quorate_types::instruction::fixture::agreed;
-use quorate_types::proof::{Pin, Proof};
-use quorate_types::validator::{SeatChange, Validator};
+use quorate_types::proof::{Proof, TrustedCheckpoint};
+use quorate_types::validator::{Validator, ValidatorSetChange};
 use quorate_types::{ChainId, Height, TransactionBody, ValidatorIndex};
 use serde_json::{Value, json};
 
@@ -49,9 +49,10 @@ impl Theft {
         node.broadcast_tx_commit(&wallet.transfer(wallet.address(), 1)).unwrap();
         let old = node.save_proof("header", json!({})).unwrap();
 
-        let change = SeatChange { leaves: Some(set.validators()[1].identity), card: None };
-        let identity =
-            |seat: &Validator| key(KeyKind::Identity, set.seat_of(seat.identity).unwrap().0.0.into());
+        let change = ValidatorSetChange { leaves: Some(set.validators()[1].identity), card: None };
+        let identity = |seat: &Validator| {
+            key(KeyKind::Identity, set.find_by_identity(seat.identity).unwrap().0.0.into())
+        };
         let change = agreed(id, set, change, chain.status(0).timestamp_ms, identity, None);
         let body = TransactionBody::new(id, wallet.address(), wallet.nonce, vec![change]).unwrap();
         let end = node.broadcast_tx_commit(&wallet.sign(body)).unwrap().height;
@@ -62,7 +63,7 @@ impl Theft {
             old: write("old.proof", &old),
             new: write("new.proof", &node.save_proof("header", json!({})).unwrap()),
             forged: write("forged.proof", &forge(old.proof().unwrap(), id, &stolen)),
-            pin: Pin { epoch: next.epoch, set: next.set_hash }.to_string(),
+            pin: TrustedCheckpoint { epoch: next.epoch, set: next.set_hash }.to_string(),
         }
     }
 }

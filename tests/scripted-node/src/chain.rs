@@ -7,7 +7,7 @@ use quorate_types::certificate::fixture::commit_certificate;
 use quorate_types::codec::List;
 use quorate_types::crypto::SecretKey;
 use quorate_types::parameters::Parameters;
-use quorate_types::proof::{Content, Hexed, Proof, TransactionProof};
+use quorate_types::proof::{Content, HexEncoded, Proof, TransactionProof};
 use quorate_types::receipt::{Receipt, ReceiptStatus};
 use quorate_types::validator::fixture::{card, validator_set};
 use quorate_types::{
@@ -74,8 +74,8 @@ impl Block {
         };
         let answer = TransactionAnswer::new(&header, 0, &transaction, &receipt);
         let content = Content::Transaction(Box::new(TransactionProof {
-            transaction: Hexed(transaction.clone()),
-            receipt: Hexed(receipt),
+            transaction: HexEncoded(transaction.clone()),
+            receipt: HexEncoded(receipt),
             transaction_path: merkle::prove(&ids, 0).unwrap(),
             receipt_path: merkle::prove(&receipts, 0).unwrap(),
         }));

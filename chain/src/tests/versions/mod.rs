@@ -22,12 +22,16 @@ struct Chain {
 
 impl Chain {
     fn new(version: u16) -> Self {
-        Self { state: by_rules(version, state()), parameters: Parameters::default(), time: 1_000 }
+        Self {
+            state: with_protocol_version(version, state()),
+            parameters: Parameters::default(),
+            time: 1_000,
+        }
     }
 
     /// Switches a chain that started with protocol version 1 to version 2.
     fn upgrade(&mut self) {
-        self.state = by_rules(2, self.state.clone());
+        self.state = with_protocol_version(2, self.state.clone());
     }
 
     fn block(&mut self, transactions: Vec<Transaction>) -> Block {

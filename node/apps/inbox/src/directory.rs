@@ -7,7 +7,7 @@
 use crate::board::{BoardSection, Listed, PayerKeys, merge_copy};
 use crate::error::BoardError;
 use crate::limits::{BOARD_REQUESTS_MAX, FINISHED_LISTED_MAX, REQUEST_FILE};
-use quorate_platform::files::{read_bytes, sync_name, unnamed_in};
+use quorate_platform::files::{read_bytes, sync_parent_directory, temporary_file_in};
 use quorate_platform::{ErrorContext, PlatformError};
 use quorate_sdk::requests::PaymentRequest;
 use quorate_sdk::types::Digest;
@@ -193,13 +193,13 @@ impl DirectoryBoard {
     }
 
     fn write(&self, path: &Path, bytes: &[u8]) -> io::Result<()> {
-        let mut file = unnamed_in(&self.directory, FILE_MODE)?;
+        let mut file = temporary_file_in(&self.directory, FILE_MODE)?;
         // This overrides the umask. Some shared drives have no modes.
         let _ = file.as_file().set_permissions(Permissions::from_mode(FILE_MODE));
         file.write_all(bytes)?;
         file.as_file().sync_all()?;
         file.persist(path)?;
-        sync_name(path)
+        sync_parent_directory(path)
     }
 }
 

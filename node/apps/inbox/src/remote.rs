@@ -6,6 +6,7 @@ use crate::limits::BOARD_REQUESTS_MAX;
 use quorate_rpc_client::{Access, Client, ClientError, RpcError};
 use quorate_sdk::requests::PaymentRequest;
 use quorate_sdk::types::Digest;
+use quorate_system::http::rejected_certificate;
 use serde::Deserialize;
 
 /// The maximum number of requests that are read from a server's list. Concurrent posts can overfill a board a little.
@@ -73,10 +74,9 @@ impl RemoteBoard {
         id: Option<Digest>,
     ) -> Result<Vec<u8>, BoardError> {
         let (status, body) = response.map_err(|error| match error {
-            ClientError::Unreachable { source, .. } if source.to_string().contains("certificate") => self
-                .failure(format!(
-                    "{source}. If your organisation has signed it, pass its authority with --board-tls-ca"
-                )),
+            ClientError::Unreachable { source, .. } if let Some(rejected) = rejected_certificate(&source) => {
+                self.failure(rejected.with_remedy("--board-tls-ca"))
+            }
             ClientError::Unreachable { source, .. } => {
                 self.failure(format!("{source}. Check that `quorate inbox serve` is running there"))
             }

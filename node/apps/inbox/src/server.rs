@@ -23,7 +23,7 @@ use axum::{Json, Router};
 use quorate_rpc_client::Client;
 use quorate_sdk::requests::{PaymentRequest, REQUEST_BYTES_MAX};
 use quorate_sdk::types::Digest;
-use quorate_sdk::types::proof::Pin;
+use quorate_sdk::types::proof::TrustedCheckpoint;
 use serde::Deserialize;
 use serde_json::json;
 use std::sync::Arc;
@@ -50,7 +50,7 @@ pub struct ServerSettings {
     token: blake3::Hash,
     genesis: Bytes,
     /// A trusted checkpoint for the page.
-    pub checkpoint: Option<Pin>,
+    pub checkpoint: Option<TrustedCheckpoint>,
     /// The URL of an explorer, to which the page links.
     pub explorer: Option<String>,
 }

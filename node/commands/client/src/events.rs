@@ -7,7 +7,7 @@ use crate::query::lists::movement;
 use crate::query::text_output::receipt;
 use crate::terminal::Terminal;
 use clap::{Args, Subcommand};
-use quorate_platform::output::{Output, end_with_reader};
+use quorate_platform::output::{Output, exit_when_stdout_closes};
 use quorate_rpc_client::Events;
 use quorate_rpc_client::types::block::{Outcome, ReceiptView};
 use quorate_rpc_client::types::search::{Cursor, Notice};
@@ -43,7 +43,7 @@ pub struct FollowArgs {
 
 pub(crate) fn run(command: &EventsCommand, output: Output) -> Result<(), Error> {
     let EventsCommand::Follow(args) = command;
-    end_with_reader()?;
+    exit_when_stdout_closes()?;
     let session = args.node.checked_session()?;
     let units = Units::of(&session)?;
     let client = session.node;

@@ -11,7 +11,7 @@ use quorate_keys::{
     SecretSource, import_secret, key_name,
 };
 use quorate_platform::ErrorContext;
-use quorate_platform::files::{folder_of, read_bytes};
+use quorate_platform::files::{parent_directory, read_bytes};
 use quorate_platform::interruption::create_file;
 use quorate_platform::output::{Output, table};
 use quorate_rpc_client::types::key_signature::kind_label;
@@ -301,7 +301,7 @@ fn check_absent(path: &Path) -> Result<(), Error> {
 /// Creates a key file that only its owner can read. An existing file is never overwritten.
 fn write(path: &Path, file: &AccountKeyFile) -> Result<(), Error> {
     check_absent(path)?;
-    let directory = folder_of(path);
+    let directory = parent_directory(path);
     FsDisk.create_dir_all_with_mode(directory, 0o700).map_err(Error::file("create", directory))?;
     create_file(path, 0o600, |new| {
         new.write_all(file.to_json().as_bytes()).map_err(Error::file("write", path))

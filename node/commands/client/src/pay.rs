@@ -76,7 +76,7 @@ struct ReadingArgs {
     /// The sign before the decimals, which decides amounts such as 1,250 [default: the one that other rows prove].
     #[arg(long, value_name = "point|comma")]
     decimal_mark: Option<DecimalMark>,
-    /// The encoding of a file that is not Unicode, such as windows-1252, windows-1250 or macintosh.
+    /// The encoding of a CSV file that is not UTF-8 and has no byte order mark, such as windows-1252, windows-1250 or macintosh.
     #[arg(long, value_name = "NAME")]
     encoding: Option<Encoding>,
     /// Pay accounts that do not exist yet, which creates them on an open chain. Money sent to a wrong address is lost.

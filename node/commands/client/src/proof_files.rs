@@ -81,7 +81,7 @@ pub(crate) fn save_to(path: &Path, saved: &SavedProof) -> Result<String, Error> 
     if saved.method == StatementOf::METHOD && text.len() > SAVED_BYTES_MAX {
         text = serde_json::to_string(saved).map_err(Error::other)?;
     }
-    files::write_out(path, text.as_bytes(), |there| asks_for(there, &saved.method, &saved.params))?;
+    files::write_output(path, text.as_bytes(), |there| asks_for(there, &saved.method, &saved.params))?;
     let path = path.display();
     Ok(format!("Saved to {path}. Verify it with: quorate proof verify {path} --genesis genesis.json"))
 }

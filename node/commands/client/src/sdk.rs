@@ -1,26 +1,16 @@
 //! Runs the async SDK on the calling thread, over a session's connection and with its trusted validator sets.
 
 use crate::error::Error;
+use crate::trust::save_evidence;
 use quorate_keys::OpenKey;
-use quorate_rpc_client::{Client as Node, ClientError, TIMEOUT};
-use quorate_sdk::{
-    BoxFuture, Client, Consent, ErrorKind, Host, Request, Response, Settings, Signer, block_on,
-};
-use quorate_types::proof::{LightClient, Proof};
+use quorate_rpc_client::{Client as Node, ClientError, TIMEOUT, sdk_client};
+use quorate_sdk::{BoxFuture, Client, Consent, ErrorKind, ForkFound, Settings, Signer, block_on};
 use quorate_types::{PublicKey, Signature};
-use std::cell::RefCell;
-use std::future::ready;
-use std::hash::{BuildHasher, RandomState};
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 /// How long a command keeps trying to get a free nonce, or to learn the outcome of a transaction.
 const TRY_FOR: Duration = Duration::from_secs(30);
-
-thread_local! {
-    /// The failure of this thread's latest request or of its proof. The SDK gets only its text.
-    static FAILURE: RefCell<Option<Error>> = const { RefCell::new(None) };
-}
 
 /// The risks that the user has accepted with options.
 #[derive(Clone, Copy, Debug, Default)]
@@ -50,31 +40,21 @@ impl AcceptedRisks {
     }
 }
 
-struct Connection<F> {
-    nodes: Vec<Node>,
-    check_proof: F,
-    began: Instant,
-}
-
-/// Creates an SDK client of `nodes`, which passes every proof to `check_proof` before it verifies the proof itself.
+/// Creates an SDK client of `nodes`. `settings` has the validator sets and the trust file with which it verifies responses.
 pub(crate) fn connect(
     nodes: Vec<Node>,
-    trusted: Option<LightClient>,
-    genesis_rules: u16,
+    mut settings: Settings,
     risks: AcceptedRisks,
-    check_proof: impl Fn(&Proof) -> Result<(), Error> + Send + Sync + 'static,
 ) -> Result<Client, Error> {
-    let mut settings = Settings::new(nodes.iter().map(|node| node.url().to_owned()).collect());
-    (settings.timeout, settings.request_timeout) = (TRY_FOR, TIMEOUT);
-    settings.light_client = trusted;
-    settings.genesis_rules = genesis_rules;
+    settings.timeout = TRY_FOR;
+    settings.request_timeout = TIMEOUT;
     settings.allow_short_deadlines = risks.short_deadline;
     settings.allow_seized_holds = risks.seized;
     settings.allow_unchecked_payees = risks.unchecked_payees;
     settings.allow_weaker_keys = risks.weaker_keys;
     settings.allow_stale = risks.stale;
     settings.consent = consent()?;
-    Ok(Client::with_host(settings, Connection { nodes, check_proof, began: Instant::now() })?)
+    Ok(sdk_client(nodes, settings)?)
 }
 
 /// Returns the organisations to which commands may give an account's consent.
@@ -117,7 +97,6 @@ pub(crate) fn explain_stale(error: Error) -> Error {
 
 /// Completes a call of a session's SDK client. An error of the node or the connection is returned as it occurred.
 pub(crate) fn run<T>(call: impl Future<Output = Result<T, impl Into<Error>>>) -> Result<T, Error> {
-    FAILURE.set(None);
     block_on(call).map_err(|error| match error.into() {
         Error::Sdk(error) => {
             match error.transaction().filter(|_| error.kind() == ErrorKind::OutcomeUnknown) {
@@ -155,44 +134,13 @@ impl Signer for KeySigner {
     }
 }
 
+/// Returns the error of the node, the connection or the proof behind an error of the SDK. The evidence of a fork is saved.
 fn cause(error: &quorate_sdk::Error) -> Error {
-    let rejection = error.node_error().map(|said| ClientError::Rpc(said.clone()).into());
-    rejection.or_else(|| FAILURE.take()).unwrap_or_else(|| error.clone().into())
-}
-
-/// Keeps the error of a result, and returns its text instead.
-fn note<T>(result: Result<T, Error>) -> Result<T, String> {
-    FAILURE.set(None);
-    result.map_err(|error| FAILURE.with_borrow_mut(|failure| failure.insert(error).to_string()))
-}
-
-impl<F: Fn(&Proof) -> Result<(), Error> + Send + Sync + 'static> Host for Connection<F> {
-    fn request(&self, request: Request) -> BoxFuture<'_, Result<Response, String>> {
-        let response = self.nodes[request.node].post(request.path, request.content_type, &request.body);
-        Box::pin(ready(note(response.map(|(status, body)| Response::new(status, body)).map_err(Error::from))))
+    if let Some(ForkFound { fork, trusted, trust_file }) = error.cause() {
+        return save_evidence(fork, trusted, trust_file.as_deref());
     }
-
-    fn was_sent(&self) -> bool {
-        FAILURE.with_borrow(|failure| !matches!(failure, Some(Error::Client(error)) if !error.may_be_done()))
-    }
-
-    fn check_proof(&self, _node: usize, proof: &Proof) -> Result<(), quorate_sdk::Error> {
-        note((self.check_proof)(proof)).map_err(|cause| quorate_sdk::Error::new(ErrorKind::Unverified, cause))
-    }
-
-    fn sleep(&self, time: Duration) -> BoxFuture<'_, ()> {
-        Box::pin(async move { std::thread::sleep(time) })
-    }
-
-    fn elapsed(&self) -> Duration {
-        self.began.elapsed()
-    }
-
-    fn unix_ms(&self) -> u64 {
-        quorate_platform::clock::now().0
-    }
-
-    fn random(&self) -> u64 {
-        RandomState::new().hash_one(self.elapsed())
+    match ClientError::from(error.clone()) {
+        ClientError::Sdk(error) => Error::Sdk(error),
+        error => Error::Client(error),
     }
 }

@@ -1,11 +1,10 @@
-//! The node that a procedure works with, and the user to whom it reports.
+//! The node that a command works with, and the user to whom it reports.
 
 use crate::error::{Error, reject};
 use crate::sdk::{AcceptedRisks, connect, run};
 use crate::trust::Trust;
 use quorate_genesis::Genesis;
 use quorate_input::{FileKind, pem};
-use quorate_ledger::tools::Progress;
 use quorate_platform::ErrorContext;
 use quorate_platform::files::read_bytes;
 use quorate_rpc_client::types::payees::Payee;
@@ -13,22 +12,16 @@ use quorate_rpc_client::types::state::StateCall;
 use quorate_rpc_client::{Access, Client, ClientError, VerifyingClient};
 use quorate_types::proof::LightClient;
 use quorate_types::{AccountId, ChainId};
-use std::ops::ControlFlow;
 use std::path::Path;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::Duration;
 
-/// The person or program for whom a procedure runs. By default, messages are dropped and questions are refused.
+/// The person or program for whom a command runs. By default, messages are dropped and questions are refused.
 pub trait User: Send + Sync {
-    /// Reports what the procedure is doing.
+    /// Reports what the command is doing.
     fn progress(&self, _text: &str) {}
 
-    /// Starts to display long work on a ledger. The display can stop the work, and is dropped when the work ends.
-    fn meter(&self) -> Result<Box<dyn Progress>, Error> {
-        Ok(Box::new(|_, _, _| ControlFlow::Continue(())))
-    }
-
-    /// Reports a risk that does not stop the procedure.
+    /// Reports a risk that does not stop the command.
     fn warn(&self, _warning: &str) {}
 
     /// Reports a risk, and fails unless the user accepts it.
@@ -124,13 +117,10 @@ impl Session {
     }
 
     fn connect(&self, nodes: Vec<Client>) -> Result<quorate_sdk::Client, Error> {
-        // The client must not own itself, or it would never be dropped.
-        let session = Self { sdk: Arc::default(), ..self.clone() };
-        let trusted = self.trusted()?;
-        let genesis_rules = self.genesis_rules.get().copied().unwrap_or(0);
-        connect(nodes, trusted, genesis_rules, self.risks, move |proof| {
-            session.verified(|client| client.check_proof(proof)).map(drop)
-        })
+        let verifying = self.verified(|client| Ok(client.sdk_settings()))?;
+        let mut settings = verifying.unwrap_or_else(|| quorate_sdk::Settings::new(Vec::new()));
+        settings.genesis_rules = self.genesis_rules.get().copied().unwrap_or(0);
+        connect(nodes, settings, self.risks)
     }
 
     /// Returns a payee's account. If its address had a checksum, the session can pay it although it does not exist yet.
@@ -150,7 +140,7 @@ impl Session {
     }
 
     /// Returns an item of the state, or `None` if it does not exist. It is verified unless the node is trusted. The state may be
-    /// stale, so use [`read`](crate::query::read) for a result that the user relies on.
+    /// stale, so use `reads::read` for a result that the user relies on.
     pub fn find<C: StateCall>(&self, call: C) -> Result<Option<C::Value>, Error> {
         if self.trust.is_some() {
             return Ok(self.verified(|client| client.possibly_stale(call))?.and_then(|found| found.value));
@@ -177,7 +167,11 @@ impl Session {
 
 /// Returns the credentials for a node: an API token, a PEM file of certificate authorities, and one with a client
 /// certificate and its key.
-pub fn access(token: Option<&str>, ca: Option<&Path>, identity: Option<&Path>) -> Result<Access, Error> {
+pub(crate) fn access(
+    token: Option<&str>,
+    ca: Option<&Path>,
+    identity: Option<&Path>,
+) -> Result<Access, Error> {
     let identity = identity.map(read_identity).transpose()?;
     Ok(Access {
         token: token.map(|token| token.trim().to_owned()),

@@ -3,10 +3,10 @@
 use crate::error::{Error, reject};
 use quorate_genesis::Genesis;
 use quorate_platform::ErrorContext;
-use quorate_platform::files::write_out;
+use quorate_platform::files::write_output;
 use quorate_rpc_client::types::fork_in_words;
 use quorate_rpc_client::{ClientError, Saved, SavedFork, TrustFile};
-use quorate_types::proof::{Fork, LightClient, Pin, ProofError};
+use quorate_types::proof::{Fork, LightClient, ProofError, TrustedCheckpoint};
 use std::path::{Path, PathBuf};
 
 /// The sources of the validator sets that a light client trusts.
@@ -15,14 +15,14 @@ pub struct Trust {
     /// The chain's genesis document.
     pub genesis: PathBuf,
     /// A trusted checkpoint, which protects against stolen keys of earlier epochs.
-    pub checkpoint: Option<Pin>,
+    pub checkpoint: Option<TrustedCheckpoint>,
     /// The trust file, in which verified validator set changes are saved.
     pub file: Option<PathBuf>,
 }
 
 impl Trust {
     /// Names the sources without reading them.
-    pub const fn new(genesis: PathBuf, checkpoint: Option<Pin>, file: Option<PathBuf>) -> Self {
+    pub const fn new(genesis: PathBuf, checkpoint: Option<TrustedCheckpoint>, file: Option<PathBuf>) -> Self {
         Self { genesis, checkpoint, file }
     }
 
@@ -32,7 +32,7 @@ impl Trust {
         let mut file = None;
         for given in anchors {
             let text = given.to_string_lossy();
-            let twice = match text.parse::<Pin>() {
+            let twice = match text.parse::<TrustedCheckpoint>() {
                 Ok(read) => pin.replace(read).is_some(),
                 // A mistyped checkpoint must not be taken for the name of a new trust file, which would
                 // protect against nothing.
@@ -84,36 +84,43 @@ impl Trust {
     /// or else in the working directory.
     pub fn refusal(&self, error: ClientError, trusted: &LightClient) -> Error {
         match error {
-            ClientError::Proof(ProofError::Fork(fork)) => {
-                self.keep_evidence(*fork, trusted).unwrap_or_else(Error::from)
-            }
+            ClientError::Proof(ProofError::Fork(fork)) => save_evidence(&fork, trusted, self.file.as_deref()),
             ClientError::Rpc(refusal) => Error::Refused(refusal),
             error => error.into(),
         }
     }
+}
 
-    fn keep_evidence(&self, fork: Fork, trusted: &LightClient) -> Result<Error, ClientError> {
-        let sides = [&fork.one, &fork.other].map(|side| hex::encode(&side.commit.block_hash.0[..4]));
-        let name = format!("fork-{}-{}.json", fork.one.header.epoch, sides.concat());
-        let path = self.file.as_ref().map_or_else(|| PathBuf::from(&name), |file| file.with_file_name(&name));
-        let saved = SavedFork::new(fork, trusted)?;
-        let finding = fork_in_words(&saved.verify(trusted.clone())?);
-        let text = format!("{:#}\n", serde_json::json!(saved));
-        let is_older = |there: &str| matches!(Saved::from_json(there), Ok(Saved::Fork(_)));
-        let pin = Some(saved.begins_at())
-            .filter(|pin| pin.epoch.0 > 0)
-            .map_or_else(String::new, |pin| format!(" --trust {pin}"));
-        let written = write_out(&path, text.as_bytes(), is_older);
-        let next = match &written {
-            Ok(()) => format!(
-                "Send the evidence to the members. They can verify it with: quorate proof verify {} \
-                 --genesis genesis.json{pin}",
-                path.display()
-            ),
-            Err(error) => format!("The evidence could not be saved: {error}"),
-        };
-        Ok(Error::Fork { message: format!("{finding}\n{next}"), evidence: written.ok().map(|()| path) })
-    }
+/// Saves the evidence of a fork next to the trust file, or else in the working directory, and returns the error to report.
+pub(crate) fn save_evidence(fork: &Fork, trusted: &LightClient, trust_file: Option<&Path>) -> Error {
+    write_evidence(fork, trusted, trust_file).unwrap_or_else(Error::from)
+}
+
+fn write_evidence(
+    fork: &Fork,
+    trusted: &LightClient,
+    trust_file: Option<&Path>,
+) -> Result<Error, ClientError> {
+    let sides = [&fork.one, &fork.other].map(|side| hex::encode(&side.commit.block_hash.0[..4]));
+    let name = format!("fork-{}-{}.json", fork.one.header.epoch, sides.concat());
+    let path = trust_file.map_or_else(|| PathBuf::from(&name), |file| file.with_file_name(&name));
+    let saved = SavedFork::new(fork.clone(), trusted)?;
+    let finding = fork_in_words(&saved.verify(trusted.clone())?);
+    let text = format!("{:#}\n", serde_json::json!(saved));
+    let is_older = |there: &str| matches!(Saved::from_json(there), Ok(Saved::Fork(_)));
+    let pin = Some(saved.begins_at())
+        .filter(|pin| pin.epoch.0 > 0)
+        .map_or_else(String::new, |pin| format!(" --trust {pin}"));
+    let written = write_output(&path, text.as_bytes(), is_older);
+    let next = match &written {
+        Ok(()) => format!(
+            "Send the evidence to the members. They can verify it with: quorate proof verify {} \
+             --genesis genesis.json{pin}",
+            path.display()
+        ),
+        Err(error) => format!("The evidence could not be saved: {error}"),
+    };
+    Ok(Error::Fork { message: format!("{finding}\n{next}"), evidence: written.ok().map(|()| path) })
 }
 
 /// Checks whether a text looks like a mistyped trusted checkpoint (`EPOCH:HASH`), such as a bare epoch, a

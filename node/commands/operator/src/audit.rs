@@ -2,9 +2,9 @@
 
 use crate::error::Error;
 use clap::Subcommand;
+use quorate_access::audit::{DIRECTORY, Finding, Head, Report, verify};
 use quorate_platform::ErrorContext;
 use quorate_platform::output::{Output, table};
-use quorate_rpc::audit::{DIRECTORY, Finding, Head, Report, verify};
 use serde_json::json;
 use std::path::PathBuf;
 

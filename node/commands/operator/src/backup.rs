@@ -19,12 +19,12 @@ use quorate_ledger::tools::{
 };
 use quorate_platform::ErrorContext;
 use quorate_platform::data_permissions::restrict_data;
-use quorate_platform::files::folder_of;
-use quorate_platform::interruption::{Temporary, create_file, passively, uninterrupted};
+use quorate_platform::files::parent_directory;
+use quorate_platform::interruption::{Temporary, create_file, uninterrupted, without_signal_handlers};
 use quorate_platform::leftovers::remove_abandoned;
 use quorate_platform::output::{Output, quoted, table};
 use quorate_platform::ownership::OwnerGuard;
-use quorate_types::proof::Pin;
+use quorate_types::proof::TrustedCheckpoint;
 use serde_json::json;
 use std::fs::File;
 use std::io::{BufRead, BufReader, BufWriter, ErrorKind, IsTerminal, Read, Write};
@@ -95,7 +95,7 @@ pub struct Source {
     /// A trusted checkpoint: the backup's last epoch and the hash of its validator set. The backup is
     /// rejected if it does not match. Use this if someone else could have modified the file.
     #[arg(long, value_name = "EPOCH:HASH")]
-    trust: Option<Pin>,
+    trust: Option<TrustedCheckpoint>,
 }
 
 pub(crate) fn run(command: &BackupCommand, output: Output) -> Result<(), Error> {
@@ -177,7 +177,7 @@ fn create(home: &Path, to: &Path, output: Output) -> Result<Backup, Error> {
         }
         return write(&mut io::stdout().lock());
     }
-    passively(|| create_file(to, 0o600, |file| write(file)))
+    without_signal_handlers(|| create_file(to, 0o600, |file| write(file)))
 }
 
 /// Restores the ledger of a node directory from a backup.
@@ -208,9 +208,9 @@ fn restore(source: &Source, home: &Path, output: Output) -> Result<Backup, Error
     let install = |part| {
         let to = data.join(part);
         let moved = fs::rename(scratch.path().join(part), &to);
-        moved.and_then(|()| File::open(folder_of(&to))?.sync_all()).map_err(Error::file("create", &to))
+        moved.and_then(|()| File::open(parent_directory(&to))?.sync_all()).map_err(Error::file("create", &to))
     };
-    passively(|| uninterrupted(|| LEDGER.into_iter().try_for_each(install)))?;
+    without_signal_handlers(|| uninterrupted(|| LEDGER.into_iter().try_for_each(install)))?;
     Ok(backup)
 }
 
@@ -238,7 +238,7 @@ fn unpack(
     let from = &source.from;
     let input = open(from)?;
     let mut progress = ProgressDisplay::new(output)?;
-    let (registered, scratch) = passively(|| Temporary::directory(within, "restoring-"))?;
+    let (registered, scratch) = without_signal_handlers(|| Temporary::directory(within, "restoring-"))?;
     let executor = Arc::new(EvmExecutor::default());
     let restored =
         restore_backup_with_executor(scratch.path(), genesis, input, source.trust, executor, &mut progress);

@@ -8,12 +8,12 @@ use quorate_genesis::{
     GenesisError, HotKeyFiles, HotKeys, KeyFileError, KeyKind, StoredKey, member, vote_record,
 };
 use quorate_platform::clock::now;
-use quorate_platform::files::folder_of;
-use quorate_platform::interruption::{all_or_nothing, passively};
+use quorate_platform::files::parent_directory;
+use quorate_platform::interruption::{all_or_nothing, without_signal_handlers};
 use quorate_platform::output::{Output, table};
 use quorate_platform::{ErrorContext, interruption};
 use quorate_signer::{KeyPlace, MemberKey};
-use quorate_supervisor::sign_renewal;
+use quorate_supervisor::sign_rotation;
 use quorate_types::OrganisationId;
 use quorate_types::validator::Card;
 use serde_json::{Map, Value, json};
@@ -134,7 +134,7 @@ pub(crate) fn run(command: &KeysCommand, output: Output) -> Result<(), Error> {
         KeysCommand::Show { home } => show(home, output),
         KeysCommand::Sign { identity, pin_file } => {
             let key = MemberKey::load(identity, KeyKind::Identity, &secret_source(pin_file.as_ref()))?;
-            let signature = hex::encode(sign_renewal(&key, std::io::stdin(), now())?.0);
+            let signature = hex::encode(sign_rotation(&key, std::io::stdin(), now())?.0);
             Ok(output.answer(&signature, &json!({ "signature": signature }))?)
         }
         KeysCommand::AccountKey(command) => Ok(command.run(output)?),
@@ -231,7 +231,7 @@ fn create_validator(args: &NewArgs, name: &str, address: &str, consensus: &KeyPl
     let identity = &args.place.place(args.identity_key.as_ref())?.unwrap_or_default();
     let pin = &secret_source(args.pin_file.as_ref());
     let new = NewMember::check(home, name, address, args.organisation)?;
-    let mut paths = vec![member::card_path(home), folder_of(&vote_record::path(home)).to_owned()];
+    let mut paths = vec![member::card_path(home), parent_directory(&vote_record::path(home)).to_owned()];
     for kind in [KeyKind::Identity, KeyKind::Consensus, KeyKind::Network] {
         paths.extend([kind.path(home), kind.path(home).with_extension("new")]);
     }
@@ -243,7 +243,7 @@ fn create_validator(args: &NewArgs, name: &str, address: &str, consensus: &KeyPl
     }
     let created = create(&paths, || {
         new.write(identity.stored(), consensus.stored(), |validator, address, network| {
-            identity.sign_card(validator, address, &consensus, network).map_err(Error::from)
+            identity.sign_descriptor(validator, address, &consensus, network).map_err(Error::from)
         })
     });
     created.inspect_err(|_| {
@@ -261,5 +261,5 @@ fn create<T>(paths: &[PathBuf], work: impl FnOnce() -> Result<T, Error>) -> Resu
         }
         error => matches!(error, Error::Genesis(GenesisError::File { .. }) | Error::Signer(_)),
     };
-    passively(|| all_or_nothing(paths, work, is_incomplete))
+    without_signal_handlers(|| all_or_nothing(paths, work, is_incomplete))
 }

@@ -167,7 +167,7 @@ impl Command {
 /// Installs a handler that ends the process if a call hangs in a damaged state store, since nothing else can
 /// interrupt such a call. A node restarts and rebuilds the store.
 fn end_when_stuck(is_node: bool, output: Output) {
-    SledStore::when_stuck(move |error| {
+    SledStore::on_stuck_call(move |error| {
         let error: Error =
             if is_node { Error::other(restart_process()) } else { LedgerError::from(error).into() };
         print_last_messages(Some(&error.into()), output);

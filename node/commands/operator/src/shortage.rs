@@ -8,7 +8,7 @@ use quorate_client_commands::print_last_messages;
 use quorate_config::ConfigFile;
 use quorate_logging::Log;
 use quorate_platform::output::Output;
-use quorate_platform::signals::LEFT_OVER_TIMEOUT;
+use quorate_platform::signals::BACKGROUND_WORK_TIMEOUT;
 
 /// The error for a shortage of threads.
 const NO_THREAD: &str =
@@ -45,7 +45,7 @@ pub(crate) fn start_log(settings: &ConfigFile) -> Result<(Log, impl Sized + use<
     install(|reason| {
         tracing::error!(reason, "the process exits because it lacks a resource");
         // Give the logging thread time to flush.
-        std::thread::sleep(LEFT_OVER_TIMEOUT);
+        std::thread::sleep(BACKGROUND_WORK_TIMEOUT);
     });
     Ok(started)
 }

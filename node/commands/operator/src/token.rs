@@ -2,13 +2,13 @@
 
 use crate::error::{Error, reject};
 use clap::{Args, Subcommand};
+use quorate_access::{AccountLimit, Collections, PrivateAccess, PrivateRight, Rights};
 use quorate_config::api_tokens::{TokenEntry, TokenUses};
 use quorate_config::{ConfigFile, Requirement, api_tokens, is_supervised};
 use quorate_journal::{Disk, FsDisk};
 use quorate_platform::ErrorContext;
 use quorate_platform::output::Output;
 use quorate_platform::ownership::OwnerGuard;
-use quorate_rpc::{AccountLimit, Collections, PrivateAccess, PrivateRight, Rights};
 use quorate_supervisor::Directory;
 use quorate_types::{AccountId, OrganisationId};
 use serde_json::json;

@@ -5,16 +5,17 @@ use super::token_reload;
 use crate::error::EngineError;
 use crate::runtime::failure::Fatal;
 use crate::telemetry::api_monitoring;
+use quorate_access::ServerConfig;
+use quorate_access::audit::{AuditThread, Event};
+use quorate_access::sso::Sso;
 use quorate_config::NodeConfig;
 use quorate_ethereum_api::{EthereumApi, Metrics as EthereumMetrics, Tracer};
+use quorate_explorer::{Pages, PreviousChain};
 use quorate_governance::disaster_recovery::last_block;
 use quorate_history::{Follower, History, Options};
 use quorate_ledger::Reader;
 use quorate_platform::ErrorContext;
-use quorate_rpc::audit::{AuditThread, Event};
-use quorate_rpc::{
-    Diagnosis, MoreMetrics, NodeView, Recoveries, Server as RpcServer, ServerConfig, Sources, Sso,
-};
+use quorate_rpc::{Diagnosis, MoreMetrics, NodeView, Recoveries, Server as RpcServer, Sources};
 use quorate_vault::RunningVault;
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -52,6 +53,16 @@ impl Servers {
         self.audit.stop(Event::new("node_stopped")).await;
         tokio::task::spawn_blocking(move || drop(self.index))
     }
+}
+
+/// Returns the explorer, which also shows the chain that this one has replaced.
+fn explorer(config: &NodeConfig) -> Arc<Pages> {
+    let previous_chain = config.genesis.predecessor().map(|old| {
+        let history = config.home.join("genesis.history");
+        PreviousChain::new(old.name.to_string(), last_block(old), old.is_complete(), history)
+            .imported(old.is_import())
+    });
+    Arc::new(Pages::new(previous_chain))
 }
 
 /// Starts the index that serves the API's lists and queries of past state.
@@ -99,11 +110,11 @@ fn start_sso(config: &NodeConfig, view: &mut NodeView, clients: &Handle, mut sto
 
 /// Closes a port whose settings lack the credentials that the node requires, and logs the reason.
 fn guarded(config: &NodeConfig, server: ServerConfig) -> ServerConfig {
-    let closure = config.closure(&server);
-    if let Some(closure) = &closure {
-        tracing::warn!(listen = %server.listen, "{}", closure.reason());
+    let lockout = config.lockout(&server);
+    if let Some(lockout) = &lockout {
+        tracing::warn!(listen = %server.listen, "{}", lockout.reason());
     }
-    ServerConfig { closure, is_open_to_proxies: config.rpc_open, ..server }
+    ServerConfig { lockout, is_open_to_proxies: config.rpc_open, ..server }
 }
 
 /// Starts the servers on the runtime `clients`.
@@ -124,11 +135,6 @@ pub(crate) async fn start(
     let (monitor, audit) = api_monitoring::start(config, &mut view)?;
     start_sso(config, &mut view, clients, stopped.clone());
     let (vault, vault_access) = crate::vault::start(config, &mut view, clients).await?;
-    let before = config.genesis.predecessor().map(|old| {
-        let history = config.home.join("genesis.history");
-        quorate_rpc::Before::new(old.name.to_string(), last_block(old), old.is_complete(), history)
-            .imported(old.is_import())
-    });
     let index = start_index(config, view.reader.clone())?;
     let genesis_time = config.genesis.timestamp_ms();
     let tracer = Tracer::start(view.reader.clone(), Some(index.history()), genesis_time, &metrics);
@@ -136,7 +142,6 @@ pub(crate) async fn start(
     let body_bytes = usize::try_from(config.memory.request_bodies_bytes).unwrap_or(usize::MAX);
     let limited = |server| ServerConfig { body_memory_bytes: Some(body_bytes), ..server };
     let sources = Sources {
-        before: before.map(Arc::new),
         recoveries: Some(recoveries),
         diagnosis: Some(diagnosis),
         mempool: Some(Box::new(mempool.clone())),
@@ -145,7 +150,7 @@ pub(crate) async fn start(
         vault: vault_access.map(|vault| Box::new(vault) as _),
     };
     let settings = guarded(config, limited(config.rpc.clone()));
-    let server = clients.spawn(RpcServer::bind(settings, view.clone(), sources));
+    let server = clients.spawn(RpcServer::bind(settings, view.clone(), sources, explorer(config)));
     let server = server.await.map_err(ended)??;
     let rpc_address = server.local_addr();
     tracing::info!(rpc = %rpc_address, "listening for clients");

@@ -1,10 +1,10 @@
 //! Applies changes of `tokens.toml` to the running API server, records the use of the tokens and the credentials that
 //! the node requires, and reports changes of the private data settings (`[vault]`), which need a restart.
 
+use quorate_access::LiveTokens;
+use quorate_access::audit::Event;
 use quorate_config::api_tokens::{TokenEntry, TokenUses};
 use quorate_config::{NodeConfig, Requirement, record_supervision};
-use quorate_rpc::LiveTokens;
-use quorate_rpc::audit::Event;
 use std::path::PathBuf;
 use std::time::Duration;
 use tokio::sync::watch;
@@ -37,7 +37,7 @@ pub(super) fn start(
             audit.note(reloaded(&before, watcher.entries()));
             before = watcher.entries().to_vec();
         }
-        records.write(tokens.are_wanted());
+        records.write(tokens.are_required());
     };
     reload();
     reload();

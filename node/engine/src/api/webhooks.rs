@@ -3,9 +3,9 @@
 use crate::error::EngineError;
 use crate::runtime::cpu_throttle::CpuThrottle;
 use crate::runtime::failure::Fatal;
+use quorate_access::audit::Event;
 use quorate_config::NodeConfig;
 use quorate_ledger::Reader;
-use quorate_rpc::audit::Event;
 use quorate_webhooks::{Monitor, Target, Webhooks};
 use std::sync::mpsc::Sender;
 use std::thread::JoinHandle;

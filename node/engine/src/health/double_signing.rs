@@ -1,8 +1,8 @@
 //! Reports the stored evidence of double signing until the operator acknowledges it.
 
+use quorate_access::audit::{AuditLog, Event};
 use quorate_governance::evidence_files::EvidenceFile;
 use quorate_ledger::Reader;
-use quorate_rpc::audit::{AuditLog, Event};
 use quorate_types::text::shown;
 use std::collections::BTreeMap;
 use std::path::PathBuf;

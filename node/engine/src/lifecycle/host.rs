@@ -8,7 +8,7 @@ use super::store_probe::probe;
 use crate::error::EngineError;
 use crate::health::systemd;
 use quorate_ledger::LedgerOptions;
-use quorate_platform::signals::end_soon;
+use quorate_platform::signals::exit_after_stop_timeout;
 use quorate_rpc::{Diagnosis, NodeView};
 use sd_notify::NotifyState;
 use std::convert::Infallible;
@@ -74,7 +74,7 @@ impl Host {
     /// Makes the process exit if the shutdown that begins now hangs.
     pub(super) fn start_shutdown_deadline(&self) {
         if self.dedicated {
-            end_soon();
+            exit_after_stop_timeout();
         }
     }
 

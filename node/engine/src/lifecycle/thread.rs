@@ -11,7 +11,7 @@ use crate::runtime::failure::Fatal;
 use quorate_config::NodeConfig;
 use quorate_ledger::check_threads;
 use quorate_platform::ErrorContext;
-use quorate_platform::signals::{LEFT_OVER_TIMEOUT, STOP_TIMEOUT};
+use quorate_platform::signals::{BACKGROUND_WORK_TIMEOUT, STOP_TIMEOUT};
 use quorate_system::blocking_pool::keep_a_blocking_thread;
 use std::num::NonZero;
 use std::sync::Arc;
@@ -97,8 +97,8 @@ fn run(
     let result = node.block_on(Box::pin(run.run(&mut failures)));
     if dedicated {
         // Unfinished work, such as an interrupted start, loses nothing when the process exits.
-        node.shutdown_timeout(LEFT_OVER_TIMEOUT);
-        api.shutdown_timeout(LEFT_OVER_TIMEOUT);
+        node.shutdown_timeout(BACKGROUND_WORK_TIMEOUT);
+        api.shutdown_timeout(BACKGROUND_WORK_TIMEOUT);
     } else {
         node.shutdown_timeout(STOP_TIMEOUT);
         api.shutdown_timeout(STOP_TIMEOUT);

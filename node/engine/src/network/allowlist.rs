@@ -6,13 +6,13 @@
 
 use super::former_keys::{FormerKey, FormerKeys};
 use crate::runtime::clock;
+use quorate_access::audit::{AuditLog, Event};
 use quorate_config::{NodeConfig, Notice, PeerConfig, PeerWatcher, add_peer, newcomers_folder};
 use quorate_consensus::message::EpochContext;
 use quorate_genesis::member;
 use quorate_ledger::{Reader, Tip};
 use quorate_p2p::{Network, NetworkKey, PeerAddress};
 use quorate_platform::files::read_text;
-use quorate_rpc::audit::{AuditLog, Event};
 use quorate_types::decision::APPROVAL_MS;
 use quorate_types::state::{StateKey, StateReader};
 use quorate_types::validator::Validator;

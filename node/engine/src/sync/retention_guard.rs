@@ -72,7 +72,7 @@ mod tests {
         let mut settings = ConfigFile::default();
         (settings.retain_blocks, settings.retain_time) = (blocks, time.map(str::to_owned));
         settings.state_transfer = state_transfer;
-        settings.keeping().unwrap()
+        settings.retention().unwrap()
     }
 
     #[test]

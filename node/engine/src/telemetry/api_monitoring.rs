@@ -1,9 +1,9 @@
 //! Starts the audit log and the metrics that all of the node's API ports share.
 
 use crate::error::EngineError;
+use quorate_access::audit::{AuditThread, Event};
 use quorate_config::{NodeConfig, api_tokens};
 use quorate_platform::ErrorContext;
-use quorate_rpc::audit::{AuditThread, Event};
 use quorate_rpc::{ApiMonitor, MoreMetrics, NodeView};
 use std::sync::Arc;
 

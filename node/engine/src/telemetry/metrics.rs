@@ -358,7 +358,8 @@ mod tests {
         let text =
             metrics.text(None) + &crate::vault::metrics::text(&quorate_vault::VaultMetrics::default(), 0);
         let sso = r#"{ "issuer": "https://login.example", "audience": "node", "rule": [{ "when": {} }] }"#;
-        let sso = quorate_rpc::Sso::new(&serde_json::from_str(sso).unwrap(), std::path::Path::to_path_buf);
+        let sso =
+            quorate_access::sso::Sso::new(&serde_json::from_str(sso).unwrap(), std::path::Path::to_path_buf);
         let text = text + &sso.unwrap().metrics();
         assert!(text.contains("quorate_incoming_transactions_total{outcome=\"Taken\"} 3"), "{text}");
         let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/reference/metrics.md");

@@ -1,7 +1,8 @@
 //! Gives the API access to the vault (the node's store of private records), and converts the vault's errors.
 
 use super::notes::notes;
-use quorate_rpc::{ApiError, Collections, ErrorKind, VaultAccess, VaultAnswer};
+use quorate_access::Collections;
+use quorate_rpc::{ApiError, ErrorKind, VaultAccess, VaultAnswer};
 use quorate_rpc_client::types::private::{
     CollectionStatus, PrivateErase, PrivateEraseView, PrivateExport, PrivateExportView, PrivateGet,
     PrivateImport, PrivateImportView, PrivateList, PrivateListView, PrivatePut, PrivatePutView,

@@ -6,7 +6,7 @@
 use super::event::Event;
 use super::format::{DAMAGE_FOUND, Entry, FILES_REMOVED, HEADS_STARTED, Head, Series, is_torn};
 use super::space::Space;
-use quorate_journal::{Disk, FsDisk, Lack, read_exact_at, write_all_at};
+use quorate_journal::{Disk, FsDisk, ResourceShortage, read_exact_at, write_all_at};
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -199,7 +199,7 @@ impl Chain {
         let numbers = self.series().numbers(&list_or_create(self.disk.as_ref(), &self.directory)?);
         for number in numbers.iter().rev().copied() {
             let (last, flaw) = match self.read_tail(number) {
-                Err(error) if Lack::has_blocked_read(&error) => return Err(error),
+                Err(error) if ResourceShortage::has_blocked_read(&error) => return Err(error),
                 read => read.unwrap_or((None, Some(Flaw::Unreadable))),
             };
             if let Some(flaw) = flaw {

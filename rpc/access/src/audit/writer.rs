@@ -5,7 +5,7 @@ use super::format::{Head, Series};
 use super::heads;
 use super::queue::Queues;
 use super::space::Space;
-use quorate_journal::{Disk, DiskLock, Lack};
+use quorate_journal::{Disk, DiskLock, ResourceShortage};
 use std::io;
 use std::path::PathBuf;
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
@@ -132,7 +132,7 @@ impl Writer {
         list_or_create(self.disk.as_ref(), directory)?;
         let lock = self.disk.lock(&directory.join("lock"))?;
         let recorded = match heads::load(self.disk.as_ref(), directory) {
-            Err(error) if Lack::has_blocked_read(&error) => return Err(error),
+            Err(error) if ResourceShortage::has_blocked_read(&error) => return Err(error),
             loaded => loaded.unwrap_or_default(),
         };
         for Output { chain, .. } in self.outputs.iter_mut().filter(|output| output.chain.durable().is_none())

@@ -22,7 +22,7 @@ pub(crate) struct Consent {
 impl Consent {
     /// Reads an account's consent, or returns `None` if it has no organisation.
     pub(crate) fn read(reader: &Reader, id: AccountId) -> Result<Option<Self>, ExplorerError> {
-        Ok(reader.at_tip(|state| state.judge(Self::in_state(state, id)))?)
+        Ok(reader.at_tip(|state| state.convert_read(Self::in_state(state, id)))?)
     }
 
     fn in_state(state: &StateAt, id: AccountId) -> Result<Option<Self>, StateError> {

@@ -166,7 +166,7 @@ pub(crate) fn readable(bytes: &[u8]) -> String {
 
 /// Returns a note that names the oldest stored block, or `None` if the node has all blocks.
 pub(crate) fn oldest_block_note(reader: &Reader) -> Option<String> {
-    let first = reader.shelf().is_pruned().then(|| reader.first_block())?;
+    let first = reader.snapshot_catalog().is_pruned().then(|| reader.first_block())?;
     Some(format!(
         "This node stores only the blocks from height {first} onwards. Use an archive node for older blocks."
     ))

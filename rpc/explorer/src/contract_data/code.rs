@@ -33,7 +33,7 @@ impl Contract {
     /// Returns the contract at `address`, or `None` if there is none. A ledger asset that is linked to an
     /// ERC-20 address does not count as a contract.
     pub(crate) fn read(reader: &Reader, address: Address) -> Result<Option<Self>, ExplorerError> {
-        Ok(reader.at_tip(|state| state.judge(Self::in_state(state, address)))?)
+        Ok(reader.at_tip(|state| state.convert_read(Self::in_state(state, address)))?)
     }
 
     fn in_state(state: &StateAt, address: Address) -> Result<Option<Self>, StateError> {

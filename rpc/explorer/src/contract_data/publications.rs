@@ -278,7 +278,7 @@ fn load(
 }
 
 fn value(reader: &Reader, publisher: AccountId, key: &Key) -> Result<Option<Value>, ExplorerError> {
-    Ok(reader.at_tip(|state| state.judge(state.data_entry(publisher, key)))?.map(|entry| entry.value))
+    Ok(reader.at_tip(|state| state.convert_read(state.data_entry(publisher, key)))?.map(|entry| entry.value))
 }
 
 fn text(

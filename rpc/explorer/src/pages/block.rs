@@ -87,7 +87,7 @@ fn certificate(committed: &CommittedBlock, set: &ValidatorSet) -> Html {
             }
         }
         ul.signers {
-            @for (index, seat) in set.seats() {
+            @for (index, seat) in set.enumerate() {
                 @match signed(index) {
                     Some(one) => li.ok { "✓ " (shown(&seat.name)) " signed " (short(&hex::encode(one.signature.0))) },
                     None => li.warn { "– " (shown(&seat.name)) " is not among the signers" },

@@ -113,7 +113,7 @@ fn validators(explorer: &Explorer, health: &Health, tip: &Tip, labels: &Labels<'
         ]
     };
     html! {
-        (table("Current validators and their signatures on recent blocks", columns, tip.validators.seats().map(row)))
+        (table("Current validators and their signatures on recent blocks", columns, tip.validators.enumerate().map(row)))
         p.note {
             "A block is final once it has " (count(tip.validators.quorum().q(), "signature")) ", so the signature of a "
             "healthy validator may be missing if it arrived later. "

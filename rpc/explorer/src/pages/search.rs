@@ -198,7 +198,7 @@ fn by_hash(reader: &Reader, hash: Digest, time: Duration) -> Result<Option<Strin
     }
     {
         let id = quorate_types::Word(hash.0);
-        if reader.at_tip(|state| state.judge(quorate_types::state::Hold::read(state, id)))?.is_some() {
+        if reader.at_tip(|state| state.convert_read(quorate_types::state::Hold::read(state, id)))?.is_some() {
             return Ok(Some(format!("holds/{id}")));
         }
     }

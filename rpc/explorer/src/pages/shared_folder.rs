@@ -56,7 +56,7 @@ fn read<T>(
     folder: AccountId,
     read: impl Fn(&mut InState<'_, StateAt>) -> Result<T, Damage>,
 ) -> Result<T, ExplorerError> {
-    let found = reader.at_tip(|state| state.judge(InState::read(state, folder, &read)))?;
+    let found = reader.at_tip(|state| state.convert_read(InState::read(state, folder, &read)))?;
     found.map_err(|Damage(key)| {
         missing(reader, format!("valid data entry {key:?} in the shared folder {folder}"))
     })

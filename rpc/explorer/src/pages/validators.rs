@@ -17,7 +17,7 @@ use maud::{Html, html};
 use quorate_ledger::{Reader, Tip};
 use quorate_rpc::{BlockSigners, NodeStatus, ValidatorSets};
 use quorate_rpc_types::submit::EvidenceView;
-use quorate_types::proof::Pin;
+use quorate_types::proof::TrustedCheckpoint;
 use quorate_types::state::{StateKey, StateValue};
 use quorate_types::text::shown;
 use quorate_types::validator::Validator;
@@ -56,7 +56,7 @@ fn epoch(tip: &Tip) -> Html {
         (quorum.q()) " of " (count(set.validators().len(), "validator")) " must sign each block. The chain tolerates "
         (count(quorum.f(), "faulty validator")) "."
     };
-    let pin = Pin { epoch: tip.epoch, set: set.hash() };
+    let pin = TrustedCheckpoint { epoch: tip.epoch, set: set.hash() };
     html! {
         (layout::facts(&[("Quorum", size), ("Trusted checkpoint", full(&pin.to_string()))]))
         p.note {
@@ -76,7 +76,9 @@ fn participation(tip: &Tip, blocks: &[BlockSigners], sets: &ValidatorSets) -> Ht
         let mut signed = Vec::new();
         let mut proposed = 0;
         for run in blocks.chunk_by(|one, other| one.epoch == other.epoch) {
-            let Some((index, _)) = sets.get(&run[0].epoch).and_then(|set| set.seat_of(seat.identity)) else {
+            let Some((index, _)) =
+                sets.get(&run[0].epoch).and_then(|set| set.find_by_identity(seat.identity))
+            else {
                 break;
             };
             signed.extend(run.iter().map(|block| block.has(index)));
@@ -145,7 +147,7 @@ fn members(
             },
         ])
     };
-    let rows: Result<Vec<_>, ExplorerError> = tip.validators.seats().map(row).collect();
+    let rows: Result<Vec<_>, ExplorerError> = tip.validators.enumerate().map(row).collect();
     Ok(table("Validators that vote on the next block", columns, rows?))
 }
 

@@ -95,7 +95,7 @@ impl Query<'_> {
         let next = last.filter(|_| has_more).map(|key| format!("k{}", hex::encode(&key[range.list.len()..])));
         Ok(self.reader.at_tip(|state| {
             let items = keys.iter().filter_map(|key| item(state, key).transpose());
-            Ok(Page::new(state.judge(items.collect())?, next.clone(), state.height()))
+            Ok(Page::new(state.convert_read(items.collect())?, next.clone(), state.height()))
         })?)
     }
 

@@ -7,7 +7,7 @@ use crate::past_tree;
 use crate::store::Store;
 use quorate_rpc_types::state::After;
 use quorate_types::codec::List;
-use quorate_types::proof::{Content, EntryProof, Hexed, Proof};
+use quorate_types::proof::{Content, EntryProof, HexEncoded, Proof};
 use quorate_types::state::tree::{Digest, Prefix};
 use quorate_types::state::{
     BALANCES_MAX, Holdings, StateError, StateKey, StateReader, StateValue, value_hash,
@@ -88,7 +88,11 @@ impl PastState<'_> {
             if path.verify(&root.0, &key.hash()).ok() != Some(expected) {
                 return Err(damaged("a past entry does not match the state root"));
             }
-            Ok(EntryProof { key: Hexed(key.clone()), value: value.map(Hexed), path: Hexed(path) })
+            Ok(EntryProof {
+                key: HexEncoded(key.clone()),
+                value: value.map(HexEncoded),
+                path: HexEncoded(path),
+            })
         };
         self.kept(self.read.borrow().iter().map(prove).collect())
     }

@@ -9,7 +9,7 @@ use super::checksum::unseal;
 use super::directory::{Directory, SectionCache};
 use crate::error::{HistoryError, Result};
 use borsh::{BorshDeserialize, BorshSerialize};
-use quorate_ledger::journal::{Disk, DiskFile, Lack, read_exact_at};
+use quorate_ledger::journal::{Disk, DiskFile, ResourceShortage, read_exact_at};
 use quorate_ledger::sorted_runs::{Encoding, PageReader, Pages};
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
@@ -94,7 +94,7 @@ impl Run {
 
     /// Marks the run as damaged after a failed read.
     fn unread(&self, error: &io::Error) -> HistoryError {
-        self.has_read_error.fetch_or(Lack::of(error).is_some(), Ordering::Relaxed);
+        self.has_read_error.fetch_or(ResourceShortage::from_io_error(error).is_some(), Ordering::Relaxed);
         self.malformed()
     }
 }

@@ -135,7 +135,8 @@ impl Client {
         // The response lists only the first balances of an account with very many.
         let mut units = Amount(0);
         if asset.id != AssetId::NATIVE && account.holdings as usize >= account.balances.len() {
-            let key = quorate_types::proof::Hexed(quorate_types::state::StateKey::Balance(address, asset.id));
+            let key =
+                quorate_types::proof::HexEncoded(quorate_types::state::StateKey::Balance(address, asset.id));
             let call = state::QueryState { height, ..state::QueryState::new(key) };
             let entry = self.state(call).await?.value.and_then(|entry| entry.value);
             if let Some(quorate_types::state::StateValue::Balance(holding)) = entry.map(|value| value.0) {

@@ -11,7 +11,7 @@ use crate::trust_file::TrustFile;
 use crate::urls::check_url;
 use quorate_genesis::Genesis;
 use quorate_rpc_types::node::StatusOf;
-use quorate_types::proof::{LightClient, Pin};
+use quorate_types::proof::{LightClient, TrustedCheckpoint};
 use quorate_types::{AccountId, ChainId, Height};
 use std::collections::{HashMap, HashSet};
 use std::sync::atomic::{AtomicBool, AtomicU16, AtomicU64, AtomicUsize, Ordering};
@@ -35,7 +35,7 @@ pub struct Settings {
     /// The protocol version that the genesis document behind `light_client` names, or 0. No node can prove it before the first block.
     pub genesis_rules: u16,
     /// A recent validator set from a source that you trust, which protects against stolen keys of earlier epochs.
-    pub trusted_checkpoint: Option<Pin>,
+    pub trusted_checkpoint: Option<TrustedCheckpoint>,
     /// The file in which the client remembers the verified validator sets between runs.
     pub trust_file: Option<TrustFile>,
     /// The time for which a call tries to determine the outcome of a transaction. The default is 60 seconds.
@@ -120,7 +120,7 @@ pub(crate) struct Shared {
     pub(crate) preferred: AtomicUsize,
     /// The light client, if responses are verified.
     pub(crate) trust: Option<Mutex<Trust>>,
-    pub(crate) trusted_checkpoint: Option<Pin>,
+    pub(crate) trusted_checkpoint: Option<TrustedCheckpoint>,
     pub(crate) trust_file: Option<TrustFile>,
     /// Whether the light client has yet to take over the validator sets of the trust file.
     pub(crate) is_trust_file_unread: AtomicBool,

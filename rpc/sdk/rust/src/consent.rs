@@ -10,8 +10,8 @@ use quorate_rpc_types::At;
 use quorate_rpc_types::address::visible;
 use quorate_rpc_types::state::{Account, AccountView, QueryState};
 use quorate_rpc_types::system_state::RegistrySettings;
-use quorate_types::proof::Hexed;
-use quorate_types::state::{AccountStatus, Standing, StateKey, StateValue};
+use quorate_types::proof::HexEncoded;
+use quorate_types::state::{AccountStatus, MembershipFlags, StateKey, StateValue};
 use quorate_types::{AccountId, Instruction, Nonce, OrganisationId, PublicKey, TransactionBody};
 
 /// Returns the accounts whose first signature a transaction could be. A sponsor's signature is no consent.
@@ -120,10 +120,11 @@ impl Client {
         if self.has_explicit_consent(height).await {
             return Ok(None);
         }
-        let standing = QueryState { height, ..QueryState::new(Hexed(StateKey::Standing(account.address))) };
+        let standing =
+            QueryState { height, ..QueryState::new(HexEncoded(StateKey::Standing(account.address))) };
         let entry = self.possibly_stale(standing).await?.value;
         Ok(match entry.and_then(|entry| entry.value) {
-            Some(Hexed(StateValue::Standing(Standing { agreed: true, .. }))) => None,
+            Some(HexEncoded(StateValue::Standing(MembershipFlags { agreed: true, .. }))) => None,
             _ => Some(organisation),
         })
     }

@@ -45,7 +45,7 @@ impl Client {
         }
         // These changes are not verified yet, so a malicious node could send them without end.
         let mut bytes = 0;
-        while let Some(from) = saved.lacks_end_of() {
+        while let Some(from) = saved.missing_epoch_end() {
             let ends = self.epoch_ends(node, from).await?;
             bytes += json!(ends).to_string().len();
             if ends.is_empty() || bytes > SAVED_BYTES_MAX {

@@ -1,15 +1,13 @@
 //! Checks the URLs of nodes, and decides to which of them a client may send a token.
 
 use crate::error::Error;
+use quorate_rpc_types::node_url::NodeUrl;
 use quorate_rpc_types::private::is_confidential_url;
 
 /// Checks that a URL has the scheme `http` or `https` and a host, but no credentials, query or fragment.
 pub(crate) fn check_url(url: &str) -> Result<(), Error> {
-    let rest = url.strip_prefix("http://").or_else(|| url.strip_prefix("https://")).unwrap_or_default();
-    if rest.is_empty()
-        || rest.starts_with('/')
-        || rest.contains(|c: char| c.is_whitespace() || "@?#".contains(c))
-    {
+    // Hosts decide on TLS by the start of the text, so the scheme must be in lower case.
+    if !NodeUrl::parse(url).is_some_and(|parsed| url.starts_with(parsed.scheme())) {
         return Err(Error::invalid("a node's URL must have the form http://HOST:PORT or https://HOST:PORT"));
     }
     Ok(())

@@ -129,7 +129,7 @@ impl Client {
         }
         let mut light = LightClient::clone(&known);
         while light.epoch() < epoch {
-            let ends = self.epoch_ends(node, light.lacks_end_of()).await?;
+            let ends = self.epoch_ends(node, light.missing_epoch_end()).await?;
             if ends.is_empty() {
                 break;
             }

@@ -3,7 +3,7 @@
 use crate::tasks::{argument, text_file};
 use quorate_genesis::Genesis;
 use quorate_sdk::api::SavedProof;
-use quorate_sdk::types::proof::{LightClient, Pin};
+use quorate_sdk::types::proof::{LightClient, TrustedCheckpoint};
 use quorate_sdk::{Error, ErrorKind};
 use serde_json::Value;
 
@@ -21,7 +21,7 @@ pub(crate) fn proof_file(arguments: &Value) -> Result<(SavedProof, LightClient),
     Ok((SavedProof::from_json(&text).map_err(|error| unverified(&error))?, trusted))
 }
 
-pub(crate) fn checkpoint(arguments: &Value) -> Result<Option<Pin>, Error> {
+pub(crate) fn checkpoint(arguments: &Value) -> Result<Option<TrustedCheckpoint>, Error> {
     let text: Option<String> = argument(arguments, "trusted_checkpoint")?;
     text.map(|text| {
         text.parse().map_err(|error| Error::invalid(format_args!("invalid trusted checkpoint: {error}")))

@@ -1,6 +1,6 @@
 //! Builds the health report's notes about damage in this node's data. Each makes the node's health `degraded`.
 
-use quorate_ledger::{BaseStatus, Reader};
+use quorate_ledger::{Reader, SnapshotStatus};
 use quorate_types::Height;
 
 /// The condition of the index of lists and history.
@@ -12,7 +12,7 @@ pub(crate) struct IndexCondition {
 }
 
 /// Returns a note for each kind of damage that the node knows of.
-pub(super) fn notes(reader: &Reader, snapshots: &BaseStatus, index: IndexCondition) -> Vec<String> {
+pub(super) fn notes(reader: &Reader, snapshots: &SnapshotStatus, index: IndexCondition) -> Vec<String> {
     let journal = reader.journal_damage();
     let mut notes = Vec::new();
     if journal.segments > 0 {
@@ -60,7 +60,7 @@ pub(super) fn notes(reader: &Reader, snapshots: &BaseStatus, index: IndexConditi
 }
 
 /// Returns a note for each damaged state snapshot. It claims a repair only while one is in progress.
-fn snapshot_notes(snapshots: &BaseStatus) -> impl Iterator<Item = String> {
+fn snapshot_notes(snapshots: &SnapshotStatus) -> impl Iterator<Item = String> {
     let newest_intact = snapshots.bases.iter().rfind(|(_, damage)| damage.is_none()).map(|(id, _)| id.height);
     snapshots.bases.iter().filter(|(_, damage)| damage.is_some()).map(move |(id, _)| {
         let repair = if snapshots.work.is_some_and(|work| work.height == id.height) {
@@ -84,7 +84,7 @@ mod tests {
     use crate::test_chain::TestChain;
     use crate::view::{NodeStatus, NodeView, Presence};
     use crate::{ApiError, Diagnosis};
-    use quorate_ledger::{BaseId, BaseStatus, LedgerOptions};
+    use quorate_ledger::{LedgerOptions, SnapshotId, SnapshotStatus};
     use quorate_rpc_types::node::HealthStatus;
     use quorate_types::{Epoch, Height, Rejection};
     use std::os::unix::fs::FileExt;
@@ -93,7 +93,7 @@ mod tests {
     #[test]
     fn no_repair_of_a_snapshot_is_claimed_while_none_is_in_progress() {
         let snapshot = |height, is_damaged: bool| {
-            let id = BaseId {
+            let id = SnapshotId {
                 height: Height(height),
                 epoch: Epoch::ZERO,
                 bytes: 1,
@@ -106,7 +106,7 @@ mod tests {
         for (is_older_damaged, expected) in [(true, "cannot rebuild it"), (false, "has not rebuilt it")] {
             let bases = vec![snapshot(10, is_older_damaged), snapshot(20, !is_older_damaged)];
             let notes: Vec<_> =
-                super::snapshot_notes(&BaseStatus { bases, ..BaseStatus::default() }).collect();
+                super::snapshot_notes(&SnapshotStatus { bases, ..SnapshotStatus::default() }).collect();
             assert!(matches!(&notes[..], [note] if note.contains(expected)), "{notes:?}");
         }
     }

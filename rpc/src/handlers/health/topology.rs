@@ -55,7 +55,7 @@ fn pairs(pairs: &[[ValidatorIndex; 2]], tip: &Tip) -> String {
 }
 
 fn relay(key: PublicKey, tip: &Tip) -> String {
-    match tip.validators.seats().find(|(_, validator)| validator.network == key) {
+    match tip.validators.enumerate().find(|(_, validator)| validator.network == key) {
         Some((index, _)) => named(tip, index),
         None => format!("the node with the network key {key}"),
     }

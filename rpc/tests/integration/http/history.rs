@@ -9,7 +9,7 @@ use quorate_types::codec::List;
 use quorate_types::crypto::{Domain, SecretKey};
 use quorate_types::instruction::fixture::agreed;
 use quorate_types::validator::fixture::{card, consensus_key, identity_key};
-use quorate_types::validator::{KEYS_KEPT_MS, SeatChange, Validator};
+use quorate_types::validator::{KEYS_KEPT_MS, Validator, ValidatorSetChange};
 use quorate_types::{CommitCertificate, PublicKey, TimestampMs};
 
 /// The content of one block in a test chain. Validators and keys are identified by the fixture's numbers.
@@ -43,8 +43,10 @@ fn commit(ledger: &mut Ledger, step: Step) {
     );
     let change = |leaves: Option<u16>, joins: Option<(u16, u16)>| {
         let card = joins.map(|(member, keys)| card(member, keys));
-        let change =
-            SeatChange { leaves: leaves.map(|member| identity_key(member).public()), card: card.as_ref() };
+        let change = ValidatorSetChange {
+            leaves: leaves.map(|member| identity_key(member).public()),
+            card: card.as_ref(),
+        };
         let identity = |seat: &Validator| secret(identity_key, seat.identity);
         let new = joins.map(|(_, keys)| consensus_key(keys));
         block_by(ledger, &key(CLERK), agreed(CHAIN, &tip.validators, change, at, identity, new.as_ref()))
@@ -60,7 +62,7 @@ fn commit(ledger: &mut Ledger, step: Step) {
     block.header.timestamp_ms = at;
     ledger.append_body(&block).unwrap();
     let vote = commit_vote(&block.header, ledger.execute(&block).unwrap().hash());
-    let signers = tip.validators.seats().filter(|(_, seat)| &*seat.name != "validator-2");
+    let signers = tip.validators.enumerate().filter(|(_, seat)| &*seat.name != "validator-2");
     let signatures = signers.map(|(validator, seat)| ValidatorSignature {
         validator,
         signature: secret(consensus_key, seat.consensus).sign(Domain::Commit, CHAIN, &vote),

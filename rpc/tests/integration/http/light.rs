@@ -9,7 +9,7 @@ use quorate_rpc_types::At;
 use quorate_rpc_types::block::{HeaderAt, Tx};
 use quorate_rpc_types::state::Account;
 use quorate_types::certificate::fixture::commit_certificate;
-use quorate_types::proof::{Fork, LightClient, Pin, ProofError};
+use quorate_types::proof::{Fork, LightClient, ProofError, TrustedCheckpoint};
 use quorate_types::{ChainId, Epoch, Height, View};
 use serde_json::{Value, json};
 use std::os::unix::fs::{MetadataExt, chown};
@@ -58,8 +58,11 @@ fn fork(client: VerifyingClient) -> Fork {
     }
 }
 
-fn pin(node: &Node, epoch: u64) -> Pin {
-    Pin { epoch: Epoch(epoch), set: node.reader.validators_of(Epoch(epoch)).unwrap().unwrap().hash() }
+fn pin(node: &Node, epoch: u64) -> TrustedCheckpoint {
+    TrustedCheckpoint {
+        epoch: Epoch(epoch),
+        set: node.reader.validators_of(Epoch(epoch)).unwrap().unwrap().hash(),
+    }
 }
 
 #[test]

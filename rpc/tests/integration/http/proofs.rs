@@ -14,7 +14,7 @@ use quorate_rpc_types::state::{
 use quorate_rpc_types::{At, Call};
 use quorate_types::codec::{Bytes, encode};
 use quorate_types::instruction::Instruction;
-use quorate_types::proof::{Hexed, LightClient};
+use quorate_types::proof::{HexEncoded, LightClient};
 use quorate_types::state::StateKey;
 use quorate_types::{AccountId, AssetId, Digest, Epoch, Height, Transaction};
 use rand::rngs::StdRng;
@@ -99,7 +99,7 @@ fn all_kinds(node: &Node) -> Vec<(String, Judge)> {
     let at = At::Height(Height(1));
     let block = result(node, "block", &json!([1]));
     let hash = serde_json::from_value(block["hash"].clone()).unwrap();
-    let entry = Hexed(StateKey::Account(bob()));
+    let entry = HexEncoded(StateKey::Account(bob()));
     vec![
         of_state(node, Account::new(alice())),
         of_state(node, Account::new(AccountId([0xee; 32]))),
@@ -107,7 +107,7 @@ fn all_kinds(node: &Node) -> Vec<(String, Judge)> {
         of_state(node, Data::new(alice(), Bytes::new(b"nothing".to_vec()).unwrap())),
         of_state(node, Document::new(alice(), Digest([9; 32]))),
         of_state(node, QueryState::new(entry)),
-        of_state(node, QueryState::new(Hexed(StateKey::Asset(AssetId([1; 32]))))),
+        of_state(node, QueryState::new(HexEncoded(StateKey::Asset(AssetId([1; 32]))))),
         of_state(node, ConsensusParams::new()),
         of_state(node, Validators::default()),
         of_state(node, SeatOf::new(validators().validators()[1].identity)),

@@ -13,7 +13,7 @@ use quorate_types::codec::{Bytes, List};
 use quorate_types::contracts::{ContractMode, ContractSettings, sign_ethereum_transaction};
 use quorate_types::crypto::SecretKey;
 use quorate_types::crypto::ecdsa::Secp256k1Key;
-use quorate_types::decision::{Approvals, Decision};
+use quorate_types::decision::{Approvals, GovernanceProposal};
 use quorate_types::parameters::Parameters;
 use quorate_types::proof::LightClient;
 use quorate_types::receipt::{Receipt, ReceiptStatus};
@@ -162,7 +162,7 @@ impl Chain {
         (chain, receipt.events[0].new_contracts()[0])
     }
 
-    fn approvals(&self, decision: Decision<'_>) -> Approvals {
+    fn approvals(&self, decision: GovernanceProposal<'_>) -> Approvals {
         let now = self.ledger.tip().timestamp_ms.next();
         let approve = |seat| decision.approve(CHAIN, ValidatorIndex(seat), now, &identity_key(seat));
         List::new((0..3).map(approve).collect()).unwrap()
@@ -174,7 +174,7 @@ impl Chain {
 
     pub(crate) fn upgrade_to(&mut self, rules: u16) {
         let parameters = Parameters::default();
-        let approvals = self.approvals(Decision::Parameters(&parameters, rules));
+        let approvals = self.approvals(GovernanceProposal::Parameters(&parameters, rules));
         self.send(3, Instruction::SetParameters { parameters: Box::new(parameters), rules, approvals });
     }
 
@@ -182,7 +182,10 @@ impl Chain {
         let settings = ContractSettings::new(ContractMode::Open, 1_337);
         self.send(
             3,
-            Instruction::SetContracts { settings, approvals: self.approvals(Decision::Contracts(settings)) },
+            Instruction::SetContracts {
+                settings,
+                approvals: self.approvals(GovernanceProposal::Contracts(settings)),
+            },
         );
     }
 

@@ -100,8 +100,9 @@ impl Network {
         let admin = GenesisAccount { roles: Roles::ALL, ..GenesisAccount::member(id(0), Amount(1_000)) };
         let cards = vec![card(0, 0)];
         let time = TimestampMs(START_MS);
-        let genesis =
-            Genesis::merge(cards, vec![admin], Parameters::default(), "trade", time).unwrap().by_rules(3);
+        let genesis = Genesis::merge(cards, vec![admin], Parameters::default(), "trade", time)
+            .unwrap()
+            .with_protocol_version(3);
         let mut network = Self::open(genesis.unwrap(), tempfile::tempdir().unwrap());
         let register = |(number, name)| Instruction::RegisterOrganisation {
             organisation: organisation(number),

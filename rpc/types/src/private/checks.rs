@@ -5,23 +5,14 @@
 use super::disclose::{PrivateDisclose, PrivateOpen, PrivateOpenView};
 use super::disclosure::Disclosure;
 use super::records::{PrivateErase, PrivateEraseView, PrivatePut, PrivatePutView};
+use crate::node_url::NodeUrl;
 use quorate_types::Instruction;
 use quorate_types::private::commitment;
-use std::net::IpAddr;
 
 /// Returns whether requests to a URL are hidden from the network, because they use TLS or stay on this machine.
 #[must_use]
 pub fn is_confidential_url(url: &str) -> bool {
-    let url = url.to_ascii_lowercase();
-    let authority = url.strip_prefix("http://").and_then(|rest| rest.split('/').next()).unwrap_or_default();
-    let host = match authority.rsplit_once(':') {
-        Some((host, port)) if port.parse::<u16>().is_ok() => host,
-        _ => authority,
-    };
-    let address = host.strip_prefix('[').and_then(|host| host.strip_suffix(']')).unwrap_or(host);
-    url.starts_with("https://")
-        || host == "localhost"
-        || address.parse().is_ok_and(|address: IpAddr| address.is_loopback())
+    NodeUrl::parse(url).is_some_and(|url| url.is_confidential())
 }
 
 impl PrivatePut {

@@ -6,10 +6,10 @@ use crate::address::visible;
 use crate::board::Source;
 use quorate_types::ValidatorSet;
 use quorate_types::contracts::ContractSettings;
-use quorate_types::decision::Decision;
+use quorate_types::decision::GovernanceProposal;
 use quorate_types::parameters::Parameters;
 use quorate_types::registry::Setting;
-use quorate_types::validator::SeatChange;
+use quorate_types::validator::ValidatorSetChange;
 use serde_json::{Value, json};
 
 /// The names and values of a table.
@@ -36,14 +36,16 @@ impl<S: Source> Governance<'_, S> {
     /// Fails if the source does, or if a validator set change is impossible.
     pub fn effect(&self, subject: Subject<'_>) -> Result<Rows, S::Error> {
         Ok(match subject {
-            Subject::Decision(Decision::Parameters(parameters, rules)) => {
+            Subject::Decision(GovernanceProposal::Parameters(parameters, rules)) => {
                 self.parameter_changes(parameters, rules)
             }
-            Subject::Decision(Decision::Admin(account)) => {
+            Subject::Decision(GovernanceProposal::Admin(account)) => {
                 vec![("admin", format!("{} becomes an administrator of the chain", visible(account)))]
             }
-            Subject::Decision(Decision::Seat(change)) => self.seat_changes(change)?,
-            Subject::Decision(Decision::Contracts(settings)) => contract_changes(self.contracts()?, settings),
+            Subject::Decision(GovernanceProposal::Seat(change)) => self.seat_changes(change)?,
+            Subject::Decision(GovernanceProposal::Contracts(settings)) => {
+                contract_changes(self.contracts()?, settings)
+            }
             Subject::Setting(Setting::Service(id)) => {
                 let old = self.service()?.map_or_else(|| "none".to_owned(), String::from);
                 vec![("service", format!("{old} becomes {id}"))]
@@ -67,10 +69,10 @@ impl<S: Source> Governance<'_, S> {
         rows
     }
 
-    fn seat_changes(&self, change: SeatChange<'_>) -> Result<Rows, S::Error> {
+    fn seat_changes(&self, change: ValidatorSetChange<'_>) -> Result<Rows, S::Error> {
         let next = self.after(change)?;
         let mut rows = Vec::new();
-        if let Some((_, seat)) = change.leaves.and_then(|identity| self.set.seat_of(identity)) {
+        if let Some((_, seat)) = change.leaves.and_then(|identity| self.set.find_by_identity(identity)) {
             rows.push(("leaves", format!("{}, identity key {}", &*seat.name, seat.identity)));
         }
         if let Some(card) = change.card {

@@ -5,12 +5,12 @@ use crate::board::Source;
 use crate::state::{ConsensusParams, QueryState, Rules, RulesView, SeatOf};
 use crate::system_state::{RegistrySettings, RegistrySettingsView};
 use quorate_types::contracts::ContractSettings;
-use quorate_types::decision::Decision;
+use quorate_types::decision::GovernanceProposal;
 use quorate_types::parameters::Parameters;
-use quorate_types::proof::Hexed;
+use quorate_types::proof::HexEncoded;
 use quorate_types::service::ServiceId;
 use quorate_types::state::{StateKey, StateValue};
-use quorate_types::validator::{KEYS_KEPT_MS, SeatChange};
+use quorate_types::validator::{KEYS_KEPT_MS, ValidatorSetChange};
 use quorate_types::{ChainId, TimestampMs, ValidatorSet};
 
 /// The validator set, the parameters and the protocol version, with a source for the state that only some proposals need.
@@ -29,7 +29,7 @@ pub struct Governance<'a, S> {
 }
 
 fn entry<S: Source>(source: &S, key: StateKey) -> Result<Option<StateValue>, S::Error> {
-    Ok(source.state(QueryState::new(Hexed(key)))?.and_then(|entry| entry.value).map(|value| value.0))
+    Ok(source.state(QueryState::new(HexEncoded(key)))?.and_then(|entry| entry.value).map(|value| value.0))
 }
 
 impl<'a, S: Source> Governance<'a, S> {
@@ -106,9 +106,9 @@ impl<'a, S: Source> Governance<'a, S> {
     ///
     /// # Errors
     /// Fails if the change is impossible.
-    pub fn after(&self, change: SeatChange<'_>) -> Result<ValidatorSet, S::Error> {
-        let seated = change.card.and_then(|card| self.set.seat_of(card.validator.identity));
-        if let Some((_, seat)) = seated.filter(|_| !change.keeps_seat()) {
+    pub fn after(&self, change: ValidatorSetChange<'_>) -> Result<ValidatorSet, S::Error> {
+        let seated = change.card.and_then(|card| self.set.find_by_identity(card.validator.identity));
+        if let Some((_, seat)) = seated.filter(|_| !change.keeps_identity()) {
             let name = &*seat.name;
             return Err(S::invalid(format!(
                 "{name} is already a validator. To rotate its keys, run `quorate validator renew`"
@@ -118,8 +118,8 @@ impl<'a, S: Source> Governance<'a, S> {
     }
 
     /// Checks whether a validator set change needs a quorum's approval and can still be made. A consensus key joins only once.
-    pub(super) fn is_open(&self, change: SeatChange<'_>) -> Result<bool, S::Error> {
-        if change.is_renewal(&self.set) || self.after(change).is_err() {
+    pub(super) fn is_open(&self, change: ValidatorSetChange<'_>) -> Result<bool, S::Error> {
+        if change.is_key_rotation(&self.set) || self.after(change).is_err() {
             return Ok(false);
         }
         let Some(card) = change.card else { return Ok(true) };
@@ -132,11 +132,15 @@ impl<'a, S: Source> Governance<'a, S> {
     /// Fails if the source does.
     // Protocol rule R53.
     pub fn approved_after(&self, subject: Subject<'_>) -> Result<TimestampMs, S::Error> {
-        let Subject::Decision(Decision::Seat(change)) = subject else { return Ok(self.rules.decided_ms) };
+        let Subject::Decision(GovernanceProposal::Seat(change)) = subject else {
+            return Ok(self.rules.decided_ms);
+        };
         let Some(leaver) = change.leaves else { return Ok(TimestampMs::default()) };
         Ok(match self.source.state(SeatOf::new(leaver))? {
             None => TimestampMs::default(),
-            Some(seat) if change.keeps_seat() => TimestampMs(seat.changed_ms.0.saturating_add(KEYS_KEPT_MS)),
+            Some(seat) if change.keeps_identity() => {
+                TimestampMs(seat.changed_ms.0.saturating_add(KEYS_KEPT_MS))
+            }
             Some(seat) => seat.taken_ms,
         })
     }

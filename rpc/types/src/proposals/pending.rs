@@ -8,7 +8,7 @@ use crate::lists::Page;
 use crate::node::Trust;
 use crate::publishers::{ListPublishers, PublisherRow};
 use quorate_types::codec::{decode, encode};
-use quorate_types::decision::{APPROVAL_MS, Approval, Decision};
+use quorate_types::decision::{APPROVAL_MS, Approval, GovernanceProposal};
 use quorate_types::{Digest, Instruction, PublicKey, TimestampMs, ValidatorIndex};
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
@@ -124,7 +124,8 @@ impl<S: Source> Governance<'_, S> {
     fn signed(&self, post: &[u8]) -> Option<(Instruction, Approval)> {
         let (identity, instruction) = decode::<(PublicKey, Instruction)>(post).ok()?;
         let (subject, approvals) = Subject::split(&instruction)?;
-        let approval = Approval { seat: self.set.seat_of(identity)?.0, ..approvals.first()?.clone() };
+        let approval =
+            Approval { seat: self.set.find_by_identity(identity)?.0, ..approvals.first()?.clone() };
         let is_signed = encode_post(identity, subject, &approval) == post
             && subject.is_approved_by(&approval, self.id, &self.set);
         is_signed.then_some((instruction, approval))
@@ -136,7 +137,7 @@ impl<S: Source> Governance<'_, S> {
             return Ok(false);
         }
         match subject {
-            Subject::Decision(Decision::Seat(change)) => self.is_open(change),
+            Subject::Decision(GovernanceProposal::Seat(change)) => self.is_open(change),
             _ => Ok(true),
         }
     }
@@ -184,8 +185,10 @@ impl<S: Source> Governance<'_, S> {
         mut approvals: Vec<Approval>,
     ) -> Result<PendingProposal, S::Error> {
         approvals.sort_by_key(|approval| approval.seat);
-        let (yes, no): (Vec<_>, Vec<_>) =
-            self.set.seats().partition(|(index, _)| approvals.iter().any(|approval| approval.seat == *index));
+        let (yes, no): (Vec<_>, Vec<_>) = self
+            .set
+            .enumerate()
+            .partition(|(index, _)| approvals.iter().any(|approval| approval.seat == *index));
         let oldest = approvals.iter().map(|approval| approval.time_ms).min().unwrap_or_default();
         let effect = self.effect(subject)?.into_iter();
         Ok(PendingProposal {

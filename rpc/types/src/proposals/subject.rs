@@ -1,9 +1,9 @@
 //! Gives the governance proposals that are instructions and the registry's settings one interface.
 
 use quorate_types::codec::{DecodeError, List, encode};
-use quorate_types::decision::{Approval, Approvals, Decision};
+use quorate_types::decision::{Approval, Approvals, GovernanceProposal};
 use quorate_types::registry::{RegistryCall, Setting};
-use quorate_types::validator::SeatChange;
+use quorate_types::validator::ValidatorSetChange;
 use quorate_types::{ChainId, Digest, Instruction, ValidatorSet};
 
 /// The number of hexadecimal digits by which people name a proposal. With fewer, a member could craft another proposal with
@@ -18,13 +18,13 @@ pub(super) fn shortened(id: Digest) -> String {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Subject<'a> {
     /// A change that has an instruction of its own.
-    Decision(Decision<'a>),
+    Decision(GovernanceProposal<'a>),
     /// A setting, which a call of the registry changes.
     Setting(Setting),
 }
 
-impl<'a> From<Decision<'a>> for Subject<'a> {
-    fn from(decision: Decision<'a>) -> Self {
+impl<'a> From<GovernanceProposal<'a>> for Subject<'a> {
+    fn from(decision: GovernanceProposal<'a>) -> Self {
         Self::Decision(decision)
     }
 }
@@ -59,19 +59,23 @@ impl<'a> Subject<'a> {
         let approvals = List::new(approvals)?;
         Ok(match self {
             Self::Setting(setting) => RegistryCall::SetSetting(setting, approvals).instruction(),
-            Self::Decision(Decision::Parameters(parameters, rules)) => {
+            Self::Decision(GovernanceProposal::Parameters(parameters, rules)) => {
                 Instruction::SetParameters { parameters: Box::new(parameters.clone()), rules, approvals }
             }
-            Self::Decision(Decision::Admin(account)) => Instruction::NameAdmin { account, approvals },
-            Self::Decision(Decision::Contracts(settings)) => {
+            Self::Decision(GovernanceProposal::Admin(account)) => {
+                Instruction::NameAdmin { account, approvals }
+            }
+            Self::Decision(GovernanceProposal::Contracts(settings)) => {
                 Instruction::SetContracts { settings, approvals }
             }
-            Self::Decision(Decision::Seat(SeatChange { leaves, card })) => Instruction::ChangeSeat {
-                leaves,
-                card: card.cloned().map(Box::new),
-                approvals,
-                presence: None,
-            },
+            Self::Decision(GovernanceProposal::Seat(ValidatorSetChange { leaves, card })) => {
+                Instruction::ChangeSeat {
+                    leaves,
+                    card: card.cloned().map(Box::new),
+                    approvals,
+                    presence: None,
+                }
+            }
         })
     }
 

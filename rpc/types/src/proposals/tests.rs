@@ -6,7 +6,7 @@ use crate::lists::Page;
 use crate::publishers::{ListPublishers, PublisherRow};
 use crate::state::{RulesView, StateCall};
 use quorate_types::codec::encode;
-use quorate_types::decision::{APPROVAL_MS, Decision};
+use quorate_types::decision::{APPROVAL_MS, GovernanceProposal};
 use quorate_types::parameters::Parameters;
 use quorate_types::validator::fixture::{identity_key, validator_set};
 use quorate_types::{AccountId, ChainId, Height, TimestampMs, ValidatorIndex};
@@ -98,7 +98,7 @@ fn numbered(poster: u16, count: usize) -> Vec<Vec<u8>> {
 
 /// Returns a validator's approval of making an account an admin.
 fn approval(validator: u16, admin: u16, time_ms: u64) -> Vec<u8> {
-    let decision = Decision::Admin(account(admin));
+    let decision = GovernanceProposal::Admin(account(admin));
     let key = identity_key(validator);
     let approval = decision.approve(CHAIN, ValidatorIndex(0), TimestampMs(time_ms), &key);
     encode_post(key.public(), Subject::from(decision), &approval)

@@ -26,9 +26,9 @@ impl ValidatorReports {
             };
             Some((validator.identity, version.clone()))
         };
-        let voting = set.seats().filter(|(index, _)| absent.iter().all(|one| one.validator != *index));
+        let voting = set.enumerate().filter(|(index, _)| absent.iter().all(|one| one.validator != *index));
         Self {
-            programs: set.seats().filter_map(program).collect(),
+            programs: set.enumerate().filter_map(program).collect(),
             voting: voting.map(|(_, validator)| validator.identity).collect(),
         }
     }

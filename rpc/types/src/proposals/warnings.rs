@@ -6,13 +6,13 @@ use crate::board::Source;
 use crate::state::Account;
 use quorate_types::AccountId;
 use quorate_types::contracts::ContractSettings;
-use quorate_types::decision::Decision;
+use quorate_types::decision::GovernanceProposal;
 use quorate_types::parameters::Parameters;
 use quorate_types::registry::Setting;
 use quorate_types::service::ServiceId;
 use quorate_types::state::AccountStatus;
 use quorate_types::text::shown;
-use quorate_types::validator::{SeatChange, Validator};
+use quorate_types::validator::{Validator, ValidatorSetChange};
 
 /// Chain ids of Ethereum's public networks and of development tools. Wallets already have them, and a transaction that is signed
 /// for one chain with such an id is valid on the others.
@@ -26,12 +26,12 @@ impl<S: Source> Governance<'_, S> {
     /// Fails if the source does, or if a validator set change is impossible.
     pub fn warnings(&self, subject: Subject<'_>) -> Result<Vec<String>, S::Error> {
         match subject {
-            Subject::Decision(Decision::Parameters(parameters, rules)) => {
+            Subject::Decision(GovernanceProposal::Parameters(parameters, rules)) => {
                 Ok(self.parameter_warnings(parameters, rules))
             }
-            Subject::Decision(Decision::Seat(change)) => self.tolerance_warnings(change),
-            Subject::Decision(Decision::Admin(account)) => self.admin_warnings(account),
-            Subject::Decision(Decision::Contracts(settings)) => self.contract_warnings(settings),
+            Subject::Decision(GovernanceProposal::Seat(change)) => self.tolerance_warnings(change),
+            Subject::Decision(GovernanceProposal::Admin(account)) => self.admin_warnings(account),
+            Subject::Decision(GovernanceProposal::Contracts(settings)) => self.contract_warnings(settings),
             Subject::Setting(setting) => self.setting_warnings(setting),
         }
     }
@@ -46,10 +46,12 @@ impl<S: Source> Governance<'_, S> {
         reports: impl FnOnce() -> Result<ValidatorReports, S::Error>,
     ) -> Result<Vec<String>, S::Error> {
         match subject {
-            Subject::Decision(Decision::Parameters(_, version)) if version > self.rules.version.max(2) => {
+            Subject::Decision(GovernanceProposal::Parameters(_, version))
+                if version > self.rules.version.max(2) =>
+            {
                 Ok(self.outdated_validators(version, &reports()?))
             }
-            Subject::Decision(Decision::Seat(change)) => {
+            Subject::Decision(GovernanceProposal::Seat(change)) => {
                 Ok(self.missing_quorum(change, &reports()?)?.into_iter().collect())
             }
             _ => Ok(Vec::new()),
@@ -78,7 +80,7 @@ impl<S: Source> Governance<'_, S> {
     /// Fails if the change is impossible.
     pub fn missing_quorum(
         &self,
-        change: SeatChange<'_>,
+        change: ValidatorSetChange<'_>,
         reports: &ValidatorReports,
     ) -> Result<Option<String>, S::Error> {
         let next = self.after(change)?;
@@ -110,7 +112,7 @@ impl<S: Source> Governance<'_, S> {
         warnings
     }
 
-    fn tolerance_warnings(&self, change: SeatChange<'_>) -> Result<Vec<String>, S::Error> {
+    fn tolerance_warnings(&self, change: ValidatorSetChange<'_>) -> Result<Vec<String>, S::Error> {
         let next = self.after(change)?;
         if next.quorum().f() >= self.set.quorum().f() {
             return Ok(Vec::new());

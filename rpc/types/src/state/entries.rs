@@ -4,7 +4,7 @@ use super::read::{After, state_call};
 use crate::address::visible;
 use quorate_types::codec::{Bytes, List};
 use quorate_types::instruction::{DATA_KEY_BYTES_MAX, DATA_VALUE_BYTES_MAX, METADATA_BYTES_MAX};
-use quorate_types::proof::Hexed;
+use quorate_types::proof::HexEncoded;
 use quorate_types::state::{StateError, StateKey, StateReader, StateValue};
 use quorate_types::{AccountId, Digest, Height, TimestampMs};
 use serde::{Deserialize, Serialize};
@@ -52,7 +52,7 @@ state_call! {
     /// Returns any raw state entry by its encoded key, with the value `null` if the entry does not exist.
     QueryState = "query_state" -> EntryView {
         /// The binary encoding of the state key, in hexadecimal.
-        key: Hexed<StateKey>,
+        key: HexEncoded<StateKey>,
     }
     named |this| format!("state entry {:?}", this.key.0);
     read entry
@@ -115,9 +115,9 @@ pub struct DocumentView {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct EntryView {
     /// The binary encoding of the state key, in hexadecimal.
-    pub key: Hexed<StateKey>,
+    pub key: HexEncoded<StateKey>,
     /// The binary encoding of the value in hexadecimal, or `null` if the entry does not exist.
-    pub value: Option<Hexed<StateValue>>,
+    pub value: Option<HexEncoded<StateValue>>,
 }
 
 fn data<S: StateReader>(call: &Data, state: &S, _: After) -> Result<Option<DataView>, StateError> {
@@ -161,5 +161,5 @@ fn document<S: StateReader>(
 }
 
 fn entry<S: StateReader>(call: &QueryState, state: &S, _: After) -> Result<Option<EntryView>, StateError> {
-    Ok(Some(EntryView { key: call.key.clone(), value: state.get(&call.key.0)?.map(Hexed) }))
+    Ok(Some(EntryView { key: call.key.clone(), value: state.get(&call.key.0)?.map(HexEncoded) }))
 }

@@ -134,7 +134,7 @@ fn validators<S: StateReader>(
     let Some(StateValue::Validators(epoch, set)) = state.get(&StateKey::Validators)? else {
         return Ok(None);
     };
-    let seats = set.seats();
+    let seats = set.enumerate();
     let seats = seats.map(|(index, validator)| Seat { index, validator: validator.clone() });
     // A validator set has at most 128 members.
     let count = |n: usize| u32::try_from(n).unwrap_or(u32::MAX);
@@ -150,8 +150,8 @@ fn validators<S: StateReader>(
 
 fn seat<S: StateReader>(call: &SeatOf, state: &S, _: After) -> Result<Option<SeatView>, StateError> {
     let (_, set) = state.validators_entry()?;
-    let Some((index, validator)) = set.seat_of(call.identity) else { return Ok(None) };
-    let entry = state.seat_entry(call.identity)?;
+    let Some((index, validator)) = set.find_by_identity(call.identity) else { return Ok(None) };
+    let entry = state.validator_entry(call.identity)?;
     let (taken_ms, changed_ms) =
         entry.as_ref().map(|entry| (entry.taken_ms, entry.changed_ms)).unwrap_or_default();
     let seat = Seat { index, validator: validator.clone() };

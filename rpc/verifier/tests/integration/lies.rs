@@ -17,11 +17,11 @@ use quorate_types::crypto::SecretKey;
 use quorate_types::instruction::Instruction;
 use quorate_types::instruction::fixture::agreed;
 use quorate_types::parameters::Parameters;
-use quorate_types::proof::{Content, EntryProof, EpochEnd, Hexed, LightClient, Proof};
+use quorate_types::proof::{Content, EntryProof, EpochEnd, HexEncoded, LightClient, Proof};
 use quorate_types::state::{AssetRules, BALANCES_MAX, Roles, StateKey, asset_id};
 use quorate_types::transaction::TransactionBody;
 use quorate_types::validator::fixture::consensus_key;
-use quorate_types::validator::{Card, SeatChange, Validator};
+use quorate_types::validator::{Card, Validator, ValidatorSetChange};
 use quorate_types::{
     AccountId, Amount, AssetId, Digest, Epoch, Height, Nonce, OrganisationId, TimestampMs, Transaction,
 };
@@ -125,7 +125,7 @@ impl Chain {
                 // Validator 2 rotates its keys.
                 let card = card_with(2, 9);
                 let at = ledger.tip().timestamp_ms.next();
-                let change = SeatChange { leaves: Some(card.validator.identity), card: Some(&card) };
+                let change = ValidatorSetChange { leaves: Some(card.validator.identity), card: Some(&card) };
                 let set = genesis.validator_set();
                 let change = agreed(chain, set, change, at, |_| key(12), Some(&consensus_key(9)));
                 let block = block_by(&ledger, &key(2), change);
@@ -236,11 +236,13 @@ impl<C: BlockCall + Clone> Question for OfBlock<C> {
                 Some(index) => Content::Transaction(Box::new(block.prove_transaction(index as u32).unwrap())),
                 None => return Value::Null,
             },
-            BlockResults::METHOD => {
-                Content::Receipts(List::new(block.receipts.iter().cloned().map(Hexed).collect()).unwrap())
-            }
+            BlockResults::METHOD => Content::Receipts(
+                List::new(block.receipts.iter().cloned().map(HexEncoded).collect()).unwrap(),
+            ),
             HeaderAt::METHOD => Content::Header,
-            _ => Content::Transactions(listed(block.block.transactions.iter().cloned().map(Hexed).collect())),
+            _ => Content::Transactions(listed(
+                block.block.transactions.iter().cloned().map(HexEncoded).collect(),
+            )),
         };
         let replayed = self.0.replay(&Proof { block: block.certified(), content });
         replayed.map_or(Value::Null, |value| json!(value))
@@ -250,8 +252,8 @@ impl<C: BlockCall + Clone> Question for OfBlock<C> {
         (1..=TIP).rev().find_map(|height| {
             let block = chain.reader.block(Height(height)).unwrap().unwrap();
             let transactions =
-                || List::new(block.block.transactions.iter().cloned().map(Hexed).collect()).unwrap();
-            let receipts = || List::new(block.receipts.iter().cloned().map(Hexed).collect()).unwrap();
+                || List::new(block.block.transactions.iter().cloned().map(HexEncoded).collect()).unwrap();
+            let receipts = || List::new(block.receipts.iter().cloned().map(HexEncoded).collect()).unwrap();
             let ones = (0..block.receipts.len() as u32).filter_map(|index| block.prove_transaction(index));
             let ones = ones.map(|one| Content::Transaction(Box::new(one)));
             let contents =
@@ -331,7 +333,7 @@ fn truths(chain: &Chain) -> Vec<Told> {
         ));
         all.push(ask(chain, &Data { height, ..Data::new(account(1), data("a")) }.proven()));
         all.push(ask(chain, &Document { height, ..Document::new(account(1), Digest([1; 32])) }.proven()));
-        all.push(ask(chain, &QueryState { height, ..QueryState::new(Hexed(euro)) }.proven()));
+        all.push(ask(chain, &QueryState { height, ..QueryState::new(HexEncoded(euro)) }.proven()));
         all.push(ask(chain, &ConsensusParams { height, ..ConsensusParams::new() }.proven()));
         all.push(ask(chain, &Validators { height, ..Validators::new(1, 3) }.proven()));
         all.push(ask(chain, &Block { height, prove: true }));

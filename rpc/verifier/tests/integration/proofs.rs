@@ -16,7 +16,7 @@ use quorate_types::proof::{Content, EpochEnd, Proof};
 use quorate_types::state::Roles;
 use quorate_types::transaction::TransactionBody;
 use quorate_types::validator::fixture::consensus_key;
-use quorate_types::validator::{Card, SeatChange, Validator};
+use quorate_types::validator::{Card, Validator, ValidatorSetChange};
 use quorate_types::{
     AccountId, Amount, AssetId, Epoch, Height, Nonce, OrganisationId, TimestampMs, Transaction,
 };
@@ -98,7 +98,7 @@ impl Chain {
         // Validator 2 rotates its keys.
         let card = card_with(2, 9);
         let at = ledger.tip().timestamp_ms.next();
-        let change = SeatChange { leaves: Some(card.validator.identity), card: Some(&card) };
+        let change = ValidatorSetChange { leaves: Some(card.validator.identity), card: Some(&card) };
         let identity = SecretKey::from_seed(&[12; 32]);
         let set = genesis.validator_set();
         let change = agreed(chain, set, change, at, |_| identity.clone(), Some(&consensus_key(9)));
@@ -275,7 +275,7 @@ fn hostile_bytes_are_refused_in_words() {
 #[test]
 fn samples_are_still_read() {
     for (rules, folder) in [(1, "samples"), (2, "samples/rules-2")] {
-        let chain = Chain::of(genesis("Sample Chain").by_rules(rules).unwrap());
+        let chain = Chain::of(genesis("Sample Chain").with_protocol_version(rules).unwrap());
         let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join(folder);
         let made = [("account.proof", chain.state(Account::new(bob()))), ("tx.proof", chain.tx())];
         if std::env::var_os("QUORATE_WRITE_SAMPLES").is_some() {

@@ -11,9 +11,10 @@
 mod chain;
 mod requests;
 
+use quorate_access::ServerConfig;
 use quorate_history::{Follower, History, Options};
 use quorate_ledger::{LedgerOptions, Reader};
-use quorate_rpc::{MoreMetrics, NodeStatus, NodeView, Server, ServerConfig, Sources};
+use quorate_rpc::{MoreMetrics, NodeStatus, NodeView, Server, Sources};
 use std::net::Ipv4Addr;
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
@@ -96,7 +97,14 @@ fn measure(arguments: &Arguments, reader: Reader, history: History) {
     let mut config = ServerConfig::new((Ipv4Addr::LOCALHOST, 0).into());
     config.requests_per_second = u32::MAX;
     let sources = Sources { history: Some(history), ..Sources::default() };
-    let server = runtime.block_on(Server::bind(config, view, sources)).unwrap();
+    let server = runtime
+        .block_on(Server::bind(
+            config,
+            view,
+            sources,
+            std::sync::Arc::new(quorate_explorer::Pages::default()),
+        ))
+        .unwrap();
     let client = requests::Client::new(server.local_addr(), arguments);
     runtime.spawn(server.run(std::future::pending()));
     client.stream_statements();

@@ -3,8 +3,9 @@
 use super::probes::{Class, Request, classify};
 use super::world::{Aim, World};
 use crate::version4_shell::block_on;
+use quorate_access::ServerConfig;
 use quorate_ledger::{GenesisState, LedgerOptions};
-use quorate_rpc::{MoreMetrics, NodeStatus, NodeView, Server, ServerConfig, Sources};
+use quorate_rpc::{MoreMetrics, NodeStatus, NodeView, Server, Sources};
 use quorate_types::codec::encode;
 use quorate_types::parameters::Parameters;
 use quorate_types::validator::fixture::validator_set;
@@ -75,8 +76,19 @@ fn paths(world: &World) -> BTreeSet<String> {
         metrics: MoreMetrics::default(),
     };
     let config = ServerConfig::new((Ipv4Addr::LOCALHOST, world.shell.0.spare_port(0)).into());
-    let router =
-        block_on(async { format!("{:?}", Server::bind(config, view, Sources::default()).await.unwrap()) });
+    let router = block_on(async {
+        format!(
+            "{:?}",
+            Server::bind(
+                config,
+                view,
+                Sources::default(),
+                std::sync::Arc::new(quorate_explorer::Pages::default())
+            )
+            .await
+            .unwrap()
+        )
+    });
     // Each path appears as `RouteId(7): "/livez"`.
     let paths = router.split("): \"").skip(1).filter_map(|rest| rest.split('"').next());
     paths.filter(|path| path.starts_with('/') && !path.contains("axum_fallback")).map(str::to_owned).collect()

@@ -218,7 +218,9 @@ impl Chain {
         let proven = self
             .nodes
             .once(|node| self.nodes.verifying(node, |client| client.possibly_stale(Rules::new())))?;
-        if let Some(rules) = proven.value.and_then(|view| quorate_types::rules::Rules::of(view.version)) {
+        if let Some(rules) =
+            proven.value.and_then(|view| quorate_types::rules::ProtocolVersion::of(view.version))
+        {
             self.transaction_bytes_max.fetch_max(rules.transaction_bytes_max(), Ordering::Relaxed);
         }
         Ok(())

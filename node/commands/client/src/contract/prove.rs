@@ -194,7 +194,7 @@ fn verify(session: &Session, saved: &SavedProof) -> Result<Option<()>, Error> {
 /// Writes a proof to a file. It overwrites only an earlier proof of the same thing.
 fn save(saved: &SavedProof, path: &Path) -> Result<(), Error> {
     let is_older = |text: &str| SavedProof::from_json(text).is_ok_and(|old| is_same_subject(&old, saved));
-    Ok(files::write_out(path, format!("{:#}\n", json!(saved)).as_bytes(), is_older)?)
+    Ok(files::write_output(path, format!("{:#}\n", json!(saved)).as_bytes(), is_older)?)
 }
 
 fn is_same_subject(old: &SavedProof, new: &SavedProof) -> bool {

@@ -11,7 +11,7 @@ use arguments::{FolderArgs, NetworkArgs};
 use clap::{Args, Subcommand};
 use quorate_devnet::program;
 use quorate_files::{Report, Writers};
-use quorate_platform::files::{check_out, write_out};
+use quorate_platform::files::{check_output_path, write_output};
 use quorate_platform::output::{Output, quoted, table};
 use quorate_rpc_client::ClientError;
 use quorate_rpc_client::types::Call;
@@ -186,7 +186,7 @@ fn evidence(args: &EvidenceArgs, output: Output) -> Result<(), Error> {
     let nodes = network.nodes()?;
     let params = json!({ "folder": folder, "path": path });
     // Never overwrite a proof, because it may be the only evidence of an older version of the file.
-    check_out(out, |_| false)?;
+    check_output_path(out, |_| false)?;
     let trusted = nodes.trusted()?;
     let (saved, verified) = nodes.first(|node| {
         let saved = node.save_proof(FileAt::METHOD, params.clone())?;
@@ -199,7 +199,7 @@ fn evidence(args: &EvidenceArgs, output: Output) -> Result<(), Error> {
              does not exist, run: quorate proof save file folder=… path=…"
         ));
     }
-    write_out(out, format!("{:#}\n", json!(saved)).as_bytes(), |_| false)?;
+    write_output(out, format!("{:#}\n", json!(saved)).as_bytes(), |_| false)?;
     let next = format!(
         "Saved to {0}. Verify it with: quorate proof verify {0} --genesis genesis.json --file YOUR_COPY",
         out.display()

@@ -11,7 +11,7 @@ use quorate_logging::Log;
 use quorate_platform::ErrorContext;
 use quorate_platform::files::read_as;
 use quorate_platform::output::{Output, quoted, table};
-use quorate_platform::signals::{LEFT_OVER_TIMEOUT, end_soon, stop_signals};
+use quorate_platform::signals::{BACKGROUND_WORK_TIMEOUT, exit_after_stop_timeout, stop_signals};
 use serde_json::json;
 use std::net::{SocketAddr, SocketAddrV4};
 use std::os::unix::fs::MetadataExt;
@@ -116,7 +116,7 @@ impl RelayArgs {
         };
         relay.start_sweeping().map_err(Error::system("cannot start a thread"))?;
         let done = work(&runtime, relay, rights);
-        runtime.shutdown_timeout(LEFT_OVER_TIMEOUT);
+        runtime.shutdown_timeout(BACKGROUND_WORK_TIMEOUT);
         done
     }
 }
@@ -146,7 +146,7 @@ pub(super) fn mount(
             tokio::select! { () = signals.received() => (), () = unmounted => () }
         });
         let flushed = relay.flush();
-        end_soon();
+        exit_after_stop_timeout();
         mounted.unmount().map_err(Error::system(
             "the folder was still in use and has been detached, so open files keep their last committed version",
         ))?;
@@ -190,7 +190,7 @@ pub(super) fn serve(args: &ServeArgs, output: Output) -> Result<(), Error> {
             let flush = async {
                 signals.received().await;
                 let _ = (stopped.send(()), nfs_server.shutdown().await);
-                tokio::task::spawn_blocking(move || (relay.flush(), end_soon()).0).await
+                tokio::task::spawn_blocking(move || (relay.flush(), exit_after_stop_timeout()).0).await
             };
             let (served, flushed) = tokio::join!(webdav, flush);
             served.map_err(Error::system("the WebDAV server failed"))?;

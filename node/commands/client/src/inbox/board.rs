@@ -5,7 +5,7 @@ use crate::account_keys::keys_of;
 use crate::chain_board;
 use crate::error::{Error, reject};
 use crate::session::Session;
-use quorate_inbox::{BoardError, DirectoryBoard, Listed, PayerKeys, RemoteBoard, Shelf};
+use quorate_inbox::{BoardError, BoardSection, DirectoryBoard, Listed, PayerKeys, RemoteBoard};
 use quorate_keys::OpenKey;
 use quorate_rpc_client::Access;
 use quorate_rpc_client::types::state::Account;
@@ -35,7 +35,7 @@ impl From<BoardError> for Error {
 
 /// The requests to read from a board.
 pub(crate) struct Search<'a> {
-    pub(super) shelf: Shelf,
+    pub(super) section: BoardSection,
     /// The start of the id in lower-case hex, which may be empty.
     pub(super) prefix: &'a str,
     pub(super) payer: Option<AccountId>,
@@ -66,13 +66,15 @@ impl Board {
         search: &Search<'_>,
         visit: &mut dyn FnMut(PaymentRequest) -> Result<(), Error>,
     ) -> Result<(), Error> {
-        let Search { shelf, prefix, payer } = *search;
+        let Search { section, prefix, payer } = *search;
         let warn = |problem: &str| session.user.warn(problem);
         let matches = |id: &Digest| id.to_string().starts_with(prefix);
         let (listed, get): (_, &dyn Fn(Listed) -> Result<PaymentRequest, BoardError>) = match self {
-            Self::Directory(board) => (entries(prefix, || board.list(shelf))?, &|one| board.read(one, &warn)),
-            Self::Server(board) => (entries(prefix, || board.list(shelf))?, &|one| board.get(one.id)),
-            Self::Public if shelf == Shelf::Finished => return Ok(()),
+            Self::Directory(board) => {
+                (entries(prefix, || board.list(section))?, &|one| board.read(one, &warn))
+            }
+            Self::Server(board) => (entries(prefix, || board.list(section))?, &|one| board.get(one.id)),
+            Self::Public if section == BoardSection::Finished => return Ok(()),
             Self::Public => {
                 let requests = read_public(session, payer)?.into_values();
                 return requests.filter(|request| matches(&request.id())).try_for_each(visit);

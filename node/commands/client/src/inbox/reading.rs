@@ -5,9 +5,9 @@ use super::handle::Inbox;
 use super::reviewed::{Reviewed, SHORT_ID_DIGITS, is_finished, short_id};
 use crate::error::{Error, reject};
 use crate::sdk::run;
-use quorate_inbox::{REQUEST_FILE, Shelf, merge_copy};
+use quorate_inbox::{BoardSection, REQUEST_FILE, merge_copy};
 use quorate_platform::ErrorContext;
-use quorate_platform::files::{read_bytes, write_out};
+use quorate_platform::files::{read_bytes, write_output};
 use quorate_sdk::ErrorKind;
 use quorate_sdk::requests::{PaymentRequest, RequestReview, RequestState};
 use quorate_types::{AccountId, PublicKey};
@@ -85,14 +85,15 @@ impl Inbox<'_> {
         let mut seen = BTreeSet::new();
         let Some(board) = &self.board else { return Ok(listing) };
         self.session.chain_id(None, "the request")?;
-        let shelves: &[_] = if selection.all { &[Shelf::Open, Shelf::Finished] } else { &[Shelf::Open] };
-        for &shelf in shelves {
-            board.each(self.session, &Search { shelf, prefix: "", payer: self.payer }, &mut |request| {
+        let shelves: &[_] =
+            if selection.all { &[BoardSection::Open, BoardSection::Finished] } else { &[BoardSection::Open] };
+        for &section in shelves {
+            board.each(self.session, &Search { section, prefix: "", payer: self.payer }, &mut |request| {
                 if !seen.insert(request.id()) {
                     return Ok(());
                 }
                 let Some(mut review) = self.review_or_warn(&request)? else { return Ok(()) };
-                if shelf == Shelf::Open {
+                if section == BoardSection::Open {
                     board.archive(&review);
                 }
                 if selection.includes(&review) {
@@ -118,7 +119,7 @@ impl Inbox<'_> {
         visit: &mut dyn FnMut(Reviewed),
     ) -> Result<(), Error> {
         let Some(board) = &self.board else { return Ok(()) };
-        let search = Search { shelf: Shelf::Open, prefix: "", payer: Some(payer) };
+        let search = Search { section: BoardSection::Open, prefix: "", payer: Some(payer) };
         board.each(self.session, &search, &mut |request| {
             if !is_wanted(&request) {
                 return Ok(());
@@ -147,7 +148,7 @@ impl Inbox<'_> {
     pub fn refresh(&self, mut request: PaymentRequest, file: Option<PathBuf>) -> Result<Reviewed, Error> {
         if let Some(board) = &self.board {
             let prefix = &request.id().to_string();
-            let search = Search { shelf: Shelf::Open, prefix, payer: Some(request.payer()) };
+            let search = Search { section: BoardSection::Open, prefix, payer: Some(request.payer()) };
             let keys = keys_source(self.session);
             board.each(self.session, &search, &mut |copy| Ok(merge_copy(&mut request, &copy, &*keys)?))?;
         }
@@ -177,9 +178,9 @@ impl Inbox<'_> {
     fn search(&self, prefix: &str) -> Result<Option<PaymentRequest>, Error> {
         let Some(board) = &self.board else { return Ok(None) };
         let mut found = BTreeMap::new();
-        for shelf in [Shelf::Open, Shelf::Finished] {
+        for section in [BoardSection::Open, BoardSection::Finished] {
             if found.is_empty() {
-                board.each(self.session, &Search { shelf, prefix, payer: self.payer }, &mut |request| {
+                board.each(self.session, &Search { section, prefix, payer: self.payer }, &mut |request| {
                     found.insert(request.id(), request);
                     Ok(())
                 })?;
@@ -213,7 +214,7 @@ pub(super) fn write_file(path: &Path, mut request: PaymentRequest) -> Result<(),
     let same = earlier.filter(|earlier| earlier.id() == request.id());
     // A file that is full of strangers' signatures must not keep an approval from being saved.
     let _ = same.as_ref().map(|same| request.merge(same));
-    Ok(write_out(path, request.to_json().as_bytes(), |_| same.is_some())?)
+    Ok(write_output(path, request.to_json().as_bytes(), |_| same.is_some())?)
 }
 
 #[cfg(test)]

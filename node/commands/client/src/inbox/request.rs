@@ -14,7 +14,7 @@ use crate::sdk::run;
 use crate::terminal::Terminal;
 use crate::tx::arguments::UncheckedPayees;
 use clap::Args;
-use quorate_platform::files::check_out;
+use quorate_platform::files::check_output_path;
 use quorate_platform::output::Output;
 use quorate_rpc_client::types::amount::WrittenAmount;
 use quorate_rpc_client::types::idempotency::IdempotencyKey;
@@ -95,7 +95,7 @@ impl NewRequest {
     /// Fails if a new request could be saved nowhere.
     fn check(&self, inbox: &Inbox<'_>) -> Result<(), Error> {
         match &self.out {
-            Some(path) => Ok(check_out(path, |_| false)?),
+            Some(path) => Ok(check_output_path(path, |_| false)?),
             None if inbox.has_board() => Ok(()),
             None => reject(format!("{NO_BOARD}. To write the request to a file instead, pass --out")),
         }

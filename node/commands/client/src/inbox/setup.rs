@@ -10,7 +10,7 @@ use crate::terminal::Terminal;
 use crate::tx::sender::Sender;
 use clap::Args;
 use quorate_keys::OpenKey;
-use quorate_platform::files::write_out;
+use quorate_platform::files::write_output;
 use quorate_platform::output::{Output, quoted};
 use quorate_types::AccountId;
 use quorate_types::instruction::INSTRUCTIONS_MAX;
@@ -64,7 +64,7 @@ pub(super) fn setup(args: &SetupArgs, output: Output) -> Result<(), Error> {
     let remaining = steps.len() - written;
     if written > 0 {
         let text = serde_json::to_string_pretty(&steps[..written]).map_err(Error::other)? + "\n";
-        write_out(path, text.as_bytes(), |_| false)?;
+        write_output(path, text.as_bytes(), |_| false)?;
     }
     let send =
         format!("Send the file to an admin, who runs:  quorate tx steps {} --key ADMIN.json", quoted(path));

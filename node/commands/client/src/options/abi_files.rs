@@ -88,8 +88,8 @@ fn from_json<T>(
     (contract, advice): (Option<&str>, &str),
     read: fn(&Value) -> Result<T, AbiError>,
 ) -> Result<T, Error> {
-    quorate_input::json::check(text, FileKind::OTHER).map_err(|error| Error::in_file(path, error))?;
-    let json: Value = serde_json::from_str(text).map_err(|error| Error::in_file(path, error))?;
+    let json = quorate_input::json::parse_value(text, FileKind::OTHER)
+        .map_err(|error| Error::in_file(path, error))?;
     let selected = select_contract(&json, contract)
         .map_err(|error| Error::in_file(path, format!("{error}. {advice}")))?;
     read(selected).map_err(|error| Error::in_file(path, error))

@@ -5,7 +5,7 @@ use crate::error::Error;
 use crate::reads::{bad_response, check_current, explain_pruned, fetch, stale_note};
 use crate::terminal::Terminal;
 use clap::Args;
-use quorate_platform::output::{Output, end_with_reader, quoted};
+use quorate_platform::output::{Output, exit_when_stdout_closes, quoted};
 use quorate_rpc_client::types::lists::Page;
 use quorate_rpc_client::types::state::{PER_PAGE_MAX, ReadOptions};
 use quorate_rpc_client::types::{Call, Time};
@@ -57,7 +57,7 @@ impl Paging {
         params["cursor"] = json!(self.cursor);
         params["limit"] = json!(self.limit.or(self.all.then_some(PER_PAGE_MAX)));
         if self.all {
-            end_with_reader()?;
+            exit_when_stdout_closes()?;
         }
         let mut is_empty = true;
         loop {

@@ -65,7 +65,7 @@ impl PaymentFile {
                 Ok(found) => rows.into_iter().for_each(|(reference, id)| *id = found.get(reference).copied()),
                 Err(error) => {
                     // A node that has pruned one block may have later ones, but an unreachable node has none.
-                    let is_unreachable = error.may_pass();
+                    let is_unreachable = error.is_temporary();
                     failure = Some(error);
                     if is_unreachable {
                         break;

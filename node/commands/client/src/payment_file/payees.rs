@@ -6,7 +6,7 @@
 use super::file::{Options, PaymentFile, Problem, Row};
 use crate::error::Error;
 use crate::links::name;
-use crate::query::{ask, has_code};
+use crate::reads::{ask, has_code};
 use crate::sdk::run;
 use crate::session::Session;
 use quorate_rpc_client::Client;

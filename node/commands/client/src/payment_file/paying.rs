@@ -91,7 +91,7 @@ impl PaymentFile {
 
 /// Checks whether an error may pass, or says that a row is paid, which its reference's entry then confirms.
 fn is_worth_retrying(error: &Error) -> bool {
-    error.may_pass() || matches!(error, Error::Sdk(error) if error.kind() == ErrorKind::AlreadyExecuted)
+    error.is_temporary() || matches!(error, Error::Sdk(error) if error.kind() == ErrorKind::AlreadyExecuted)
 }
 
 impl Row {

@@ -5,7 +5,7 @@ use crate::error::{Error, reject};
 use crate::reads::{ask, bad_response};
 use clap::{ArgGroup, Args};
 use quorate_platform::ErrorContext;
-use quorate_platform::interruption::{create_file, passively};
+use quorate_platform::interruption::{create_file, without_signal_handlers};
 use quorate_platform::output::{Output, quoted};
 use quorate_rpc_client::types::block::Light;
 use quorate_rpc_client::types::private::{
@@ -250,10 +250,10 @@ impl<'a> Draft<'a> {
         let opened = self.disclosure.records.len();
         let mut saved = self.head.with_disclosure(self.disclosure);
         // The validator set may have changed while the pages were being fetched.
-        if let Some(from) = saved.lacks_end_of() {
+        if let Some(from) = saved.missing_epoch_end() {
             saved.add_ends(ask(self.public, &Light { from })?.ends);
         }
-        if saved.lacks_end_of().is_some() {
+        if saved.missing_epoch_end().is_some() {
             return Err(bad_response("it lacks validator set changes"));
         }
         write(path, &serde_json::to_string(&saved).map_err(Error::other)?)?;
@@ -273,7 +273,7 @@ fn write(path: &Path, text: &str) -> Result<(), Error> {
     if text.len() > DISCLOSURE_BYTES_MAX || !fits(text.as_bytes()) {
         return Err(too_large());
     }
-    passively(|| {
+    without_signal_handlers(|| {
         create_file(path, 0o600, |file| file.write_all(text.as_bytes()).map_err(Error::file("write", path)))
     })
 }

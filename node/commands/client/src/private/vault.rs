@@ -3,7 +3,7 @@
 use crate::error::{Error, reject};
 use crate::reads::{ask, bad_response};
 use quorate_platform::ErrorContext;
-use quorate_platform::files::{check_out, folder_of, unnamed_in, write_out};
+use quorate_platform::files::{check_output_path, parent_directory, temporary_file_in, write_output};
 use quorate_rpc_client::Client;
 use quorate_rpc_client::types::private::{CollectionStatus, PrivateStatus, PrivateStatusView};
 use quorate_types::{CollectionId, Step};
@@ -17,9 +17,9 @@ const LOOKUP_PAUSES: usize = 10;
 
 /// Fails if [`write_step`] could not create its output file.
 pub(super) fn check_step_out(path: &Path) -> Result<(), Error> {
-    check_out(path, |_| false)?;
+    check_output_path(path, |_| false)?;
     if !path.exists() {
-        unnamed_in(folder_of(path), 0o600).map_err(Error::file("write", path))?;
+        temporary_file_in(parent_directory(path), 0o600).map_err(Error::file("write", path))?;
     }
     Ok(())
 }
@@ -27,7 +27,7 @@ pub(super) fn check_step_out(path: &Path) -> Result<(), Error> {
 /// Writes a file for `quorate tx steps` that contains one transaction step (an instruction, with the account
 /// that it acts for).
 pub(super) fn write_step(path: &Path, step: &Step) -> Result<(), Error> {
-    Ok(write_out(path, format!("{:#}\n", json!([step])).as_bytes(), |_| false)?)
+    Ok(write_output(path, format!("{:#}\n", json!([step])).as_bytes(), |_| false)?)
 }
 
 /// Returns the vault's status with all its collections, or with only the given one. A `local` status does not wait for

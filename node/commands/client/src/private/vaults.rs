@@ -10,7 +10,7 @@ use crate::session::{Session, User};
 use crate::terminal::Terminal;
 use clap::{ArgGroup, Args, Subcommand};
 use quorate_platform::clock::now;
-use quorate_platform::files::{check_out, write_out};
+use quorate_platform::files::{check_output_path, write_output};
 use quorate_platform::output::{Output, quoted};
 use quorate_rpc_client::types::private::VaultsView;
 use quorate_types::codec::{List, Text};
@@ -112,7 +112,7 @@ pub(super) fn run(command: &VaultsCommand, output: Output) -> Result<(), Error> 
 }
 
 fn set(args: &SetArgs, output: Output) -> Result<(), Error> {
-    args.out.as_deref().map_or(Ok(()), |path| check_out(path, |_| false))?;
+    args.out.as_deref().map_or(Ok(()), |path| check_output_path(path, |_| false))?;
     let identity = identity_key(&args.identity, &args.sender.unlocking)?;
     let (chain_id, current) = match args.chain_id.filter(|_| args.offline) {
         Some(chain_id) => (chain_id, None),
@@ -147,7 +147,7 @@ fn set(args: &SetArgs, output: Output) -> Result<(), Error> {
     let Some(path) = &args.out else {
         return publish(file, &args.sender, args.node.session()?, terminal);
     };
-    write_out(path, format!("{:#}\n", json!(file)).as_bytes(), |_| false)?;
+    write_output(path, format!("{:#}\n", json!(file)).as_bytes(), |_| false)?;
     let text = described(&file.descriptor, file.descriptor.organisation.to_string());
     let next = format!("To publish it:  quorate private vaults submit {} --key FILE", quoted(path));
     Ok(output.answer(&format!("{text}\n{next}"), &json!(file))?)

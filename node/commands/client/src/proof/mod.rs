@@ -107,7 +107,7 @@ fn save(args: &SaveArgs, output: Output) -> Result<(), Error> {
     let SaveArgs { method, out, .. } = args;
     let session = args.node.checked_session()?;
     let params = Value::Object(params);
-    files::check_out(out, |text| asks_for(text, method, &params))?;
+    files::check_output_path(out, |text| asks_for(text, method, &params))?;
     let (paths, messages): (Vec<_>, Vec<_>) = if method == StatementOf::METHOD {
         let parts = (1..).zip(statement_parts(&session, params.clone()));
         parts.map(|(number, saved)| save_part(out, &params, number, &saved?)).collect::<Result<_, _>>()?

@@ -225,7 +225,7 @@ fn as_response(
         );
     }
     let epoch = saved.proof().map(|proof| proof.block.header.epoch).unwrap_or_default();
-    match saved.lacks_end_of() {
+    match saved.missing_epoch_end() {
         Some(from) if trusted.epoch() < epoch => Err(Error::in_file(
             path,
             format_args!(

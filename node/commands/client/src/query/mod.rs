@@ -328,7 +328,6 @@ fn ask<C: Call>(
 
 /// Parses the JSON parameters of `quorate query call`.
 fn parameters(text: &str) -> Result<Value, String> {
-    quorate_input::json::check(text, quorate_input::FileKind::OTHER)
-        .map_err(|error| format!("not JSON: {error}"))?;
-    serde_json::from_str(text).map_err(|error| format!("not JSON: {error}"))
+    quorate_input::json::parse_value(text, quorate_input::FileKind::OTHER)
+        .map_err(|error| format!("not JSON: {error}"))
 }

@@ -24,7 +24,7 @@ use quorate_sdk::signer_name;
 use quorate_types::crypto::KeyKind;
 use quorate_types::genesis::NATIVE_SYMBOL;
 use quorate_types::parameters::Parameters;
-use quorate_types::proof::Pin;
+use quorate_types::proof::TrustedCheckpoint;
 use quorate_types::receipt::Event;
 use quorate_types::text::{shown, shown_lines};
 use quorate_types::{AccountId, Instruction, Nonce, ValidatorIndex};
@@ -235,7 +235,7 @@ pub(super) fn data(data: &DataView) -> String {
 pub(super) fn validators(set: &ValidatorsView) -> String {
     let mut rows = vec![
         ("epoch", set.epoch.to_string()),
-        ("checkpoint", Pin { epoch: set.epoch, set: set.set_hash }.to_string()),
+        ("checkpoint", TrustedCheckpoint { epoch: set.epoch, set: set.set_hash }.to_string()),
         ("quorum", format!("{} of {}; {} may be faulty", set.quorum, set.total, set.faulty_max)),
     ];
     for seat in &set.validators {

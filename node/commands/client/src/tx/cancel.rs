@@ -11,7 +11,7 @@ use crate::options::values::account_id;
 use crate::terminal::Terminal;
 use clap::Args;
 use quorate_platform::clock::now;
-use quorate_platform::files::check_out;
+use quorate_platform::files::check_output_path;
 use quorate_platform::output::Output;
 use quorate_rpc_client::types::idempotency::IdempotencyKey;
 use quorate_rpc_client::types::status::PendingNonce;
@@ -53,7 +53,7 @@ pub struct CancelArgs {
 pub(super) fn cancel(args: &CancelArgs, output: Output) -> Result<(), Error> {
     let keys = open_keys(&args.keys, &args.unlocking)?;
     let account = sender(args.account, &keys)?;
-    args.out.as_deref().map_or(Ok(()), |path| check_out(path, |_| false))?;
+    args.out.as_deref().map_or(Ok(()), |path| check_output_path(path, |_| false))?;
     let session = args.sending.session(output)?;
     let sender = Sender::new(&session, account, &keys, None)?;
     let of_key = args.idempotency_key.iter().flat_map(|key| key.cancellation(account));

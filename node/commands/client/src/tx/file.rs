@@ -7,7 +7,7 @@ use crate::session::Session;
 use quorate_input::FileKind;
 use quorate_keys::OpenKey;
 use quorate_platform::ErrorContext;
-use quorate_platform::files::{read_json, write_out};
+use quorate_platform::files::{read_json, write_output};
 use quorate_platform::output::{Output, table};
 use quorate_rpc_client::types::description::{Description, assets_of};
 use quorate_rpc_client::types::transaction_file::{FileForm, TransactionFile};
@@ -26,7 +26,7 @@ pub(super) fn add_signatures(file: &mut TransactionFile, keys: &[OpenKey]) -> Re
     for key in keys {
         file.add(match key.secret() {
             Some(secret) => {
-                let signature = secret.sign_anew(Domain::Transaction, file.chain, &file.body);
+                let signature = secret.sign_randomized(Domain::Transaction, file.chain, &file.body);
                 KeyWitness::Ed25519 { key: key.public(), signature }
             }
             None => key.witness(&file.signing_bytes())?,
@@ -96,7 +96,7 @@ pub(super) fn create(
     file.assets = run(session.sdk()?.labels(assets_of(&file.body)))?;
     let review = review(&file, Some(session))?;
     // An older file may have signatures that nobody else has.
-    write_out(path, file.to_json().as_bytes(), |_| false)?;
+    write_output(path, file.to_json().as_bytes(), |_| false)?;
     print(path, &file, &review, output)
 }
 

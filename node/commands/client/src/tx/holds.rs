@@ -10,7 +10,7 @@ use clap::{ArgGroup, Args, Subcommand};
 use quorate_input::FileKind;
 use quorate_platform::ErrorContext;
 use quorate_platform::clock::now;
-use quorate_platform::files::{folder_of, read_as, sync_name, unnamed_in};
+use quorate_platform::files::{parent_directory, read_as, sync_parent_directory, temporary_file_in};
 use quorate_rpc_client::types::Time;
 use quorate_rpc_client::types::amount::WrittenAmount;
 use quorate_rpc_client::types::operations::Operation;
@@ -221,11 +221,11 @@ impl Secret {
     /// Writes the secret durably to a new file that only its owner can read.
     pub(super) fn save(&self, path: &Path) -> Result<(), Error> {
         let write = || -> io::Result<()> {
-            let mut file = unnamed_in(folder_of(path), 0o600)?;
+            let mut file = temporary_file_in(parent_directory(path), 0o600)?;
             writeln!(file, "{}", self.0)?;
             file.as_file().sync_all()?;
             file.persist_noclobber(path)?;
-            sync_name(path)
+            sync_parent_directory(path)
         };
         write().map_err(|error| match error.kind() {
             io::ErrorKind::AlreadyExists => Error::in_file(

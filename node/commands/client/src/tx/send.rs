@@ -13,7 +13,7 @@ use crate::session::Session;
 use quorate_abi::Abi;
 use quorate_keys::OpenKey;
 use quorate_platform::clock::now;
-use quorate_platform::files::check_out;
+use quorate_platform::files::check_output_path;
 use quorate_platform::output::Output;
 use quorate_types::transaction::replacement_marker;
 use quorate_types::{AccountId, Height, Instruction, Nonce, Step};
@@ -38,7 +38,7 @@ pub(super) fn sign_and_send_accepting(
 ) -> Result<(), Error> {
     let keys = open_keys(&args.keys, &args.unlocking)?;
     let account = sender(args.account, &keys)?;
-    args.out.as_deref().map_or(Ok(()), |path| check_out(path, |_| false))?;
+    args.out.as_deref().map_or(Ok(()), |path| check_output_path(path, |_| false))?;
     let session = args.sending.session(output)?.accepting(risks.and(args.payees.accepted()));
     let mut sender = Sender::new(&session, account, &keys, args.chain_id)?;
     sender.abi = abi;

@@ -60,11 +60,11 @@ mod tests {
             assert_eq!(read(&path, &()).is_ok(), is_accepted, "{memo}");
         }
         for (fields, expected) in [
-            (r#""memo": "Invoice 5""#, "[0].memo at line 1: `memo` must be hex"),
+            (r#""memo": "Invoice 5""#, "[0]: `memo` must be hex"),
             (r#""memo": "", "memo_text": "a""#, "not both"),
-            (r#""memo_text": 5"#, "[0].memo_text at line 1: `memo_text` must be text"),
-            (r#""memo": "", "key_text": "a""#, "[0].key_text at line 1: a transfer step has no field"),
-            (r#""acter": "x""#, "[0].acter at line 1: a transfer step has no field"),
+            (r#""memo_text": 5"#, "[0]: `memo_text` must be text"),
+            (r#""memo": "", "key_text": "a""#, "[0]: a transfer step has no field"),
+            (r#""acter": "x""#, "[0]: a transfer step has no field"),
             (r#""memo": "", "amount": "2""#, "[0].amount at line 1: duplicate field"),
         ] {
             let error = transfer(fields).unwrap_err();

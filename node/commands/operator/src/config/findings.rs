@@ -6,7 +6,7 @@ use quorate_config::{ConfigFile, NodeConfig, api_tokens};
 use quorate_genesis::{HotKeys, KeyKind, StoredKey};
 use quorate_platform::certificate_expiry::{WARNING_MS, of_file};
 use quorate_platform::clock::now;
-use quorate_platform::files::read_if_there;
+use quorate_platform::files::read_optional_text;
 use quorate_types::ChainId;
 use quorate_types::text::shown;
 use serde::Serialize;
@@ -92,7 +92,7 @@ pub(super) fn check(home: &Path, settings: &ConfigFile) -> Result<Vec<Finding>, 
 
 /// Checks that an existing ledger belongs to the genesis document. The node repairs a `data/chain` that is unreadable.
 fn check_chain(config: &NodeConfig) -> Result<(), Error> {
-    let text = read_if_there(&config.home.join("data/chain")).ok().flatten().unwrap_or_default();
+    let text = read_optional_text(&config.home.join("data/chain")).ok().flatten().unwrap_or_default();
     let expected = config.genesis.chain_id();
     match text.split(' ').next().and_then(|id| id.parse::<ChainId>().ok()) {
         Some(found) if found != expected => reject(format!(
@@ -163,9 +163,9 @@ fn of_ports(config: &NodeConfig, settings: &ConfigFile, findings: &mut Findings)
 fn of_credentials(config: &NodeConfig, settings: &ConfigFile, findings: &mut Findings) -> Result<(), Error> {
     let mut serves_anyone = false;
     for server in std::iter::once(&config.rpc).chain(&config.ethereum) {
-        match config.closure(server) {
-            Some(closure) => {
-                findings.add(true, "api_closed", format!("On {}, {}.", server.listen, closure.reason()))
+        match config.lockout(server) {
+            Some(lockout) => {
+                findings.add(true, "api_closed", format!("On {}, {}.", server.listen, lockout.reason()))
             }
             None => serves_anyone |= !server.requires_credentials(),
         }

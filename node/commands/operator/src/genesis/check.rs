@@ -29,7 +29,7 @@ pub(super) fn check(
         check_members(&genesis, &inputs.cards)?;
     }
     let recovered = genesis.predecessor().filter(|old| !old.is_import());
-    let claimed = match (recovered, old, inputs.are_only_cards()) {
+    let claimed = match (recovered, old, inputs.are_only_descriptors()) {
         (None, None, true) => {
             let imported = genesis.load_inheritance(path)?;
             let found =
@@ -121,7 +121,7 @@ fn check_members(genesis: &Genesis, cards: &[Card]) -> Result<(), Error> {
 }
 
 fn check_same_predecessor(claimed: &Predecessor, own: &Predecessor) -> Result<(), Error> {
-    let rules = if claimed.names_rules(own.rules) { claimed.rules } else { own.rules };
+    let rules = if claimed.matches_protocol_version(own.rules) { claimed.rules } else { own.rules };
     let own = &Predecessor { rules, ..own.clone() };
     if claimed == own {
         return Ok(());

@@ -14,9 +14,9 @@ use quorate_devnet::{block_interval_parser, code_bytes_parser, mode_parser};
 use quorate_genesis::{Genesis, GenesisAccount, GenesisError};
 use quorate_governance::Rows;
 use quorate_import::{Choices, Notice, Snapshot, Source, Survey};
-use quorate_platform::files::{check_out, folder_of};
+use quorate_platform::files::{check_output_path, parent_directory};
 use quorate_platform::interruption;
-use quorate_platform::interruption::{Temporary, passively};
+use quorate_platform::interruption::{Temporary, without_signal_handlers};
 use quorate_platform::output::{Output, table};
 use quorate_rpc_client::types::proposals::contract_warnings;
 use quorate_types::codec::Text;
@@ -187,7 +187,7 @@ fn describe(notice: &Notice) -> String {
 
 impl ImportArgs {
     fn source(&self) -> Source {
-        let directory = self.out.as_deref().map_or(Path::new("."), folder_of);
+        let directory = self.out.as_deref().map_or(Path::new("."), parent_directory);
         Source {
             node: self.source.clone().zip(self.block),
             state: self.state.clone(),
@@ -301,7 +301,7 @@ impl ImportArgs {
     fn dry_run(&self, user: &dyn User) -> Result<Report, Error> {
         if let Some(out) = &self.out {
             state_path(&self.source(), out)?;
-            drop(passively(|| Temporary::file(folder_of(out), 0o600))?);
+            drop(without_signal_handlers(|| Temporary::file(parent_directory(out), 0o600))?);
         }
         let cards = if self.cards.is_empty() {
             vec![placeholder_descriptor()?]
@@ -315,7 +315,7 @@ impl ImportArgs {
     fn import(&self, out: &Path, user: &dyn User) -> Result<(Genesis, Report), Error> {
         let state_path = state_path(&self.source(), out)?;
         let cards = load_descriptors(&self.cards)?;
-        let (_temporary, file) = passively(|| Temporary::file(folder_of(out), 0o600))?;
+        let (_temporary, file) = without_signal_handlers(|| Temporary::file(parent_directory(out), 0o600))?;
         let (genesis, report) = self.convert(cards, BufWriter::new(&file), user)?;
         let genesis = genesis.ok_or_else(|| misfit_error(&report.survey))?;
         publish(vec![(file, state_path)], &genesis, out)?;
@@ -331,7 +331,7 @@ fn state_path(source: &Source, out: &Path) -> Result<PathBuf, Error> {
             "--out, the state file beside it and --work must be three files. Use --out genesis.json",
         );
     }
-    [out, &state_path].into_iter().try_for_each(|path| check_out(path, |_| false))?;
+    [out, &state_path].into_iter().try_for_each(|path| check_output_path(path, |_| false))?;
     Ok(state_path)
 }
 

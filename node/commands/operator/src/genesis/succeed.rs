@@ -12,8 +12,8 @@ use quorate_governance::disaster_recovery::{ChainEnd, Inputs, OldChain, SealPoli
 use quorate_ledger::tools::{History, HistoryError, write_history};
 use quorate_platform::ErrorContext;
 use quorate_platform::clock::now;
-use quorate_platform::files::{check_out, folder_of};
-use quorate_platform::interruption::{Temporary, passively};
+use quorate_platform::files::{check_output_path, parent_directory};
+use quorate_platform::interruption::{Temporary, without_signal_handlers};
 use quorate_platform::output::Output;
 use quorate_platform::ownership::OwnerGuard;
 use quorate_types::TimestampMs;
@@ -68,7 +68,7 @@ pub(super) fn succeed(args: &SucceedArgs, output: Output) -> Result<(), Error> {
              genesis.json",
         );
     }
-    [out, &state_path, &history_path].into_iter().try_for_each(|path| check_out(path, |_| false))?;
+    [out, &state_path, &history_path].into_iter().try_for_each(|path| check_output_path(path, |_| false))?;
     let inputs = Inputs::sort(files)?;
     if inputs.cards.is_empty() {
         return reject(
@@ -79,8 +79,8 @@ pub(super) fn succeed(args: &SucceedArgs, output: Output) -> Result<(), Error> {
     // A mistake in the file should show before the old ledger is read, which can take minutes.
     changes.iter().try_for_each(|path| changed_parameters(&Default::default(), path).map(drop))?;
     let mut progress = ProgressDisplay::new(output)?;
-    let (_state, state_file) = passively(|| Temporary::file(folder_of(out), 0o600))?;
-    let (_history, history_file) = passively(|| Temporary::file(folder_of(out), 0o600))?;
+    let (_state, state_file) = without_signal_handlers(|| Temporary::file(parent_directory(out), 0o600))?;
+    let (_history, history_file) = without_signal_handlers(|| Temporary::file(parent_directory(out), 0o600))?;
     let _owners = keep_owners(home, &inputs);
     let mut old = OldChain::open(home, &inputs, &mut progress, &|text| output.progress(text))?;
     let outcome = ChainEnd::of(&mut old, &inputs, policy, &mut progress)?;
@@ -96,7 +96,7 @@ pub(super) fn succeed(args: &SucceedArgs, output: Output) -> Result<(), Error> {
     check_new_chain(&genesis, &parameters, "Set a safe value for the new chain with --parameters FILE")?;
     inheritance.write(BufWriter::new(&state_file)).map_err(Error::file("write", &state_path))?;
     // A member with an archive node makes the same document, and the history with it.
-    let has_history = !old.opened.reader.shelf().is_pruned();
+    let has_history = !old.opened.reader.snapshot_catalog().is_pruned();
     let found = InheritedState::of(&genesis, inheritance, true, has_history)?;
     if has_history {
         let advice = "Check the old ledger for damage with `quorate ledger verify`";

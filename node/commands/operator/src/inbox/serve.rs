@@ -2,6 +2,7 @@
 
 use crate::error::{Error, reject};
 use clap::Args;
+use quorate_access::{ServerConfig, TlsFiles};
 use quorate_client_commands::{Board, Inbox, NodeAddress, Selection, Session, User, keys_source};
 use quorate_config::ConfigFile;
 use quorate_inbox::{DirectoryBoard, ServerSettings, routes};
@@ -9,10 +10,10 @@ use quorate_input::FileKind;
 use quorate_logging::Log;
 use quorate_platform::ErrorContext;
 use quorate_platform::files::{read_as, read_optional};
-use quorate_platform::interruption::{create_file, passively};
+use quorate_platform::interruption::{create_file, without_signal_handlers};
 use quorate_platform::output::{Output, table};
-use quorate_platform::signals::{LEFT_OVER_TIMEOUT, stop_signals};
-use quorate_rpc::{Listener, ServeError, ServerConfig, TlsFiles};
+use quorate_platform::signals::{BACKGROUND_WORK_TIMEOUT, stop_signals};
+use quorate_rpc::{Listener, ServeError};
 use serde_json::json;
 use std::io::{IsTerminal, Write};
 use std::net::SocketAddr;
@@ -125,7 +126,7 @@ pub(super) fn run(args: &ServeArgs, output: Output) -> Result<(), Error> {
         listener.run(signals.received()).await;
         Ok(())
     });
-    runtime.shutdown_timeout(LEFT_OVER_TIMEOUT);
+    runtime.shutdown_timeout(BACKGROUND_WORK_TIMEOUT);
     served
 }
 
@@ -166,7 +167,7 @@ fn server_token(path: &Path) -> Result<String, Error> {
             .map_err(|error| Error::system("cannot get random numbers")(error.into()))?;
         let token = hex::encode(random);
         // The server handles signals itself, so that it can finish the calls in progress.
-        passively(|| {
+        without_signal_handlers(|| {
             create_file(path, 0o600, |file| writeln!(file, "{token}").map_err(Error::file("write", path)))
         })?;
         return Ok(token);

@@ -10,9 +10,9 @@ use quorate_client_commands::{Terminal, User, format_bytes};
 use quorate_evm::EvmExecutor;
 use quorate_genesis::HotKeyFiles;
 use quorate_ledger::tools::{ArchiveError, ArchiveFault, Exported, Part, Range, ToolError, VerifyOptions};
-use quorate_ledger::{Shelf, tools};
+use quorate_ledger::{SnapshotCatalog, tools};
 use quorate_platform::ErrorContext;
-use quorate_platform::interruption::{Temporary, create_file, passively};
+use quorate_platform::interruption::{Temporary, create_file, without_signal_handlers};
 use quorate_platform::output::{Output, table};
 use quorate_signer::VoteJournal;
 use quorate_types::Height;
@@ -132,7 +132,7 @@ fn verify(args: &VerifyArgs, output: Output) -> Result<(), Error> {
     let options = VerifyOptions { from, to, execute_in: execute.then(|| ledger.data.clone()) };
     let mut progress = ProgressDisplay::new(output)?;
     let register = || Temporary::register(ledger.data.join("verify-scratch"));
-    let _scratch = execute.then(|| passively(register)).transpose()?;
+    let _scratch = execute.then(|| without_signal_handlers(register)).transpose()?;
     let options = options.with_executor(Arc::new(EvmExecutor::default()));
     let mut verified = options.verify(&ledger.data, &ledger.genesis, &mut progress)?;
     // An auditor may be allowed to read the ledger, but not the keys.
@@ -150,7 +150,7 @@ fn verify(args: &VerifyArgs, output: Output) -> Result<(), Error> {
 fn stats(home: &Path, output: Output) -> Result<(), Error> {
     let ledger = StoppedLedger::new(home)?;
     let stats = tools::stats(&ledger.data, &ledger.genesis, &mut ProgressDisplay::new(output)?)?;
-    reports::stats(&stats, &Shelf::open(&ledger.data, &ledger.genesis)?, output)
+    reports::stats(&stats, &SnapshotCatalog::open(&ledger.data, &ledger.genesis)?, output)
 }
 
 fn repair(home: &Path, output: Output) -> Result<(), Error> {
@@ -224,7 +224,7 @@ fn write_archive(args: &ExportArgs, output: Output) -> Result<Exported, Error> {
         let file = File::options().read(true).write(true).create(true).truncate(false).mode(0o600).open(to);
         append(&mut file.map_err(Error::file("open", to))?)
     } else {
-        passively(|| create_file(to, 0o600, append))
+        without_signal_handlers(|| create_file(to, 0o600, append))
     }
 }
 

@@ -3,7 +3,7 @@
 use crate::error::Error;
 use quorate_client_commands::format_bytes;
 use quorate_ledger::tools::{Damage, Findings, KindStats, Part, Remedy, StateVerdict, Stats, Verified};
-use quorate_ledger::{BaseId, Shelf};
+use quorate_ledger::{SnapshotCatalog, SnapshotId};
 use quorate_platform::output::{Output, table};
 use quorate_types::Height;
 use serde_json::{Value, json};
@@ -119,7 +119,7 @@ fn verify_json(verified: &Verified) -> Value {
     })
 }
 
-pub(super) fn stats(counted: &Stats, shelf: &Shelf, output: Output) -> Result<(), Error> {
+pub(super) fn stats(counted: &Stats, shelf: &SnapshotCatalog, output: Output) -> Result<(), Error> {
     let bases: Vec<_> = shelf.status().bases.into_iter().map(|(id, _)| id).collect();
     let mut json = stats_json(counted);
     json["first_block"] = json!(shelf.first());
@@ -135,7 +135,7 @@ pub(super) fn stats(counted: &Stats, shelf: &Shelf, output: Output) -> Result<()
     Ok(())
 }
 
-fn stats_text(stats: &Stats, first: Height, bases: &[BaseId]) -> String {
+fn stats_text(stats: &Stats, first: Height, bases: &[SnapshotId]) -> String {
     let time = |time: Option<_>| time.map_or_else(|| "none".to_owned(), |time| format!("{time} ms"));
     let each = |bytes: Option<u64>| bytes.map_or_else(|| "none".to_owned(), |bytes| format!("{bytes} bytes"));
     let checkpoint = stats.checkpoint.map_or_else(|| "none".to_owned(), |height| height.to_string());

@@ -3,7 +3,7 @@
 use crate::error::Error;
 use clap::Args;
 use quorate_config::ConfigFile;
-use quorate_types::proof::Pin;
+use quorate_types::proof::TrustedCheckpoint;
 use serde::Serialize;
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -94,7 +94,7 @@ pub struct NodeArgs {
     /// A trusted checkpoint: a recent epoch and the hash of its validator set. The node rejects a chain that
     /// does not match. Get it from a member who runs `quorate validator status`.
     #[arg(long, env = "QUORATE_TRUST", value_name = "EPOCH:HASH")]
-    trust: Option<Pin>,
+    trust: Option<TrustedCheckpoint>,
     /// The address of the remote signer (`quorate signer`) that holds this node's keys: a Unix socket path or
     /// `tls://HOST:PORT`.
     #[arg(long, env = "QUORATE_SIGNER", value_name = "ADDRESS")]

@@ -11,14 +11,14 @@ use crate::shortage::start_log;
 use allocator::purge_at_once;
 use arguments::{NodeArgs, to_settings};
 use file_limit::load_config;
+use quorate_access::audit;
+use quorate_access::audit::{AuditLog, Event};
 use quorate_config::ConfigFile;
 use quorate_engine::Options;
 use quorate_engine::process::run_until;
 use quorate_platform::ErrorContext;
 use quorate_platform::ownership::OwnerGuard;
-use quorate_platform::signals::{LEFT_OVER_TIMEOUT, ignore_hangup_without_terminal, stop_signals};
-use quorate_rpc::audit;
-use quorate_rpc::audit::{AuditLog, Event};
+use quorate_platform::signals::{BACKGROUND_WORK_TIMEOUT, ignore_hangup_without_terminal, stop_signals};
 use std::io;
 use tokio::runtime::Builder;
 use tokio::signal::unix::Signal;
@@ -68,7 +68,7 @@ pub(crate) fn run(args: NodeArgs, commit: &'static str) -> Result<(), Error> {
         run_until(config, options, shutdown).await.map_err(Error::other)
     });
     quorate_logging::flush_spans();
-    runtime.shutdown_timeout(LEFT_OVER_TIMEOUT);
+    runtime.shutdown_timeout(BACKGROUND_WORK_TIMEOUT);
     ended
 }
 

@@ -11,13 +11,13 @@ use quorate_input::{FileKind, json};
 use quorate_journal::FsDisk;
 use quorate_platform::ErrorContext;
 use quorate_platform::clock::now;
-use quorate_platform::files::{check_out, read_json, replace, write_out};
+use quorate_platform::files::{check_output_path, read_json, replace, write_output};
 use quorate_platform::output::{quoted, table};
 use quorate_platform::ownership::OwnerGuard;
 use quorate_rpc_client::types::proposals::{Governance, Subject};
 use quorate_signer::{MemberKey, SecretSource};
-use quorate_types::decision::{APPROVAL_AHEAD_MS, Approval, Decision};
-use quorate_types::validator::{Card, SeatChange, Validator};
+use quorate_types::decision::{APPROVAL_AHEAD_MS, Approval, GovernanceProposal};
+use quorate_types::validator::{Card, Validator, ValidatorSetChange};
 use quorate_types::{ChainId, Instruction, PublicKey, TimestampMs};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -77,7 +77,10 @@ pub(super) fn proposal_in(
     chain: &ChainState,
 ) -> Result<Instruction, Error> {
     if read_json::<Value>(path, FileKind::APPROVAL)?.get("instruction").is_none() {
-        return proposal(Decision::Seat(SeatChange { leaves, card: Some(&member::load_card(path)?) }));
+        return proposal(GovernanceProposal::Seat(ValidatorSetChange {
+            leaves,
+            card: Some(&member::load_card(path)?),
+        }));
     }
     let same = read(path, chain)?.instruction;
     if leaves.is_some() && seat_change(&same)?.leaves != leaves {
@@ -90,9 +93,9 @@ pub(super) fn proposal_in(
     Ok(same)
 }
 
-pub(super) fn seat_change(instruction: &Instruction) -> Result<SeatChange<'_>, Error> {
+pub(super) fn seat_change(instruction: &Instruction) -> Result<ValidatorSetChange<'_>, Error> {
     match instruction.decision() {
-        Some((Decision::Seat(change), _)) => Ok(change),
+        Some((GovernanceProposal::Seat(change), _)) => Ok(change),
         _ => reject("the approved proposal is not a validator set change"),
     }
 }
@@ -120,7 +123,7 @@ impl ApprovalFile {
     ) -> Result<Self, Error> {
         let lost = "this member is no longer in the validator set, so it cannot sign the proposal";
         let (index, seat) =
-            chain.set.seat_of(identity.public()).ok_or_else(|| Error::Usage(lost.to_owned()))?;
+            chain.set.find_by_identity(identity.public()).ok_or_else(|| Error::Usage(lost.to_owned()))?;
         let approval = match subject {
             Subject::Decision(decision) => identity.approve(&decision, chain.id, index, time)?,
             Subject::Setting(setting) => {
@@ -142,7 +145,7 @@ impl ApprovalFile {
     pub(super) fn approvals(&self, chain: &ChainState, path: &Path) -> Result<Vec<Approval>, Error> {
         let Some((subject, approvals)) = Subject::split(&self.instruction) else { return Ok(Vec::new()) };
         let reseated = |approval: &Approval| {
-            let seats = std::iter::once(approval.seat).chain(chain.set.seats().map(|(index, _)| index));
+            let seats = std::iter::once(approval.seat).chain(chain.set.enumerate().map(|(index, _)| index));
             let mut tries = seats.map(|seat| Approval { seat, ..approval.clone() });
             tries.find(|one| subject.is_approved_by(one, chain.id, &chain.set)).ok_or_else(|| {
                 // The validator's name in the file is not signed, so it could blame another member.
@@ -207,7 +210,7 @@ impl SignedApproval {
 
     pub(super) fn write(&mut self, file: PathBuf) -> Result<(), Error> {
         let text = serde_json::to_string_pretty(&self.approved).map_err(Error::other)? + "\n";
-        write_out(&file, text.as_bytes(), is_approval_file)?;
+        write_output(&file, text.as_bytes(), is_approval_file)?;
         self.file = Some(file);
         Ok(())
     }
@@ -241,7 +244,7 @@ impl<'a> Member<'a> {
             )
         })?;
         let identity = StoredKey::load(path, KeyKind::Identity)?;
-        let (_, seat) = chain.set.seat_of(identity.public()).ok_or_else(|| {
+        let (_, seat) = chain.set.find_by_identity(identity.public()).ok_or_else(|| {
             Error::Usage(format!(
                 "the identity key in {} does not belong to any current validator of this chain. Check \
                  --identity and --rpc",
@@ -286,7 +289,7 @@ impl<'a> Member<'a> {
         warnings.iter().for_each(|warning| user.progress(&format!("warning: {warning}")));
         let rows = chain.changes(proposal)?;
         confirm(&rows)?;
-        out.iter().try_for_each(|file| check_out(file, is_approval_file))?;
+        out.iter().try_for_each(|file| check_output_path(file, is_approval_file))?;
         if matches!(proposal, Instruction::ChangeSeat { card: Some(_), .. }) {
             self.check_home(chain)?;
         }

@@ -5,7 +5,7 @@ use super::collected::{CONNECT_TIMEOUT, POLL_INTERVAL};
 use crate::error::{Error, reject};
 use clap::Args;
 use quorate_client_commands::{NodeAddress, Session, Terminal, UnlockArgs, User, commit};
-use quorate_consensus::roll_call::Reply;
+use quorate_consensus::readiness::ValidatorState;
 use quorate_governance::{ChainState, Reachability, describe_quorum};
 use quorate_keys::OpenKey;
 use quorate_platform::output::Output;
@@ -163,7 +163,7 @@ pub(super) struct Change<'a> {
     /// Returns the validator set whose quorum must be reachable after the change.
     pub(super) next: &'a dyn Fn(&ChainState) -> Result<ValidatorSet, Error>,
     /// Returns whether a validator of the new set can be expected to vote, given the node's view of its peers.
-    pub(super) reply: &'a dyn Fn(&Reachability, &Validator) -> Reply,
+    pub(super) reply: &'a dyn Fn(&Reachability, &Validator) -> ValidatorState,
     /// Builds the instruction with fresh signatures, once a quorum is reachable.
     pub(super) sign: &'a dyn Fn(&ChainState, &Reachability) -> Result<Instruction, Error>,
 }
@@ -213,8 +213,8 @@ impl Change<'_> {
                 Ok(()) => {
                     let others =
                         next.validators().iter().filter(|seat| seat.identity != self.member.identity);
-                    for seat in others.filter(|seat| reachability.reply(seat) == Reply::Down) {
-                        user.progress(&format!("continuing although {}", reachability.why_not(seat)));
+                    for seat in others.filter(|seat| reachability.reply(seat) == ValidatorState::Down) {
+                        user.progress(&format!("continuing although {}", reachability.explain_absence(seat)));
                     }
                 }
                 Err(why) if looking.elapsed() >= CONNECT_TIMEOUT => return reject(why),

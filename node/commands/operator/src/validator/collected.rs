@@ -10,7 +10,7 @@ use quorate_platform::clock::now;
 use quorate_platform::output::{quoted, table};
 use quorate_rpc_client::types::proposals::{PendingProposal, Subject};
 use quorate_types::decision::Approval;
-use quorate_types::validator::SeatChange;
+use quorate_types::validator::ValidatorSetChange;
 use quorate_types::{Instruction, PublicKey, ValidatorIndex};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
@@ -109,7 +109,12 @@ impl CollectedApprovals {
             }
         }
         let names = |of: &dyn Fn(ValidatorIndex) -> bool| {
-            chain.set.seats().filter(|(index, _)| of(*index)).map(|(_, seat)| seat.name.to_string()).collect()
+            chain
+                .set
+                .enumerate()
+                .filter(|(index, _)| of(*index))
+                .map(|(_, seat)| seat.name.to_string())
+                .collect()
         };
         Ok(Self {
             instruction: instruction.clone(),
@@ -227,7 +232,7 @@ pub(super) fn read_set_change_approvals(
     paths: &[PathBuf],
     chain: &ChainState,
     session: &Session,
-    is_wanted: impl Fn(SeatChange<'_>) -> bool,
+    is_wanted: impl Fn(ValidatorSetChange<'_>) -> bool,
 ) -> Result<Vec<(PathBuf, ApprovalFile)>, Error> {
     let user = &*session.user;
     let is_wanted = |proposal: &Instruction| seat_change(proposal).is_ok_and(&is_wanted);

@@ -8,7 +8,7 @@ use super::collected::{CONNECT_TIMEOUT, CollectedApprovals, identities, read_set
 use crate::error::{Error, reject};
 use clap::Args;
 use quorate_client_commands::Session;
-use quorate_consensus::roll_call::Reply;
+use quorate_consensus::readiness::ValidatorState;
 use quorate_genesis::{HotKeyFiles, member};
 use quorate_governance::{ChainState, Reachability};
 use quorate_platform::output::Output;
@@ -96,8 +96,8 @@ pub(super) fn join(args: &JoinArgs, output: Output) -> Result<(), Error> {
         next: &|chain| Ok(chain.after(seat_change(&CollectedApprovals::of(chain, &files)?.instruction)?)?),
         // The queried node is the new validator's, so a validator counts only if it is connected to that node.
         reply: &|reachability, seat| match reachability.reports.program(seat) {
-            _ if *seat == card.validator => Reply::Up,
-            None if !excused.contains(&seat.identity) => Reply::Deaf,
+            _ if *seat == card.validator => ValidatorState::Up,
+            None if !excused.contains(&seat.identity) => ValidatorState::Deaf,
             _ => reachability.reply(seat),
         },
         sign: &|chain, _| {
@@ -114,7 +114,7 @@ pub(super) fn join(args: &JoinArgs, output: Output) -> Result<(), Error> {
 
 fn report_joined(changed: &Changed, output: Output) -> Result<(), Error> {
     let set = &changed.after.set;
-    let left = changed.before.validators().iter().find(|seat| set.seat_of(seat.identity).is_none());
+    let left = changed.before.validators().iter().find(|seat| set.find_by_identity(seat.identity).is_none());
     let leaver = left
         .map(|seat| format!("The old node of {} can now be shut down. ", &*seat.name))
         .unwrap_or_default();

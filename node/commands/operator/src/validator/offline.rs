@@ -17,7 +17,7 @@ use quorate_input::FileKind;
 use quorate_keys::SecretSource;
 use quorate_platform::ErrorContext;
 use quorate_platform::clock::now;
-use quorate_platform::files::{check_out, read_json, write_out};
+use quorate_platform::files::{check_output_path, read_json, write_output};
 use quorate_platform::output::{Output, quoted, table};
 use quorate_rpc_client::types::board::Source;
 use quorate_rpc_client::types::proposals::{Governance, Subject};
@@ -84,7 +84,7 @@ pub(super) fn export(args: &ExportArgs, output: Output) -> Result<(), Error> {
     let proofs = recorder.proofs.into_inner();
     let file = ProposalFile { chain_id: chain.id, instruction: proposal.clone(), proofs };
     let is_older = |text: &str| quorate_input::json::parse::<ProposalFile>(text, FileKind::PROOF).is_ok();
-    write_out(&args.out, format!("{}\n", json!(file)).as_bytes(), is_older)?;
+    write_output(&args.out, format!("{}\n", json!(file)).as_bytes(), is_older)?;
     rows.extend(warnings.iter().map(|warning| ("warning", warning.clone())));
     let text = format!(
         "{}\nOn the machine with the identity key, run:\n  \
@@ -131,7 +131,8 @@ pub(super) fn sign(args: &SignArgs, output: Output) -> Result<(), Error> {
     warnings.extend(clock_warning(date));
 
     let key = StoredKey::load(identity, KeyKind::Identity)?;
-    let (Some((_, seat)), Some(subject)) = (chain.set.seat_of(key.public()), Subject::of(&file.instruction))
+    let (Some((_, seat)), Some(subject)) =
+        (chain.set.find_by_identity(key.public()), Subject::of(&file.instruction))
     else {
         return Err(Error::in_file(
             identity,
@@ -139,7 +140,7 @@ pub(super) fn sign(args: &SignArgs, output: Output) -> Result<(), Error> {
         ));
     };
     let out = args.out.clone().unwrap_or_else(|| default_file(seat));
-    check_out(&out, is_approval_file)?;
+    check_output_path(&out, is_approval_file)?;
     rows.extend(warnings.iter().map(|warning| ("warning", warning.clone())));
     confirm(&Terminal { output, yes: args.yes }, seat, &rows)?;
     let key = MemberKey::open(&key, &SecretSource::default())?;
@@ -191,7 +192,7 @@ fn review_at<S: Source<Error = Error>>(
         let current = approvals.iter().filter(|one| one.counts(since, date.max(one.time_ms)));
         current.filter(|one| subject.is_approved_by(one, chain.id, &chain.set))
     };
-    let approvers = chain.set.seats().filter(|(index, _)| valid().any(|one| one.seat == *index));
+    let approvers = chain.set.enumerate().filter(|(index, _)| valid().any(|one| one.seat == *index));
     let names: Vec<_> = approvers.map(|(_, seat)| &*seat.name).collect();
     let mut rows = vec![("proposal", subject.short_id(chain.id))];
     rows.extend(chain.effect(subject)?);

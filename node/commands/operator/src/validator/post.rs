@@ -14,7 +14,7 @@ use quorate_platform::clock::now;
 use quorate_platform::output::{Output, command_line, table};
 use quorate_rpc_client::types::board::{Listing, Topic};
 use quorate_rpc_client::types::proposals::{Subject, encode_post};
-use quorate_types::decision::{APPROVAL_MS, Approval, Decision};
+use quorate_types::decision::{APPROVAL_MS, Approval, GovernanceProposal};
 use quorate_types::{Instruction, TimestampMs};
 use serde_json::json;
 use std::path::{Path, PathBuf};
@@ -145,8 +145,8 @@ impl<'a> Posting<'a> {
         };
         let obstacle = match subject {
             // Only the new validator can submit its admission, and `join` checks it.
-            Subject::Decision(Decision::Seat(change)) if change.card.is_some() => None,
-            Subject::Decision(Decision::Seat(change)) => {
+            Subject::Decision(GovernanceProposal::Seat(change)) if change.card.is_some() => None,
+            Subject::Decision(GovernanceProposal::Seat(change)) => {
                 self.chain.governance().missing_quorum(change, &Reachability::ask(self.chain)?.reports)?
             }
             _ => decided.release_obstacle(self.chain, self.without)?,

@@ -11,10 +11,10 @@ use quorate_client_commands::Session;
 use quorate_devnet::{block_interval_parser, code_bytes_parser, mode_parser};
 use quorate_governance::ChainState;
 use quorate_types::contracts::ContractMode;
-use quorate_types::decision::Decision;
+use quorate_types::decision::GovernanceProposal;
 use quorate_types::registry::Setting;
 use quorate_types::service::ServiceId;
-use quorate_types::validator::SeatChange;
+use quorate_types::validator::ValidatorSetChange;
 use quorate_types::{AccountId, Instruction};
 use std::path::PathBuf;
 
@@ -108,17 +108,17 @@ pub(super) fn proposed_instruction(
     } else if let Some(path) = &args.file {
         proposal_in(path, leaves, chain)
     } else if let Some(account) = args.admin {
-        proposal(Decision::Admin(account))
+        proposal(GovernanceProposal::Admin(account))
     } else if let Some(setting) = args.setting.get() {
         proposal(setting)
     } else if args.remove.is_some() {
-        proposal(Decision::Seat(SeatChange { leaves, card: None }))
+        proposal(GovernanceProposal::Seat(ValidatorSetChange { leaves, card: None }))
     } else if args.contracts.is_some() || args.evm_chain_id.is_some() {
-        proposal(Decision::Contracts(changed_contracts(chain, args.contracts, args.evm_chain_id)?))
+        proposal(GovernanceProposal::Contracts(changed_contracts(chain, args.contracts, args.evm_chain_id)?))
     } else if let Some(path) = &args.parameters {
-        proposal(Decision::Parameters(&changed_parameters(&chain.parameters, path)?, rules))
+        proposal(GovernanceProposal::Parameters(&changed_parameters(&chain.parameters, path)?, rules))
     } else if args.rules.is_some() {
-        proposal(Decision::Parameters(&chain.parameters, rules))
+        proposal(GovernanceProposal::Parameters(&chain.parameters, rules))
     } else {
         let what = "no proposal was given. Pass a validator descriptor, another member's approval \
                     file, --proposal, --remove, --parameters, --rules, --contracts, --explicit-consent, --service, \

@@ -6,7 +6,7 @@ use crate::error::Error;
 use clap::Args;
 use quorate_governance::Reachability;
 use quorate_platform::output::Output;
-use quorate_types::validator::SeatChange;
+use quorate_types::validator::ValidatorSetChange;
 use serde_json::json;
 use std::path::PathBuf;
 
@@ -25,11 +25,11 @@ pub(super) fn remove(args: &RemoveArgs, output: Output) -> Result<(), Error> {
     let (key, session) = args.sender.open(output)?;
     let chain = wait_until_caught_up(&session)?;
     let leaver = chain.named(&args.name)?;
-    let removal = SeatChange { leaves: Some(leaver.identity), card: None };
+    let removal = ValidatorSetChange { leaves: Some(leaver.identity), card: None };
     let files = read_set_change_approvals(&args.approvals, &chain, &session, |change| change == removal)?;
     let change = Change {
         member: leaver,
-        is_made: &|chain| chain.set.seat_of(leaver.identity).is_none(),
+        is_made: &|chain| chain.set.find_by_identity(leaver.identity).is_none(),
         next: &|chain| Ok(chain.after(removal)?),
         reply: &Reachability::reply,
         sign: &|chain, _| CollectedApprovals::of(chain, &files)?.complete(),

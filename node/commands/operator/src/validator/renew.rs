@@ -9,18 +9,18 @@ use crate::keys::KeyPlaceArgs;
 use clap::Args;
 use quorate_client_commands::{User, age};
 use quorate_config::ConfigFile;
-use quorate_consensus::roll_call::Reply;
+use quorate_consensus::readiness::ValidatorState;
 use quorate_genesis::{HotKeyFiles, HotKeys, member};
 use quorate_governance::{ChainState, Reachability, describe_quorum, validator_address};
 use quorate_platform::clock::now;
 use quorate_platform::files::replace;
-use quorate_platform::interruption::{passively, uninterrupted};
+use quorate_platform::interruption::{uninterrupted, without_signal_handlers};
 use quorate_platform::output::{Output, command_line, quoted, table};
 use quorate_platform::{ErrorContext, interruption};
 use quorate_signer::{KeyPlace, MemberKey, SecretSource, VoteJournal, make_hot_keys};
 use quorate_types::codec::Text;
-use quorate_types::decision::Decision;
-use quorate_types::validator::{ADDRESS_BYTES_MAX, Card, KEYS_KEPT_MS, SeatChange, Validator};
+use quorate_types::decision::GovernanceProposal;
+use quorate_types::validator::{ADDRESS_BYTES_MAX, Card, KEYS_KEPT_MS, Validator, ValidatorSetChange};
 use quorate_types::{ChainId, TimestampMs};
 use serde_json::{Value, json};
 use std::cell::OnceCell;
@@ -122,7 +122,7 @@ fn new_keys(
     place: &KeyPlace,
     pin: &SecretSource,
 ) -> Result<(MemberKey, Card), Error> {
-    let (files, consensus) = passively(|| uninterrupted(|| make_hot_keys(home, place, pin)))?;
+    let (files, consensus) = without_signal_handlers(|| uninterrupted(|| make_hot_keys(home, place, pin)))?;
     let network = files.network()?;
     let validator = Validator {
         consensus: consensus.public(),
@@ -130,7 +130,7 @@ fn new_keys(
         recovering: false,
         ..own.seat.clone()
     };
-    let card = own.identity.sign_card(validator, address, &consensus, network.secret())?;
+    let card = own.identity.sign_descriptor(validator, address, &consensus, network.secret())?;
     Ok((consensus, card))
 }
 
@@ -186,7 +186,8 @@ pub(super) fn renew(args: &RenewArgs, output: Output) -> Result<(), Error> {
                 new.get_or_init(|| made)
             }
         };
-        let rotation = Decision::Seat(SeatChange { leaves: Some(old.identity), card: Some(card) });
+        let rotation =
+            GovernanceProposal::Seat(ValidatorSetChange { leaves: Some(old.identity), card: Some(card) });
         let approved = ApprovalFile::sign(&chain.governance(), rotation.into(), &own.identity, time)?;
         with_presence_proof(approved.instruction, chain.id, consensus)
     };
@@ -198,7 +199,9 @@ pub(super) fn renew(args: &RenewArgs, output: Output) -> Result<(), Error> {
         },
         // The new keys may not exist yet, so the current set stands for the next one.
         next: &|chain| check_age(chain, old).map(|()| chain.set.clone()),
-        reply: &|reachability, seat| if is_stopped(seat) { Reply::Down } else { reachability.reply(seat) },
+        reply: &|reachability, seat| {
+            if is_stopped(seat) { ValidatorState::Down } else { reachability.reply(seat) }
+        },
         sign: &sign,
     };
     let changed = change.make(&session, &key, &chain)?;
@@ -208,7 +211,7 @@ pub(super) fn renew(args: &RenewArgs, output: Output) -> Result<(), Error> {
         }
         erase_useless(&useless, pin, user)
     };
-    passively(|| uninterrupted(settle))?;
+    without_signal_handlers(|| uninterrupted(settle))?;
     let (next, json) = match in_use {
         Some(old_keys) => await_switch(&changed, home, old_keys, pin, user)?,
         None => start_commands(&changed, home, &place, user)?,

@@ -12,12 +12,12 @@ use quorate_rpc_client::types::proposals::{Governance, Subject};
 use quorate_rpc_client::types::state::Account;
 use quorate_types::AccountId;
 use quorate_types::contracts::{ContractMode, ContractSettings};
-use quorate_types::decision::Decision;
+use quorate_types::decision::GovernanceProposal;
 use quorate_types::parameters::Parameters;
 use quorate_types::registry::Setting;
-use quorate_types::rules::{Rules, check_parameters};
+use quorate_types::rules::{ProtocolVersion, check_parameters};
 use quorate_types::state::{AccountStatus, Roles};
-use quorate_types::validator::SeatChange;
+use quorate_types::validator::ValidatorSetChange;
 
 /// Returns all warnings about a governance proposal, and fails as [`review`] and [`review_nodes`] do.
 pub(super) fn review_online(subject: Subject<'_>, chain: &ChainState) -> Result<Vec<String>, Error> {
@@ -37,12 +37,12 @@ pub(super) fn review<S: Source<Error: Into<Error>>>(
     chain: &Governance<'_, S>,
 ) -> Result<Vec<String>, Error> {
     match subject {
-        Subject::Decision(Decision::Parameters(parameters, rules)) => {
+        Subject::Decision(GovernanceProposal::Parameters(parameters, rules)) => {
             check_new_parameters(parameters, rules, chain)?;
         }
-        Subject::Decision(Decision::Seat(change)) => check_validator_change(change, chain)?,
-        Subject::Decision(Decision::Admin(account)) => check_admin(account, chain)?,
-        Subject::Decision(Decision::Contracts(settings)) => check_contracts(settings, chain)?,
+        Subject::Decision(GovernanceProposal::Seat(change)) => check_validator_change(change, chain)?,
+        Subject::Decision(GovernanceProposal::Admin(account)) => check_admin(account, chain)?,
+        Subject::Decision(GovernanceProposal::Contracts(settings)) => check_contracts(settings, chain)?,
         Subject::Setting(setting) => check_setting(setting, chain)?,
     }
     chain.warnings(subject).map_err(Into::into)
@@ -67,21 +67,23 @@ pub(super) fn review_nodes(subject: Subject<'_>, chain: &ChainState) -> Result<V
 /// own commands check them.
 pub(super) fn why_obsolete(subject: Subject<'_>, chain: &ChainState) -> Result<Option<String>, Error> {
     let is_in_effect = match subject {
-        Subject::Decision(Decision::Seat(_)) => return Ok(None),
+        Subject::Decision(GovernanceProposal::Seat(_)) => return Ok(None),
         Subject::Setting(setting) => {
             chain.governance().settings()?.is_some_and(|current| current.has(setting))
         }
-        Subject::Decision(Decision::Parameters(parameters, rules)) => {
+        Subject::Decision(GovernanceProposal::Parameters(parameters, rules)) => {
             (parameters, rules) == (&chain.parameters, chain.rules.version)
         }
-        Subject::Decision(Decision::Contracts(settings)) => {
+        Subject::Decision(GovernanceProposal::Contracts(settings)) => {
             require_contract_support(chain.rules.version).is_ok() && settings == chain.contracts()?
         }
-        Subject::Decision(Decision::Admin(address)) => chain.node.account(address).is_ok_and(|account| {
-            account.roles.has(Roles::ADMIN)
-                && account.status == AccountStatus::Active
-                && account.organisation.is_none()
-        }),
+        Subject::Decision(GovernanceProposal::Admin(address)) => {
+            chain.node.account(address).is_ok_and(|account| {
+                account.roles.has(Roles::ADMIN)
+                    && account.status == AccountStatus::Active
+                    && account.organisation.is_none()
+            })
+        }
     };
     if is_in_effect {
         return Ok(Some(
@@ -166,8 +168,8 @@ fn check_new_parameters<S>(
             "the chain uses protocol version {version}, and cannot go back to version {rules}"
         ));
     }
-    if Rules::of(rules).is_none() {
-        let latest = (1..).map_while(Rules::of).count();
+    if ProtocolVersion::of(rules).is_none() {
+        let latest = (1..).map_while(ProtocolVersion::of).count();
         return reject(format!(
             "this program does not know protocol version {rules}. The latest that it supports is {latest}"
         ));
@@ -184,10 +186,10 @@ fn check_new_parameters<S>(
 }
 
 fn check_validator_change<S: Source<Error: Into<Error>>>(
-    change: SeatChange<'_>,
+    change: ValidatorSetChange<'_>,
     chain: &Governance<'_, S>,
 ) -> Result<(), Error> {
-    if change.is_renewal(&chain.set) {
+    if change.is_key_rotation(&chain.set) {
         return reject(
             "this proposal only rotates a validator's keys, which needs no approval. That member runs \
              `quorate validator renew` instead",

@@ -11,7 +11,7 @@ use quorate_signer::{
     KeyPlace, MemberKey, NodeTicket, SecretSource, VoteJournal, erase_hot_keys, finish_erasing,
     next_key_place,
 };
-use quorate_types::proof::Hexed;
+use quorate_types::proof::HexEncoded;
 use quorate_types::state::StateKey;
 use std::path::Path;
 
@@ -45,9 +45,9 @@ pub(super) fn place_for(
 fn check_unused(chain: &ChainState, path: &Path) -> Result<(), Error> {
     let key = AccountKeyFile::load(path)?.public;
     let exists = |name: StateKey| -> Result<bool, Error> {
-        Ok(chain.state(QueryState::new(Hexed(name)))?.is_some_and(|entry| entry.value.is_some()))
+        Ok(chain.state(QueryState::new(HexEncoded(name)))?.is_some_and(|entry| entry.value.is_some()))
     };
-    let what = if chain.set.seat_of(key).is_some() {
+    let what = if chain.set.find_by_identity(key).is_some() {
         "a validator's identity key"
     } else if chain.set.index_of(key).is_some() || exists(StateKey::Seated(key))? {
         "a key that has already been a consensus key"

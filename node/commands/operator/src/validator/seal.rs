@@ -3,10 +3,10 @@
 
 use crate::error::{Error, reject};
 use clap::Args;
-use quorate_consensus::seal::Seal;
+use quorate_consensus::disaster_recovery::FinalStatement;
 use quorate_governance::disaster_recovery::{Inputs, OldChain, destroy_sealed_keys, kept_seal, seal_keys};
 use quorate_ledger::Tip;
-use quorate_platform::files::{check_out, write_out};
+use quorate_platform::files::{check_output_path, write_output};
 use quorate_platform::output::{Output, quoted, table};
 use quorate_platform::ownership::OwnerGuard;
 use quorate_signer::SecretSource;
@@ -33,7 +33,7 @@ pub(super) fn seal(SealArgs { home, keys, out }: &SealArgs, output: Output) -> R
     let old = OldChain::open(home, &Inputs::default(), &mut |_, _, _| Continue(()), &|_| ())?;
     let chain = old.genesis.chain_id();
     if !kept_seal(keys, chain)?.is_some_and(|seal| contains_seal(out, &seal)) {
-        check_out(out, |_| false)?;
+        check_output_path(out, |_| false)?;
     }
     let left = seal_keys(&old, keys)?;
     let not_destroyed = destroy_sealed_keys(keys, &SecretSource::default())?;
@@ -52,7 +52,7 @@ pub(super) fn seal(SealArgs { home, keys, out }: &SealArgs, output: Output) -> R
         ));
     };
     if !contains_seal(out, &seal) {
-        write_out(out, &seal.to_bytes(), |_| false).map_err(|error| {
+        write_output(out, &seal.to_bytes(), |_| false).map_err(|error| {
             Error::Usage(format!(
                 "{error}. The consensus key is already erased, but its statement is stored in the key's \
                  place. Run the command again with another --out"
@@ -68,7 +68,7 @@ pub(super) fn seal(SealArgs { home, keys, out }: &SealArgs, output: Output) -> R
 }
 
 fn print_seal(
-    seal: &Seal,
+    seal: &FinalStatement,
     tip: &Tip,
     left: &[String],
     not_destroyed: &[String],
@@ -112,7 +112,7 @@ fn print_seal(
 
 /// Checks whether the file already holds this final signed statement (a validator's report of its last
 /// blocks, for disaster recovery) from an earlier run.
-fn contains_seal(path: &Path, seal: &Seal) -> bool {
+fn contains_seal(path: &Path, seal: &FinalStatement) -> bool {
     let bytes = seal.to_bytes();
     path.metadata().is_ok_and(|file| file.len() == bytes.len() as u64)
         && std::fs::read(path).is_ok_and(|found| found == bytes)

@@ -54,7 +54,7 @@ pub(super) fn run(node: &NodeAddress, output: Output) -> Result<(), Error> {
     let mut lines = vec![["index", "name", "address", "age of keys", "program", "voting"].map(str::to_owned)];
     let mut seats = Vec::new();
     let mut oldest = now();
-    for (index, validator) in chain.set.seats() {
+    for (index, validator) in chain.set.enumerate() {
         let seat = chain.seat(validator.identity)?;
         let [taken, made] = [seat.taken_ms, seat.changed_ms].map(|time| time.max(genesis.timestamp_ms()));
         let address = validator_address(&seat, &genesis);

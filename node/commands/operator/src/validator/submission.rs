@@ -12,7 +12,7 @@ pub(super) fn submit_command(chain: &ChainState, proposal: &Instruction, in_file
     let command = match proposal {
         Instruction::ChangeSeat { card: Some(_), .. } => format!("join{files} --home DIR"),
         Instruction::ChangeSeat { leaves: Some(key), .. }
-            if let Some((_, leaver)) = chain.set.seat_of(*key) =>
+            if let Some((_, leaver)) = chain.set.find_by_identity(*key) =>
         {
             format!("remove {}{files}", quoted(&*leaver.name))
         }

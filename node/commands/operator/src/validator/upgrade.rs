@@ -16,7 +16,7 @@ use quorate_keys::SecretSource;
 use quorate_platform::output::{Output, quoted, table};
 use quorate_types::Instruction;
 use quorate_types::contracts::{ContractMode, ContractSettings};
-use quorate_types::decision::Decision;
+use quorate_types::decision::GovernanceProposal;
 use quorate_types::registry::Setting;
 use quorate_types::service::ServiceId;
 use serde_json::json;
@@ -160,12 +160,12 @@ fn report_end(chain: &ChainState, output: Output) -> Result<(), Error> {
 fn remaining_upgrades(chain: &ChainState) -> Result<Vec<Instruction>, Error> {
     let mut proposals = Vec::new();
     if chain.rules.version < 4 {
-        proposals.push(proposal(Decision::Parameters(&chain.parameters, 4))?);
+        proposals.push(proposal(GovernanceProposal::Parameters(&chain.parameters, 4))?);
     }
     // Controls and holds need the EVM. With a chain id, the members have turned it off on purpose.
     if chain.contracts()?.evm_chain_id == 0 {
         let settings = ContractSettings::new(ContractMode::Deployers, evm_chain_id_for(chain.id));
-        proposals.push(proposal(Decision::Contracts(settings))?);
+        proposals.push(proposal(GovernanceProposal::Contracts(settings))?);
     }
     if !chain.explicit_consent()? {
         proposals.push(proposal(Setting::ExplicitConsent(true))?);

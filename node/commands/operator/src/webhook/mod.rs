@@ -98,7 +98,7 @@ pub struct AddArgs {
     #[arg(long, value_name = "FILE")]
     secret_file: Option<PathBuf>,
     /// A PEM file with the certificate authority that signed the receiver's certificate, or with the receiver's
-    /// self-signed certificate. Its content is copied into webhooks.toml [default: the public web authorities].
+    /// own certificate. Its content is copied into webhooks.toml [default: the public web authorities].
     #[arg(long, value_name = "FILE")]
     receiver_ca: Option<PathBuf>,
     /// Allow an unencrypted http:// URL for a receiver on another host.

@@ -45,7 +45,7 @@ pub(crate) async fn page(
     let filters = filters.only(&["before", PAGE, TRAIL]);
     let first: Option<Commitment> = filters.parse("before")?;
     let find = move |reader: &Reader| {
-        let found = reader.at_tip(|state| state.judge(read(state, id, first)))?;
+        let found = reader.at_tip(|state| state.convert_read(read(state, id, first)))?;
         found.ok_or_else(|| ExplorerError::NotFound {
             what: format!("collection {id}"),
             height: reader.tip().height,

@@ -69,7 +69,7 @@ fn read(reader: &Reader, collection: CollectionId, commitment: Commitment) -> Re
     let at_tip = |state: &StateAt| {
         let height = state.height();
         let time_ms = state.tip().timestamp_ms;
-        let entry = state.judge(state.record_entry(collection, commitment))?;
+        let entry = state.convert_read(state.record_entry(collection, commitment))?;
         Ok(entry.map(|entry| Record { collection, commitment, entry, height, time_ms }))
     };
     reader.at_tip(at_tip)?.ok_or_else(|| ExplorerError::NotFound {

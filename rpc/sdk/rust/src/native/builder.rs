@@ -7,7 +7,7 @@ use crate::error::Error;
 use crate::trust_file::TrustFile;
 use crate::urls::check_token_url;
 use quorate_input::FileKind;
-use quorate_types::proof::Pin;
+use quorate_types::proof::TrustedCheckpoint;
 use std::fs::File;
 use std::io::Write;
 use std::path::PathBuf;
@@ -55,7 +55,7 @@ impl ClientBuilder {
     }
 
     /// Rejects all blocks from before this validator set, and any other set for its epoch.
-    pub const fn trusted_checkpoint(mut self, checkpoint: Pin) -> Self {
+    pub const fn trusted_checkpoint(mut self, checkpoint: TrustedCheckpoint) -> Self {
         self.settings.trusted_checkpoint = Some(checkpoint);
         self
     }

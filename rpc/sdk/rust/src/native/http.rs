@@ -1,5 +1,6 @@
 //! The [`Host`] for Tokio, which sends requests with hyper and rustls.
 
+use crate::causes::RequestError;
 use crate::error::Error;
 use crate::host::{BoxFuture, Host, RESPONSE_BYTES_MAX, Request, Response};
 use crate::proxy::Proxy;
@@ -185,7 +186,7 @@ impl Host for TokioHost {
         true
     }
 
-    fn request(&self, request: Request) -> BoxFuture<'_, Result<Response, String>> {
+    fn request(&self, request: Request) -> BoxFuture<'_, Result<Response, RequestError>> {
         Box::pin(async move {
             let connections = Arc::clone(&self.connections);
             let timeout = request.timeout;
@@ -203,7 +204,7 @@ impl Host for TokioHost {
             let response =
                 tokio::time::timeout(timeout, responded).await.map_err(|_| "the request timed out")?;
             let response = response.map_err(|_| "the request was interrupted")?;
-            response.map_err(|error| describe(&*error))
+            Ok(response.map_err(|error| describe(&*error))?)
         })
     }
 

@@ -18,7 +18,7 @@ use quorate_types::proof::{Content, EpochEnd, Proof};
 use quorate_types::receipt::ReceiptStatus;
 use quorate_types::state::Roles;
 use quorate_types::validator::fixture::consensus_key;
-use quorate_types::validator::{Card, SeatChange, Validator};
+use quorate_types::validator::{Card, Validator, ValidatorSetChange};
 use quorate_types::{
     AccountId, Amount, CollectionId, Commitment, Height, Instruction, Nonce, OrganisationId, TimestampMs,
     Transaction, TransactionBody,
@@ -187,8 +187,10 @@ impl Chain {
         let cards = (0..4).map(|index| card(index, index.into())).collect();
         let parameters = Parameters::default();
         let time = TimestampMs(GENESIS_MS);
-        let genesis =
-            Genesis::merge(cards, vec![account], parameters, "Private", time).unwrap().by_rules(3).unwrap();
+        let genesis = Genesis::merge(cards, vec![account], parameters, "Private", time)
+            .unwrap()
+            .with_protocol_version(3)
+            .unwrap();
         let directory = tempfile::tempdir().unwrap();
         let opened = LedgerOptions::default().open(directory.path(), &genesis.to_state()).unwrap();
         let ledger = opened.ledger;
@@ -229,7 +231,7 @@ impl Chain {
 
         let card = card(2, 9);
         let at = self.ledger.tip().timestamp_ms.next();
-        let change = SeatChange { leaves: Some(card.validator.identity), card: Some(&card) };
+        let change = ValidatorSetChange { leaves: Some(card.validator.identity), card: Some(&card) };
         let change =
             agreed(id, self.genesis.validator_set(), change, at, |_| identity(2), Some(&consensus_key(9)));
         assert_eq!(self.block(vec![vec![change]]), 0);

@@ -11,7 +11,7 @@ use quorate_rpc_types::private::{
 };
 use quorate_rpc_types::state::QueryState;
 use quorate_rpc_types::{SAVED_BYTES_MAX, SavedProof};
-use quorate_types::proof::Hexed;
+use quorate_types::proof::HexEncoded;
 use quorate_types::state::StateKey;
 use quorate_types::{CollectionId, Commitment};
 use serde_json::{Value, json};
@@ -37,7 +37,7 @@ fn the_public_state_is_proven_and_so_is_its_absence() {
         chain.file(CollectionRecord::new(id, commitment(0)), TIP, None),
         chain.file(CollectionRecords::new(id, Some(commitment(3)), Some(3)), TIP, None),
         chain.file(CollectionRecords::new(id, None, None), 1, None),
-        chain.file(QueryState::new(Hexed(StateKey::CollectionHead(id))), TIP, None),
+        chain.file(QueryState::new(HexEncoded(StateKey::CollectionHead(id))), TIP, None),
     ];
     let [vaults, collection, record, page, empty, head] = files.each_ref().map(|file| proven(&chain, file));
     assert_eq!(vaults["descriptor"], json!(descriptor(BUYER)));

@@ -7,7 +7,7 @@ use crate::disclosures::chain::{
 use crate::disclosures::lies;
 use quorate_types::crypto::{Domain, hash, signed_bytes};
 use quorate_types::private::{ErasureConsent, VaultSignatures};
-use quorate_types::proof::Hexed;
+use quorate_types::proof::HexEncoded;
 use quorate_types::state::{StateKey, value_hash};
 use quorate_types::{Digest, Height, merkle};
 use serde_json::{Value, json};
@@ -34,7 +34,7 @@ fn record(record: &Record) -> Value {
         "writer": organisation(record.writer),
         "seed": Digest(*record.contents.seed()),
         "fields": fields,
-        "bytes": Hexed(&record.contents),
+        "bytes": HexEncoded(&record.contents),
         "root": merkle::root(&leaves),
         "digest": record.contents.digest(),
         "commitment": record.commitment,
@@ -56,12 +56,12 @@ fn signed_parts(chain: &Chain) -> Value {
         let fields = descriptor(member);
         let message = signed_bytes(Domain::Vaults, id, &fields);
         let signature = fields.sign(id, &identity(member));
-        json!({ "fields": fields, "bytes": Hexed(&fields), "signed_bytes": hex(&message), "signature": signature })
+        json!({ "fields": fields, "bytes": HexEncoded(&fields), "signed_bytes": hex(&message), "signature": signature })
     });
     let terms = [invoices(), quotes()].map(|terms| {
         let message = signed_bytes(Domain::Terms, id, &(terms.id(), &terms));
         let signatures: Vec<_> = members().into_iter().map(|member| terms.sign(id, terms.id(), &identity(member))).collect();
-        json!({ "fields": terms, "bytes": Hexed(&terms), "id": terms.id(), "signed_bytes": hex(&message), "signatures": signatures })
+        json!({ "fields": terms, "bytes": HexEncoded(&terms), "id": terms.id(), "signed_bytes": hex(&message), "signatures": signatures })
     });
     let claims = [chain.records[0].claim(None), chain.records[2].claim(Some(chain.records[0].commitment))];
     let receipts = claims.map(|claim| {
@@ -93,8 +93,8 @@ fn entries(chain: &Chain) -> Value {
     let entry = |key: StateKey| {
         let value = chain.reader.get(&key).unwrap().unwrap();
         json!({
-            "key_bytes": Hexed(&key), "key_hash": hex(&key.hash().0),
-            "value_bytes": Hexed(&value), "value_hash": hex(&value_hash(&key, &value).0),
+            "key_bytes": HexEncoded(&key), "key_hash": hex(&key.hash().0),
+            "value_bytes": HexEncoded(&value), "value_hash": hex(&value_hash(&key, &value).0),
         })
     };
     keys.into_iter().map(entry).collect()
@@ -127,9 +127,12 @@ fn the_published_vectors_are_what_the_code_produces() {
     let mut events = Vec::new();
     for block in [1, 3, 4].map(|height| chain.reader.block(Height(height)).unwrap().unwrap()) {
         let steps = block.block.transactions[0].body().instructions.iter();
-        instructions.extend(steps.map(|step| json!({ "step": step, "bytes": Hexed(step) })));
+        instructions.extend(steps.map(|step| json!({ "step": step, "bytes": HexEncoded(step) })));
         events.extend(
-            block.receipts[0].events.iter().map(|event| json!({ "event": event, "bytes": Hexed(event) })),
+            block.receipts[0]
+                .events
+                .iter()
+                .map(|event| json!({ "event": event, "bytes": HexEncoded(event) })),
         );
     }
     let mut vectors = signed_parts(&chain);

@@ -11,7 +11,7 @@ use crate::reads::read;
 use clap::Args;
 use quorate_input::duration;
 use quorate_platform::clock::now;
-use quorate_platform::files::write_out;
+use quorate_platform::files::write_output;
 use quorate_platform::output::Output;
 use quorate_rpc_client::types::Time;
 use quorate_rpc_client::types::private::CollectionOf;
@@ -106,7 +106,7 @@ pub(super) fn propose(args: &ProposeArgs, output: Output) -> Result<(), Error> {
         TermsFile { chain_id, collection, terms, previous, previous_signatures, signatures: Vec::new() };
     file.check().map_err(|problem| Error::Usage(format!("invalid terms: {problem}")))?;
     let review = terms_text::proposal(&file, file.verified_previous(&chains, None), Some(&session.node));
-    write_out(&args.out, &file.to_bytes(), |_| false)?;
+    write_output(&args.out, &file.to_bytes(), |_| false)?;
     print_signers(&review, &file, &args.out, Some(&session.node), output)
 }
 
