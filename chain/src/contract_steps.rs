@@ -11,14 +11,13 @@ use quorate_types::contracts::{
     CREATE2_FACTORY, ContractSettings, ContractsEntry, REGISTRY, REVERT_BYTES_MAX, SERVICE, account_address,
 };
 use quorate_types::ids::{AccountId, Digest, Height, TimestampMs};
+use quorate_types::installation::preinstalled_entries;
 use quorate_types::instruction::Instruction;
 use quorate_types::parameters::Parameters;
 use quorate_types::receipt::{Event, ExecutionError};
 use quorate_types::rules::{ProtocolVersion, gas_work, minimum_work};
 use quorate_types::service::Services;
-use quorate_types::state::{
-    ContractReader, StateError, StateKey, StateReader, StateValue, preinstalled_entries,
-};
+use quorate_types::state::{ContractReader, StateError, StateKey, StateReader, StateValue};
 use quorate_types::transaction::Transaction;
 
 /// Prepares the block's EVM environment and records the parent block's hash, if contracts are enabled (C18). The first

@@ -10,11 +10,12 @@ use super::pending_state::{Draft, Outcome, entry_bytes};
 use super::slots::write_slot;
 use quorate_types::contracts::{AssetSlot, BalanceChange, CODE_BYTES_MAX};
 use quorate_types::ids::{AccountId, Amount, AssetId, Nonce};
+use quorate_types::installation::{contract_entries, service_entries, system_contract_entries};
 use quorate_types::receipt::ExecutionError;
 use quorate_types::rules::Limits;
 use quorate_types::state::{
     Account, EvmAccount, Holding, Roles, StateError, StateKey, StateReader, StateValue, code_bytes_max,
-    contract_entries, evm_account, service_entries, system_contract_entries,
+    evm_account,
 };
 
 /// Writes an EVM transaction's changes to the ledger's state, and returns the balances that changed in

@@ -4,10 +4,9 @@ use crate::inheritance::{Inheritance, invalid_state};
 use crate::{Genesis, GenesisAccount, GenesisError};
 use quorate_types::codec::List;
 use quorate_types::genesis::GenesisState;
+use quorate_types::installation::system_entries;
 use quorate_types::registry::Setting;
-use quorate_types::state::{
-    ADMINS_MAX, Account, Organisation, Roles, RulesEntry, StateKey, StateValue, system_entries,
-};
+use quorate_types::state::{ADMINS_MAX, Account, Organisation, Roles, RulesEntry, StateKey, StateValue};
 use quorate_types::{Epoch, Height};
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -102,7 +101,7 @@ impl Genesis {
         entries.insert(StateKey::Contracts, StateValue::Contracts(ContractsEntry::new(settings, 0)));
         if settings.is_enabled() {
             let existing = |id| self.accounts().iter().find(|account| account.address == id).map(entry);
-            let Ok(installed) = quorate_types::state::preinstalled_entries(|id| {
+            let Ok(installed) = quorate_types::installation::preinstalled_entries(|id| {
                 Ok::<_, std::convert::Infallible>(existing(id))
             });
             entries.extend(installed);

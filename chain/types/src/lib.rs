@@ -67,6 +67,7 @@ mod governance;
 pub mod ids;
 #[doc(hidden)]
 pub mod injected_bugs;
+pub mod installation;
 pub mod instruction;
 pub mod limits;
 pub mod merkle;

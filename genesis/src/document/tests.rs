@@ -1,8 +1,9 @@
 use super::*;
 use quorate_types::contracts::ESCROW;
 use quorate_types::crypto::SecretKey;
+use quorate_types::installation::system_entries;
 use quorate_types::registry::Setting;
-use quorate_types::state::{StateKey, StateValue, system_entries};
+use quorate_types::state::{StateKey, StateValue};
 use quorate_types::validator::{Validator, ValidatorError};
 use quorate_types::{AccountId, Amount, AssetId};
 use serde_json::{Value, json};

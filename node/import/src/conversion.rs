@@ -11,9 +11,10 @@ use quorate_genesis::{Genesis, Inheritance, Predecessor};
 use quorate_types::codec::{List, Text, encode};
 use quorate_types::contracts::{PREINSTALLED, REGISTRY};
 use quorate_types::ids::{MerkleRoot, ValidatorSetHash};
+use quorate_types::installation::system_entries;
 use quorate_types::registry::Setting;
 use quorate_types::state::tree::{KeyHash, Tree, ValueHash};
-use quorate_types::state::{Account, Roles, StateKey, StateValue, code_entries, system_entries, value_hash};
+use quorate_types::state::{Account, Roles, StateKey, StateValue, code_entries, value_hash};
 use quorate_types::{
     Address, Amount, AssetId, BlockHash, BlockResult, ChainId, Height, Nonce, StateRoot, Word,
 };

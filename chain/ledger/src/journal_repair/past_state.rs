@@ -254,8 +254,8 @@ impl StateReader for State {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use quorate_types::installation::system_entries;
     use quorate_types::registry::Setting;
-    use quorate_types::state::system_entries;
 
     struct Entries(Vec<(StateKey, StateValue)>);
 

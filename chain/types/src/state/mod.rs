@@ -17,7 +17,6 @@ mod entry;
 mod evm_accounts;
 mod holdings;
 mod holds;
-mod installed;
 pub mod membership;
 mod private_reads;
 pub(crate) mod settings;
@@ -39,9 +38,6 @@ pub use entry::{
 pub use evm_accounts::{EvmAccount, evm_account};
 pub use holdings::{BALANCES_MAX, Holdings, balances};
 pub use holds::{Hold, HoldState};
-pub use installed::{
-    contract_entries, preinstalled_entries, service_entries, system_contract_entries, system_entries,
-};
 pub use membership::{explicit_consent, has_consented, is_independent};
 pub use private_reads::PrivateReader;
 pub use settings::{block_interval_ms, code_bytes_max};

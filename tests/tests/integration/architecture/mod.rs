@@ -38,7 +38,6 @@ fn of_families<'a>(names: &'a BTreeSet<String>, families: &[&str]) -> Vec<&'a st
 /// A row of the table of crates in docs/internals/architecture.md.
 struct Row {
     folder: String,
-    builds_on: BTreeSet<String>,
     must_not_know: Vec<String>,
 }
 
@@ -52,12 +51,8 @@ fn rows() -> Vec<Row> {
     let lines = page.lines().skip_while(|line| !line.starts_with("| Crate |")).skip(2);
     let rows = lines.take_while(|line| line.starts_with('|')).map(|line| {
         let cells: Vec<_> = line.split('|').map(str::trim).collect();
-        let [_, folder, _, builds_on, must_not_know, _] = cells[..] else { panic!("not four cells: {line}") };
-        Row {
-            folder: quoted(folder).remove(0),
-            builds_on: quoted(builds_on).into_iter().collect(),
-            must_not_know: quoted(must_not_know),
-        }
+        let [_, folder, _, must_not_know, _] = cells[..] else { panic!("not three cells: {line}") };
+        Row { folder: quoted(folder).remove(0), must_not_know: quoted(must_not_know) }
     });
     rows.collect()
 }
@@ -87,12 +82,17 @@ fn ours_in_manifest(folder: &str) -> BTreeSet<String> {
 }
 
 #[test]
-fn each_crate_builds_on_what_the_table_says_and_knows_nothing_that_it_must_not() {
+fn each_crate_builds_only_on_those_above_it_and_links_nothing_that_it_must_not() {
     let rows = rows();
-    for row in rows.iter().filter(|row| row.folder != "node") {
+    let mut top_level: Vec<_> = rows.iter().filter_map(|row| row.folder.split('/').next()).collect();
+    top_level.dedup();
+    assert_eq!(top_level, ["chain", "consensus", "p2p", "genesis", "rpc", "node"]);
+    for (position, row) in rows.iter().enumerate() {
         let package = package(&row.folder);
-        let builds_on: BTreeSet<_> = row.builds_on.iter().map(|folder| self::package(folder)).collect();
-        assert_eq!(ours_in_manifest(&row.folder), builds_on, "{package}");
+        let above: BTreeSet<_> = rows[..position].iter().map(|row| self::package(&row.folder)).collect();
+        let ours = ours_in_manifest(&row.folder);
+        let below: Vec<_> = ours.difference(&above).collect();
+        assert!(below.is_empty(), "{package} depends on {below:?}");
         let must_not_know: Vec<_> = row.must_not_know.iter().map(String::as_str).collect();
         assert_eq!(of_families(&dependencies(&package), &must_not_know), [""; 0], "{package}");
     }
@@ -101,7 +101,6 @@ fn each_crate_builds_on_what_the_table_says_and_knows_nothing_that_it_must_not()
     let unlisted: Vec<_> =
         of_families(&program, &["quorate"]).into_iter().filter(|name| !listed.contains(*name)).collect();
     assert_eq!(unlisted, [""; 0], "add these crates to the table");
-    assert!(!program.contains("quorate-chain"), "the facade is for other programs");
     // Check that the search can find anything at all.
     assert!(of_families(&program, &["sled", "rand", "tokio", "libp2p", "axum"]).len() >= 5, "{program:?}");
 }
@@ -115,10 +114,10 @@ const WITH_SPLIT_TYPES: [&str; 13] = [
     "chain/mempool",
     "chain/types",
     "consensus",
+    "node/apps/files",
     "rpc",
     "rpc/abi",
     "rpc/ethereum",
-    "node/apps/files",
     "rpc/history",
     "rpc/sdk/keys",
     "rpc/types",

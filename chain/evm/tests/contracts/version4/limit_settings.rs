@@ -4,8 +4,9 @@ use super::prelude::*;
 use crate::bytecode::*;
 use quorate_chain::{check_policy, execute_block_with};
 use quorate_evm::EvmExecutor;
+use quorate_types::installation::system_entries;
 use quorate_types::registry::{RegistryCall, Setting};
-use quorate_types::state::{code_entries, system_entries};
+use quorate_types::state::code_entries;
 use quorate_types::validator::fixture::identity_key;
 
 /// The limit on code that these tests vote for.

@@ -119,9 +119,9 @@ mod tests {
     use crate::runtime::clock::now;
     use crate::test_support::{ethereum, genesis, transactions};
     use quorate_ledger::fixture::next_block;
+    use quorate_types::installation::system_entries;
     use quorate_types::parameters::Parameters;
     use quorate_types::registry::Setting;
-    use quorate_types::state::system_entries;
     use quorate_types::state::{StateKey, StateValue};
 
     const INTERVAL_MS: u64 = 10_000;

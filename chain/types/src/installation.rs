@@ -1,12 +1,10 @@
 //! The state entries that install a contract. A genesis document and execution both write them.
 
-use super::account::{Account, Roles};
-use super::code::code_entries;
-use super::entry::{StateKey, StateValue};
 use crate::contracts::system::{CONTROLLED_CODE, CONTROLLED_CODE_HASH, SERVICE_CODE, SYSTEM_CODE};
 use crate::contracts::{PREINSTALLED, REGISTRY};
 use crate::ids::{AccountId, Address, Nonce, Word};
 use crate::registry::Setting;
+use crate::state::{Account, Roles, StateKey, StateValue, code_entries};
 use std::collections::BTreeMap;
 use std::convert::Infallible;
 
