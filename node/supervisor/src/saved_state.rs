@@ -12,7 +12,7 @@ use quorate_types::{TimestampMs, ValidatorIndex};
 use serde::{Deserialize, Serialize};
 use std::path::Path;
 
-const FILE: &str = "state.json";
+const FILE: &str = "memory.json";
 
 /// The state that a supervisor saves across restarts. Except for `peers`, and for `seats`, which the running
 /// node's reports can raise, it all comes from trusted sources: the first start, the local clock, or a node
@@ -45,7 +45,7 @@ impl SavedState {
         home: &Path,
         genesis: &Genesis,
     ) -> Result<Self, SupervisorError> {
-        if let Some(state) = directory.read(FILE)? {
+        if let Some(state) = Self::read(directory)? {
             return Ok(state);
         }
         let descriptor = member::load_card(&member::card_path(home)).map_err(|error| {
@@ -74,7 +74,32 @@ impl SavedState {
         state.keep(directory).map(|()| state)
     }
 
+    fn read(directory: &Directory) -> Result<Option<Self>, SupervisorError> {
+        directory.read(FILE)
+    }
+
     pub(crate) fn keep(&self, directory: &Directory) -> Result<(), SupervisorError> {
         directory.write(FILE, self)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use quorate_types::validator::fixture::card;
+
+    #[test]
+    fn the_file_of_release_0_6_0_is_read() {
+        let temporary = tempfile::tempdir().unwrap();
+        let directory = Directory::make(temporary.path()).unwrap();
+        let checkpoint = format!("3:{}", "ab".repeat(32));
+        let saved = serde_json::json!({
+            "validator": card(1, 9).validator, "address": "node.example:26656", "keys_made_ms": 5, "place": 1, "seats": 4,
+            "trust": checkpoint, "since_ms": 7, "peers": [], "identity_was_here": true, "unfinished": null, "last": null,
+        });
+        std::fs::write(temporary.path().join("memory.json"), saved.to_string()).unwrap();
+        let state = SavedState::read(&directory).unwrap().unwrap();
+        assert_eq!(state.trust, Some(checkpoint.parse().unwrap()));
+        assert_eq!(serde_json::to_value(state).unwrap(), saved);
     }
 }
