@@ -23,7 +23,7 @@ pub(super) fn check(table: &Table, header: Option<&Header>) -> Result<(), Proble
     for record in table.records() {
         if let Some(column) = (0..record.cells.len()).find(|column| matters(header, &record, *column)) {
             let message = format!(
-                "the cell {} has bytes that are not valid in the file's encoding, which is UTF-8 by default. Save the file as \
+                "the cell {} cannot be read, because the file is not valid in its encoding, which is UTF-8 by default. Save the file as \
                  CSV UTF-8, or name its encoding, such as --encoding windows-1252",
                 excerpt(record.cell(column))
             );
@@ -35,16 +35,15 @@ pub(super) fn check(table: &Table, header: Option<&Header>) -> Result<(), Proble
 
 fn matters(header: Option<&Header>, record: &Record, column: usize) -> bool {
     let cell = record.cell(column);
-    if !cell.contains(REPLACEMENT_CHARACTER) {
+    if cell.is_ascii() {
         return false;
     }
+    let decides_payment = |meaning: Meaning| meaning == Meaning::Paid || meaning.decides_payment();
     match header.filter(|header| record.number >= header.record.number) {
         Some(header) if header.is_ignored_by_option(column) => false,
-        Some(header)
-            if header.is_used(column) || Meaning::of(header.record.cell(column)).decides_payment() =>
-        {
-            true
-        }
+        // The file has another encoding, so even a cell that happens to be valid may mean something else.
+        Some(header) if header.is_used(column) => true,
+        Some(header) if decides_payment(Meaning::of(header.record.cell(column))) => true,
         _ => may_hide_meaning(cell),
     }
 }
@@ -53,6 +52,11 @@ fn matters(header: Option<&Header>, record: &Record, column: usize) -> bool {
 fn may_hide_meaning(text: &str) -> bool {
     let pattern = text.to_lowercase().replace('?', " ").replace(REPLACEMENT_CHARACTER, "?");
     let mut words = pattern.split(|sign: char| !sign.is_alphabetic() && sign != '?');
-    words.any(|word| word.contains('?') && word.len() <= 2)
+    words.any(|word| (word.contains('?') && word.len() <= 2) || is_sign_after_word(word))
         || ACCENTED_WORDS.split(' ').any(|part| pattern.contains(part))
+}
+
+/// Checks whether a word may end with a no-break space and a sign, as in `en €`.
+fn is_sign_after_word(word: &str) -> bool {
+    word.strip_suffix("??").is_some_and(|start| !start.ends_with('?'))
 }

@@ -27,8 +27,14 @@ fn invalid_bytes_that_matter_get_the_row_and_the_option() {
     {
         files.push((1, format!("to;amount;reference;{name}\n@;5;A;x\n")));
     }
-    for title in ["Payroll in £", "Amounts in T€", "Prélèvement", "Pay date: 1 août 2027", "Zahltag 31. März"]
-    {
+    for title in [
+        "Payroll in £",
+        "Montants en\u{a0}€",
+        "Amounts in T€",
+        "Prélèvement",
+        "Pay date: 1 août 2027",
+        "Zahltag 31. März",
+    ] {
         files.push((1, format!("{title}\nto;amount;reference\n@;5;A\n")));
     }
     for note in ["ANNULÉ", "rejetée", "bloqué", "déjà payé", "réglé", "ausgeführt", "débit", "£5"]
@@ -46,6 +52,18 @@ fn invalid_bytes_that_matter_get_the_row_and_the_option() {
             let clean = read(&text, &paying("EUR"));
             assert_eq!((problems(&named), found(&named)), (problems(&clean), found(&clean)), "{text}");
         }
+    }
+}
+
+#[test]
+fn a_mark_or_a_reference_in_another_script_needs_the_encoding() {
+    for (label, text) in [
+        ("windows-1251", "to;amount;reference;Paid\n@;5;A;оплачено\n"),
+        // The bytes of this reference are valid UTF-8 too.
+        ("gbk", "to;amount;reference;name\n@;5;支票-12;王建国\n"),
+    ] {
+        let unnamed = problems(&read_saved_as(label, text, false));
+        assert!(unnamed.starts_with("row 2: ") && unnamed.contains("--encoding"), "{text}: {unnamed}");
     }
 }
 
