@@ -4,7 +4,7 @@ use crate::files::read_bytes;
 use quorate_input::{FileKind, pem};
 use quorate_types::TimestampMs;
 use std::path::Path;
-use x509_cert::Certificate;
+use x509_cert::certificate::{CertificateInner, Raw};
 use x509_cert::der::Decode;
 
 /// Operators are warned this long before a certificate expires, in milliseconds (14 days).
@@ -30,7 +30,8 @@ pub fn of_file(path: &Path, bundle: Bundle, now: TimestampMs) -> Option<Timestam
 
 /// Returns the `notAfter` time of a DER-encoded certificate (RFC 5280, section 4.1).
 pub fn of_certificate(certificate: &[u8]) -> Option<TimestampMs> {
-    let validity = Certificate::from_der(certificate).ok()?.tbs_certificate.validity;
+    // The raw profile accepts the overlong serial numbers of some authorities, as rustls does.
+    let validity = CertificateInner::<Raw>::from_der(certificate).ok()?.tbs_certificate.validity;
     u64::try_from(validity.not_after.to_unix_duration().as_millis()).ok().map(TimestampMs)
 }
 
@@ -54,6 +55,7 @@ mod tests {
 
     fn certificate(year: i32) -> rcgen::Certificate {
         let mut parameters = rcgen::CertificateParams::new(["node.example".to_owned()]).unwrap();
+        parameters.serial_number = Some(vec![1; 32].into());
         parameters.not_after = rcgen::date_time_ymd(year, 1, 1);
         parameters.self_signed(&rcgen::KeyPair::generate().unwrap()).unwrap()
     }
