@@ -5,7 +5,7 @@
 //! | --- | --- |
 //! | `GET /v1/dump_consensus_state` | Returns the complete state of the consensus core as text |
 //! | `GET /v1/peers` | Lists the peers, each with its last status message |
-//! | `POST /v1/log` | ValidatorSets the log filter to the request body, such as `info,quorate=debug` |
+//! | `POST /v1/log` | Sets the log filter to the request body, such as `info,quorate=debug` |
 
 use crate::errors::ApiError;
 use crate::handlers::Api;

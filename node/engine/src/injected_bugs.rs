@@ -11,7 +11,7 @@ use std::sync::OnceLock;
 /// A bug that a test can inject into the engine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum InjectedBug {
-    /// `cluster/machine.rs`: vote log records are reported as durable before they are synced.
+    /// `tests/cluster/machine.rs`: vote log records are reported as durable before they are synced.
     VotesNotDurable,
     /// `vote_log_writer.rs`: a disk failure is ignored.
     FailedDiskIgnored,

@@ -196,10 +196,13 @@ impl From<TrustFileError> for ClientError {
     }
 }
 
-/// Returns the error of the node, the connection, the proof or the trust file that has caused the SDK's error.
+/// Returns the error of the node, the connection, the proof or the trust file that has caused the SDK's error. An unknown
+/// outcome stays as it is, because its cause alone could suggest that the transaction may be signed again.
 impl From<quorate_sdk::Error> for ClientError {
     fn from(error: quorate_sdk::Error) -> Self {
-        if let Some(rpc) = error.node_error() {
+        if error.kind() == quorate_sdk::ErrorKind::OutcomeUnknown {
+            Self::Sdk(error)
+        } else if let Some(rpc) = error.node_error() {
             Self::Rpc(rpc.clone())
         } else if let Some(own) = error.cause::<Self>() {
             own.clone()

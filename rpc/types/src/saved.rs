@@ -21,7 +21,7 @@ use crate::state::{
 use crate::statement::{Evidence, StatementOf};
 use crate::system_state::{AssetControls, HoldOf, HoldsOf, Membership, RegistrySettings};
 use quorate_types::proof::{Content, EpochEnd, LightClient, Proof};
-use quorate_types::{AccountId, Epoch};
+use quorate_types::{AccountId, CertifiedHeader, Epoch};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -378,6 +378,28 @@ impl SavedProof {
         }
     }
 
+    /// Returns the blocks on which the response depends, except those of a disclosure's receipts. They are not verified.
+    ///
+    /// # Errors
+    /// Fails if the file is malformed.
+    pub fn blocks(&self) -> Result<Vec<CertifiedHeader>, Unproven> {
+        let mut blocks = vec![self.proof()?.block];
+        blocks.extend(self.signed.iter().map(|writer| writer.block.clone()));
+        if self.method == StatementOf::METHOD {
+            let evidence = self.evidence()?;
+            blocks.extend(
+                [evidence.closing.block, evidence.opening.next, evidence.opening.block].into_iter().flatten(),
+            );
+            blocks.extend(evidence.blocks.into_iter().map(|movements| movements.block));
+        }
+        Ok(blocks)
+    }
+
+    fn evidence(&self) -> Result<Evidence, Unproven> {
+        let evidence = self.result.as_ref().and_then(|result| result.get("evidence")).ok_or_else(nothing)?;
+        json::read(evidence).map_err(malformed_file)
+    }
+
     fn state<C: StateCall>(&self, proof: &Proof) -> Result<Value, Unproven> {
         let value = replay_state(&self.call::<C>()?, proof)?;
         serde_json::to_value(value).map_err(malformed_file)
@@ -387,8 +409,7 @@ impl SavedProof {
     /// of the proof.
     fn statement(&self, trusted: &LightClient) -> Result<Verified<Value>, Unproven> {
         let proof = self.proof()?;
-        let evidence = self.result.as_ref().and_then(|result| result.get("evidence")).ok_or_else(nothing)?;
-        let evidence: Evidence = json::read(evidence).map_err(malformed_file)?;
+        let evidence = self.evidence()?;
         let statement = evidence.verify(&self.call()?, trusted)?;
         agreed((), matches!(proof.content, Content::Header) && evidence.latest() == Some(&proof.block))?;
         let value = serde_json::to_value(evidence.outline(&statement)?).map_err(malformed_file)?;

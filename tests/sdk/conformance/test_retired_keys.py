@@ -126,6 +126,18 @@ def test_a_client_without_a_file_rejects_the_keys_that_it_has_seen_retire(adapte
             adapter.balance(**earlier)
 
 
+def test_a_statement_links_the_blocks_of_its_movements(chains):
+    honest, methods = chains.honest, []
+
+    def relay(request, forward):
+        methods.append(request["method"])
+        return forward()
+
+    with Proxy(honest.url, relay) as node, honest.client([node.url]) as client:
+        client.proof("statement", address=honest.other, allow_other_payments=True)
+    assert "blockchain" in methods, "its last block is of the current epoch, and its first movements are not"
+
+
 def test_commands_and_sdks_share_a_trust_file(adapter, chains, tmp_path):
     honest, forged = chains.honest, chains.forged
     of_command, of_sdk = tmp_path / "command.json", tmp_path / "sdk.json"
@@ -154,8 +166,9 @@ def test_the_error_of_a_fork_has_evidence_that_the_command_accepts(chains, tmp_p
 def test_an_unusable_trust_file_stops_a_payment_before_it_is_sent(adapter, chains, tmp_path):
     honest, notes, requests = chains.honest, tmp_path / "notes.txt", []
     notes.write_text("not a trust file")
+    (link := tmp_path / "link.json").symlink_to(tmp_path / "unmounted/trust.json")
     with Proxy(honest.url, lambda request, _: requests.append(request)) as node:
-        for file in [notes, tmp_path / "missing/trust.json"]:
+        for file in [notes, tmp_path / "missing/trust.json", link]:
             adapter.use(honest, node.url, trust_file=file)
             with fails("invalid_input", "cannot use the trust file", retry_safe=True):
                 adapter.transfer(key=honest.keys[0], to=honest.other, amount="1")

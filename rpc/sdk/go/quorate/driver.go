@@ -147,10 +147,11 @@ func (d *driver) perform(ctx context.Context, c *call, effect core.Frame) (objec
 		c.signerError = err
 		return object{"signatures": signatures}, nil, err
 	case effect.ReadFile != "":
-		content, err := readFile(effect.ReadFile, effect.BytesMax)
-		if errors.Is(err, os.ErrNotExist) {
+		// A link whose target is missing is an error, because a new file would forget the validator sets.
+		if _, err := os.Lstat(effect.ReadFile); errors.Is(err, os.ErrNotExist) {
 			return object{"missing": true}, nil, nil
 		}
+		content, err := readFile(effect.ReadFile, effect.BytesMax)
 		return object{}, content, err
 	case effect.WriteFile != "":
 		return object{}, nil, writeFile(effect.WriteFile, string(effect.Body), os.Rename)

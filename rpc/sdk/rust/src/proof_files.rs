@@ -63,8 +63,13 @@ impl Client {
     /// retired keys have forged.
     async fn verify_saved(&self, node: usize, saved: &SavedProof) -> Result<(), Error> {
         let (Some(trust), Some(known)) = (&self.0.trust, self.light_client().await?) else { return Ok(()) };
-        match saved.verify(LightClient::clone(&known)).and_then(|_| saved.proof()) {
-            Ok(proof) => self.verify_block(trust, node, &proof.block, Ok(())).await,
+        match saved.verify(LightClient::clone(&known)).and_then(|_| saved.blocks()) {
+            Ok(blocks) => {
+                for block in &blocks {
+                    self.verify_block(trust, node, block, Ok(())).await?;
+                }
+                Ok(())
+            }
             Err(Unproven::Proof(error)) => Err(self.explain_rejection(node, &known, error).await),
             Err(error) => Err(Error::unverified(error)),
         }

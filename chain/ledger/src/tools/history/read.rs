@@ -12,7 +12,7 @@ use std::fs::File;
 use std::io::ErrorKind;
 use std::os::unix::fs::FileExt;
 
-/// Number of blocks in a stretch (a group of consecutive blocks in the history file). One hash per stretch is
+/// Number of blocks in a group of consecutive blocks of the history file. One hash per group is
 /// kept in memory, so verifying a block reads this many headers.
 const GROUP_BLOCKS: u64 = 256;
 /// Maximum size of a record in bytes, which exceeds the journal's longest body and commit together.
@@ -49,7 +49,7 @@ struct Run {
 pub struct History {
     file: File,
     last: LastBlock,
-    /// The block hash and result hash at the end of each stretch of `GROUP_BLOCKS` blocks.
+    /// The block hash and result hash at the end of each group of `GROUP_BLOCKS` blocks.
     marks: Vec<(BlockHash, ResultHash)>,
     runs: Vec<Run>,
 }
@@ -100,7 +100,7 @@ impl History {
         }
     }
 
-    /// Reads the header rows of one stretch (`GROUP_BLOCKS` consecutive blocks), without verifying them.
+    /// Reads the header rows of one group of blocks, without verifying them.
     fn rows(&self, group: u64) -> Result<Vec<Row>, HistoryError> {
         let first = Height(group * GROUP_BLOCKS + 1);
         let count = GROUP_BLOCKS.min(self.last.height.0 - group * GROUP_BLOCKS);
@@ -111,7 +111,7 @@ impl History {
             .collect()
     }
 
-    /// Reads the header rows of a stretch (`GROUP_BLOCKS` consecutive blocks), and verifies them downwards from
+    /// Reads the header rows of a group of blocks, and verifies them downwards from
     /// its known last hash. Returns them in ascending order, each with its result hash.
     fn proven(&self, group: u64) -> Result<Vec<(Row, ResultHash)>, HistoryError> {
         let (mut block, mut result) = self.marks[group as usize];

@@ -71,7 +71,7 @@ final class Driver {
         try {
             if (effect.has("write_file")) {
                 Storage.write(Path.of(effect.string("write_file")), task.body, true);
-            } else if (Files.notExists(Path.of(effect.string("read_file")))) {
+            } else if (Files.notExists(Path.of(effect.string("read_file")), LinkOption.NOFOLLOW_LINKS)) {
                 result = Json.of("missing", true);
             } else {
                 content = Storage.read(Path.of(effect.string("read_file")), effect.get("bytes_max", Long.class).intValue());
