@@ -7,50 +7,33 @@
 //! Every transaction in a valid block uses up its nonce and its work units. If one of its instructions fails,
 //! none of them takes effect, and the receipt names the failed instruction and the reason.
 //!
-//! `dispatch.rs` passes each instruction to the module of its subject, which changes the draft of the next state in
+//! The modules in `instructions/` apply each instruction to the draft of the next state in
 //! `pending_state.rs`. [`ProtocolVersion`] holds the costs and switches of each protocol version, and [`RIGHTS`] lists the permissions.
 
 // Protocol rule R6.
 
-mod accounts;
-mod admins;
-mod asset_changes;
-mod assets;
 mod block_gas;
 mod block_validation;
-mod consent;
-mod contract_steps;
-mod controls;
-mod data;
-mod dispatch;
 mod engine;
 pub mod fixture;
-mod governance_proposals;
-mod links;
-mod native_calls;
+mod instructions;
 mod pending_state;
-mod permission;
 mod policy;
-mod private_steps;
-mod registry_calls;
-mod service_calls;
-mod slots;
 mod transaction_validation;
-mod wallets;
 mod write_accounting;
-mod write_back;
 
 pub use block_validation::validate_block;
-pub use contract_steps::check_effects;
 pub use engine::{AccountChange, Call, ContractEngine, Effects, Environment, Run, RunResult};
-pub use native_calls::simulate_native_call;
-pub use permission::{Action, RIGHTS, Relationship, Right};
+pub use instructions::contract_steps::check_effects;
+pub use instructions::native_calls::simulate_native_call;
+pub use instructions::permission::{Action, RIGHTS, Relationship, Right};
+pub use instructions::service_calls::check_operations;
 pub use policy::{check_policy, earliest_block_time};
-pub use service_calls::check_operations;
 pub use transaction_validation::Admission;
 pub use write_accounting::{EXCESS_MAX, WRITTEN_PER_BYTE, excess};
 
-use dispatch::execute_step;
+use instructions::dispatch::execute_step;
+use instructions::{consent, contract_steps, registry_calls};
 use pending_state::{Abort, Draft, Outcome};
 use quorate_types::block::Block;
 use quorate_types::codec::List;

@@ -1,7 +1,7 @@
 //! Checks whether transactions can be included in a block, without executing them.
 
 use super::pending_state::Draft;
-use super::wallets::with_effective_keys;
+use crate::instructions::wallets::with_effective_keys;
 use hashbrown::HashMap;
 use hashbrown::hash_map::Entry;
 use quorate_types::execution::InvalidTransaction;
@@ -164,7 +164,7 @@ impl<'a, R: StateReader> Admission<'a, R> {
             }
             self.gas.check(self.state, rules, self.parameters, transaction)?;
         }
-        super::governance_proposals::check(self.state, self.chain, self.at, transaction)?;
+        crate::instructions::governance_proposals::check(self.state, self.chain, self.at, transaction)?;
         let parties = body.parties().into_iter().map(|id| self.place(id)).collect::<Result<_, _>>()?;
         let account = self.place(body.account)?;
         let sponsor = body.sponsor.map(|id| self.place(id)).transpose()?;

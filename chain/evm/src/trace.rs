@@ -87,13 +87,13 @@ impl Recorder {
         self.bytes > TRACE_BYTES_MAX
     }
 
-    const fn has_room(&mut self, bytes: usize) -> bool {
+    const fn try_reserve(&mut self, bytes: usize) -> bool {
         self.bytes = self.bytes.saturating_add(bytes);
         !self.is_full()
     }
 
     fn start(&mut self, frame: Frame, length: usize, input: impl FnOnce() -> Vec<u8>) {
-        if self.has_room(ITEM_BYTES + length) {
+        if self.try_reserve(ITEM_BYTES + length) {
             self.frames.push(Frame { depth: self.running.len(), input: input(), ..frame });
             if let Some((_, started)) = self.running.last_mut() {
                 *started += 1;
@@ -103,7 +103,7 @@ impl Recorder {
     }
 
     fn end(&mut self, result: &InterpreterResult) -> Option<&mut Frame> {
-        let (position, _) = self.running.pop().filter(|_| self.has_room(result.output.len()))?;
+        let (position, _) = self.running.pop().filter(|_| self.try_reserve(result.output.len()))?;
         let frame = &mut self.frames[position];
         frame.gas_used = if result.is_halt() { frame.gas } else { result.gas.total_gas_spent() };
         (frame.output, frame.error) = (result.output.to_vec(), error(result.result));
@@ -252,7 +252,7 @@ impl<'a> Inspector<MainnetContext<Database<'a>>> for Recorder {
     }
 
     fn log(&mut self, _: &mut MainnetContext<Database<'a>>, log: evm::Log) {
-        if self.has_room(ITEM_BYTES + log.data.data.len())
+        if self.try_reserve(ITEM_BYTES + log.data.data.len())
             && let Some((&(position, started), log)) = self.running.last().zip(conversions::log(log))
         {
             self.frames[position].logs.push((started, log));

@@ -69,6 +69,7 @@ pub mod ids;
 pub mod injected_bugs;
 pub mod installation;
 pub mod instruction;
+mod invalid_transaction;
 pub mod limits;
 pub mod merkle;
 pub mod parallel;

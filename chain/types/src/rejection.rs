@@ -4,8 +4,8 @@
 
 use crate::codec::DecodeError;
 use crate::decision::ProposalError;
-use crate::execution::{InvalidTransaction, retry_advice};
 use crate::ids::{AccountId, Height, Nonce};
+use crate::invalid_transaction::{InvalidTransaction, retry_advice};
 use std::time::Duration;
 
 /// The default delay before a client should resubmit a transaction, if no exact time is known.

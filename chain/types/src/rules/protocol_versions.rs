@@ -182,7 +182,10 @@ const FOURTH: ProtocolVersion = ProtocolVersion {
     ..THIRD
 };
 
-// The worst case: the most expensive steps, each for another account, and keys in all remaining bytes.
+// The costliest transactions must fit within the limit on work. From version 2 on, a transaction costs 5, a witness 15, each KiB 1,
+// and a step for another account 7 more.
+//
+// The costliest steps (38 to delete data), each for another account, and a key (5 for 34 bytes) in all remaining bytes.
 const _: () = assert!(
     5 + 15 * WITNESSES_MAX as u64
         + TRANSACTION_BYTES_BEFORE_V3 as u64 / 1024
@@ -190,12 +193,13 @@ const _: () = assert!(
         + 5 * (TRANSACTION_BYTES_BEFORE_V3 as u64 / 34)
         <= TRANSACTION_WORK_MAX
 );
+// A change of the largest validator set, with 30 for its size and its step.
 const _: () = assert!(
     5 + 15 * WITNESSES_MAX as u64 + 30 + decision_work(crate::validator::VALIDATORS_MAX + JOINING_SIGNATURES)
         <= TRANSACTION_WORK_MAX
 );
-// The worst case in version 3: the most expensive signatures and steps, and the maximum number of
-// identity and vault signatures.
+// Version 3: the costliest witnesses (at most 100), steps that set all keys of another account (12, and 5 for each key), and the
+// maximum number of identity and vault signatures.
 const _: () = assert!(
     5 + 100 * WITNESSES_MAX as u64
         + TRANSACTION_BYTES_MAX as u64 / 1024

@@ -5,8 +5,8 @@
 //! permissions of version 1.
 
 use super::admins::{self, is_chain_admin};
-use super::pending_state::{Draft, Outcome, ensure};
 use super::wallets::{is_contract, is_system, is_wallet};
+use crate::pending_state::{Draft, Outcome, ensure};
 use quorate_types::ids::{AccountId, OrganisationId};
 use quorate_types::receipt::ExecutionError;
 use quorate_types::state::membership::{has_consented, has_inactive_organisation, holds_office, is_marked};

@@ -5,12 +5,12 @@ use super::admins::is_chain_admin;
 use super::assets::issued_by;
 use super::consent::set_agreed;
 use super::controls::count_office;
-use super::engine::{Call, Effects, Run, RunResult};
 use super::links::put_link;
-use super::pending_state::{Abort, Draft, ensure};
 use super::permission::{acting, is_admin_of, open_account};
 use super::slots::write_slot;
 use super::write_back::install_service;
+use crate::engine::{Call, Effects, Run, RunResult};
+use crate::pending_state::{Abort, Draft, ensure};
 use quorate_types::codec::{Bytes, List};
 use quorate_types::contracts::solidity::mapped;
 use quorate_types::contracts::{Log, REGISTRY, account_address, selector};
@@ -109,7 +109,7 @@ fn set_setting<R: StateReader>(draft: &mut Draft<'_, R>, setting: Setting, appro
 }
 
 /// Stores the setting that the block has changed, if any.
-pub(super) fn end_block<R: StateReader>(draft: &mut Draft<'_, R>) -> Result<(), StateError> {
+pub(crate) fn end_block<R: StateReader>(draft: &mut Draft<'_, R>) -> Result<(), StateError> {
     let Some(setting) = draft.contracts.setting else { return Ok(()) };
     // If a later step has failed the call's transaction, the time of the decision was rolled back.
     if draft.rules_entry()?.decided != draft.timestamp_ms {

@@ -1,8 +1,8 @@
 //! Executes the operations of the chain's service, and checks them for mempools (S3 to S7).
 
 use super::data::put_for_service;
-use super::engine::{Call, Effects, Run, RunResult, call_of};
-use super::pending_state::{Abort, Draft};
+use crate::engine::{Call, Effects, Run, RunResult, call_of};
+use crate::pending_state::{Abort, Draft};
 use quorate_types::codec::{Bytes, List};
 use quorate_types::contracts::{BASE_GAS, ContractRejection, Log, SERVICE, encode_call};
 use quorate_types::execution::InvalidTransaction;

@@ -2,11 +2,11 @@
 
 use super::admins::{self, is_chain_admin};
 use super::consent::set_agreed;
-use super::pending_state::{Draft, Outcome, ensure};
 use super::permission::{
     Action, PermissionQuery, Relationship, acting, may, may_organise, open_account, permitted,
 };
 use super::wallets::{check_name, is_contract, is_wallet, with_effective_keys};
+use crate::pending_state::{Draft, Outcome, ensure};
 use quorate_types::codec::{List, Text};
 use quorate_types::crypto::check_registrable;
 use quorate_types::ids::{AccountId, OrganisationId, PublicKey};

@@ -1,10 +1,10 @@
 //! Executes the instructions that enable contracts and call them.
 
-use super::engine::{Call, ContractEngine, Effects, Environment, Run, RunResult, call_of};
 use super::links::put_link;
-use super::pending_state::{Abort, Draft, Outcome};
 use super::write_back::{install_system_contracts, write_back};
 use super::{registry_calls, service_calls};
+use crate::engine::{Call, ContractEngine, Effects, Environment, Run, RunResult, call_of};
+use crate::pending_state::{Abort, Draft, Outcome};
 use quorate_types::block::Header;
 use quorate_types::codec::{Bytes, List};
 use quorate_types::contracts::{
@@ -22,7 +22,7 @@ use quorate_types::transaction::Transaction;
 
 /// Prepares the block's EVM environment and records the parent block's hash, if contracts are enabled (C18). The first
 /// block of protocol version 4 also installs the system contracts. Fails if this program lacks the chain's service (S2).
-pub(super) fn begin_block<R: StateReader>(
+pub(crate) fn begin_block<R: StateReader>(
     draft: &mut Draft<'_, R>,
     header: &Header,
 ) -> Result<(), StateError> {
@@ -49,7 +49,7 @@ pub(super) fn begin_block<R: StateReader>(
 
 /// Charges the payer's work quota for the gas that the transaction spent, and returns the events for its
 /// receipt (C25, C26).
-pub(super) fn end_transaction<R: StateReader>(
+pub(crate) fn end_transaction<R: StateReader>(
     draft: &mut Draft<'_, R>,
     payer: AccountId,
     events: Vec<Event>,

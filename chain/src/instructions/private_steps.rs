@@ -1,7 +1,7 @@
 //! Executes the instructions for private data (P1 to P13). Each function makes its checks in the order of the
 //! error table in rule P13 of the private data specification.
 
-use super::pending_state::{Draft, Outcome, ensure};
+use crate::pending_state::{Draft, Outcome, ensure};
 use quorate_types::crypto::check_registrable;
 use quorate_types::ids::{
     AccountId, ChainId, CollectionId, Commitment, OrganisationId, Signature, TimestampMs,

@@ -3,9 +3,9 @@
 use super::accounts::make;
 use super::admins::is_chain_admin;
 use super::controls;
-use super::pending_state::{Draft, Outcome, ensure};
 use super::permission::{Action, Relationship, acting, not_closed, open_account, permitted};
 use super::wallets::{is_contract, is_system, is_zero_address};
+use crate::pending_state::{Draft, Outcome, ensure};
 use quorate_types::ids::{AccountId, Amount, AssetId};
 use quorate_types::instruction::DECIMALS_MAX;
 use quorate_types::receipt::{Event, ExecutionError};

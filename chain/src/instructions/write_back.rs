@@ -5,9 +5,9 @@
 
 use super::asset_changes::{self, HoldingChange, sum};
 use super::assets::put_holding;
-use super::engine::AccountChange;
-use super::pending_state::{Draft, Outcome, entry_bytes};
 use super::slots::write_slot;
+use crate::engine::AccountChange;
+use crate::pending_state::{Draft, Outcome, entry_bytes};
 use quorate_types::contracts::{AssetSlot, BalanceChange, CODE_BYTES_MAX};
 use quorate_types::ids::{AccountId, Amount, AssetId, Nonce};
 use quorate_types::installation::{contract_entries, service_entries, system_contract_entries};

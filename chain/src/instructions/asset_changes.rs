@@ -4,8 +4,8 @@
 //! units nor move those of a frozen holder.
 
 use super::controls::{self, count_office};
-use super::engine::AccountChange;
-use super::pending_state::{Draft, Outcome, ensure};
+use crate::engine::AccountChange;
+use crate::pending_state::{Draft, Outcome, ensure};
 use quorate_types::contracts::{AssetSlot, BalanceChange};
 use quorate_types::ids::{Address, Amount, AssetId, Word};
 use quorate_types::receipt::ExecutionError::EngineFault;

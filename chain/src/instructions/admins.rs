@@ -3,7 +3,7 @@
 //! From protocol version 2, the state lists up to [`ADMINS_MAX`] chain admins. An account is added
 //! when it becomes an admin or acts as one.
 
-use super::pending_state::{Draft, Outcome, ensure};
+use crate::pending_state::{Draft, Outcome, ensure};
 use quorate_types::codec::List;
 use quorate_types::ids::AccountId;
 use quorate_types::receipt::ExecutionError;

@@ -1,6 +1,6 @@
 //! Writes the storage slots of contracts (C23).
 
-use super::pending_state::{Draft, Outcome, entry_bytes};
+use crate::pending_state::{Draft, Outcome, entry_bytes};
 use quorate_types::ids::{AccountId, Word};
 use quorate_types::state::{StateKey, StateReader, StateValue};
 

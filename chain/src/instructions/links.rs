@@ -1,6 +1,6 @@
 //! Links accounts and assets to their reserved Ethereum addresses (C11).
 
-use super::pending_state::{Draft, Outcome, ensure};
+use crate::pending_state::{Draft, Outcome, ensure};
 use quorate_types::contracts::{LinkKind, account_address, asset_address};
 use quorate_types::ids::{AccountId, Address, AssetId, Digest};
 use quorate_types::receipt::{Event, ExecutionError};

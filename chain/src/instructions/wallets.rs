@@ -1,7 +1,7 @@
 //! The rules that protocol version 3 adds for the identifiers of ECDSA keys and passkeys (key names), for
 //! accounts with an Ethereum address (wallet accounts) and for contracts (C4, C12, C13).
 
-use super::pending_state::{Draft, Outcome};
+use crate::pending_state::{Draft, Outcome};
 use quorate_types::codec::List;
 use quorate_types::contracts::{ESCROW, REGISTRY, SERVICE};
 use quorate_types::crypto::check_registrable;
@@ -36,7 +36,7 @@ pub(super) fn is_contract<R: StateReader>(draft: &Draft<'_, R>, id: AccountId) -
 
 /// Removes the keys that an account with an Ethereum address stored before protocol version 3, because only
 /// that address's key acts for it.
-pub(super) fn with_effective_keys(rules: &ProtocolVersion, id: AccountId, account: Account) -> Account {
+pub(crate) fn with_effective_keys(rules: &ProtocolVersion, id: AccountId, account: Account) -> Account {
     if is_wallet(rules, id) { Account { keys: List::default(), threshold: 1, ..account } } else { account }
 }
 

@@ -2,9 +2,9 @@
 
 use super::admins::is_chain_admin;
 use super::links::put_link;
-use super::pending_state::{Draft, Outcome, ensure};
 use super::permission::acting;
 use super::slots::write_slot;
+use crate::pending_state::{Draft, Outcome, ensure};
 use quorate_types::contracts::solidity::mapped;
 use quorate_types::contracts::{account_address, asset_address};
 use quorate_types::ids::{AccountId, Address, Amount, AssetId, Digest};

@@ -1,11 +1,11 @@
 //! Executes the instructions for accounts' key-value data entries, and for recording (anchoring) document
 //! hashes.
 
-use super::pending_state::{Draft, Outcome, ensure};
 use super::permission::{
     Action, PermissionQuery, Relationship, acting, membership_flags_for, open_account, permitted,
 };
 use super::wallets::is_system;
+use crate::pending_state::{Draft, Outcome, ensure};
 use quorate_types::codec::Bytes;
 use quorate_types::ids::{AccountId, Digest};
 use quorate_types::instruction::{DATA_KEY_BYTES_MAX, DATA_VALUE_BYTES_MAX, METADATA_BYTES_MAX};

@@ -1,6 +1,6 @@
 //! Validates governance proposals (R51, R52, R53), and applies validator set changes.
 
-use super::pending_state::{Draft, Outcome};
+use crate::pending_state::{Draft, Outcome};
 use quorate_types::decision::{GovernanceProposal, ProposalError};
 use quorate_types::execution::InvalidTransaction;
 use quorate_types::ids::{ChainId, TimestampMs};
@@ -15,7 +15,7 @@ use quorate_types::validator::{KEYS_KEPT_MS, SetChangeError, ValidatorSet, Valid
 /// Fails if a transaction contains a governance proposal that is invalid or lacks the validators'
 /// approvals. If `chain` is `None`, every proposal is rejected, because approvals sign the chain
 /// id.
-pub(super) fn check<R: StateReader>(
+pub(crate) fn check<R: StateReader>(
     state: &R,
     chain: Option<ChainId>,
     at: TimestampMs,

@@ -1,6 +1,6 @@
 //! Records an account's consent to its organisation, or that it has acted without consent (V7).
 
-use super::pending_state::{Draft, Outcome};
+use crate::pending_state::{Draft, Outcome};
 use quorate_types::ids::AccountId;
 use quorate_types::state::membership::{has_consented, is_marked, mark_slot};
 use quorate_types::state::{MembershipFlags, StateError, StateReader};
@@ -16,7 +16,7 @@ pub(super) fn set_agreed<R: StateReader>(draft: &mut Draft<'_, R>, id: AccountId
 }
 
 /// Marks an account that is about to act, unless it has consented. Its nonce would otherwise count as consent.
-pub(super) fn mark<R: StateReader>(draft: &mut Draft<'_, R>, id: AccountId) -> Result<(), StateError> {
+pub(crate) fn mark<R: StateReader>(draft: &mut Draft<'_, R>, id: AccountId) -> Result<(), StateError> {
     match draft.account_entry(id)? {
         Some(account) if account.organisation.is_some() && !has_consented(draft, id, &account)? => {
             draft.put_registry_value(mark_slot(id), 1)
@@ -27,7 +27,7 @@ pub(super) fn mark<R: StateReader>(draft: &mut Draft<'_, R>, id: AccountId) -> R
 
 /// Returns whether an account that has sent no transaction consents by acting in this one. Asking to move is never consent,
 /// because the account could otherwise not leave a stranger's organisation.
-pub(super) fn is_implied<R: StateReader>(
+pub(crate) fn is_implied<R: StateReader>(
     draft: &Draft<'_, R>,
     id: AccountId,
     transaction: &Transaction,
@@ -40,7 +40,7 @@ pub(super) fn is_implied<R: StateReader>(
 
 /// Returns whether a transaction calls the registry to move an account (V9).
 fn moves(transaction: &Transaction, id: AccountId) -> bool {
-    use super::engine::call_of;
+    use crate::engine::call_of;
     use quorate_types::contracts::{REGISTRY, account_address};
     use quorate_types::registry::RegistryCall;
     let steps = transaction.body().instructions.iter();
@@ -51,7 +51,7 @@ fn moves(transaction: &Transaction, id: AccountId) -> bool {
 }
 
 /// Records that an account which has sent no transaction acts in another account's.
-pub(super) fn note_first_step<R: StateReader>(
+pub(crate) fn note_first_step<R: StateReader>(
     draft: &mut Draft<'_, R>,
     id: AccountId,
     transaction: &Transaction,

@@ -2,10 +2,7 @@
 //!
 //! The crate `quorate-chain` does that work, and a program's own block executor uses the same types.
 
-mod invalid_transaction;
-
-pub use invalid_transaction::InvalidTransaction;
-pub(crate) use invalid_transaction::retry_advice;
+pub use crate::invalid_transaction::InvalidTransaction;
 
 use crate::ids::{BlockHash, Epoch, Height, ResultHash, TimestampMs, TransactionId};
 use crate::receipt::Receipt;

@@ -1,7 +1,7 @@
 //! Dispatches each kind of instruction to the function that executes it.
 
-use super::pending_state::{Draft, Outcome, ensure};
 use super::{accounts, assets, contract_steps, data, governance_proposals, links, private_steps};
+use crate::pending_state::{Draft, Outcome, ensure};
 use quorate_types::ids::AccountId;
 use quorate_types::instruction::Instruction;
 use quorate_types::receipt::{Event, ExecutionError};
@@ -11,7 +11,7 @@ use quorate_types::validator::ValidatorSetChange;
 
 /// Executes one instruction for the account `actor`.
 #[allow(clippy::too_many_lines, reason = "one short arm for each instruction")]
-pub(super) fn execute_step<R: StateReader>(
+pub(crate) fn execute_step<R: StateReader>(
     draft: &mut Draft<'_, R>,
     actor: AccountId,
     instruction: &Instruction,

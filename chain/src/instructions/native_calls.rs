@@ -1,8 +1,8 @@
 //! Runs a call of the registry or the service outside a block. Both are native code, which the EVM cannot reach.
 
-use super::engine::{Call, ContractEngine, Environment, Run};
-use super::pending_state::Draft;
 use super::{registry_calls, service_calls};
+use crate::engine::{Call, ContractEngine, Environment, Run};
+use crate::pending_state::Draft;
 use quorate_types::contracts::{REGISTRY, SERVICE};
 use quorate_types::ids::{ChainId, Height, TimestampMs};
 use quorate_types::rules::ProtocolVersion;
