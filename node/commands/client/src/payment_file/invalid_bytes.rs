@@ -44,19 +44,18 @@ fn matters(header: Option<&Header>, record: &Record, column: usize) -> bool {
         // The file has another encoding, so even a cell that happens to be valid may mean something else.
         Some(header) if header.is_used(column) => true,
         Some(header) if decides_payment(Meaning::of(header.record.cell(column))) => true,
-        _ => may_hide_meaning(cell),
+        Some(header) if record.number > header.record.number => may_hide_meaning(cell, false),
+        _ => may_hide_meaning(cell, true),
     }
 }
 
-/// Checks whether a text may have a known word with an accent, or a sign such as `£` or `T€`.
-fn may_hide_meaning(text: &str) -> bool {
+/// Checks whether a text may have a known word with an accent, or a sign such as `£` or `T€`. In a title or a column's name, a
+/// sign may also follow a word and a no-break space, as in `en €`. In a row, that is more likely a name such as `Jiří`.
+fn may_hide_meaning(text: &str, is_heading: bool) -> bool {
     let pattern = text.to_lowercase().replace('?', " ").replace(REPLACEMENT_CHARACTER, "?");
+    let is_sign = |word: &str| word.contains('?') && word.len() <= 2;
+    let ends_with_sign = |word: &str| is_heading && word.ends_with("??") && !word.starts_with('?');
     let mut words = pattern.split(|sign: char| !sign.is_alphabetic() && sign != '?');
-    words.any(|word| (word.contains('?') && word.len() <= 2) || is_sign_after_word(word))
+    words.any(|word| is_sign(word) || ends_with_sign(word))
         || ACCENTED_WORDS.split(' ').any(|part| pattern.contains(part))
-}
-
-/// Checks whether a word may end with a no-break space and a sign, as in `en €`.
-fn is_sign_after_word(word: &str) -> bool {
-    word.strip_suffix("??").is_some_and(|start| !start.ends_with('?'))
 }

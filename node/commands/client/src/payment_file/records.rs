@@ -17,7 +17,7 @@ pub(super) enum Kind {
 /// A property of a workbook's cell that is independent of its value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Flag {
-    Struck,
+    StruckThrough,
     /// The cell has a formula, and its workbook has one that reads the clock or a random number.
     Volatile,
 }

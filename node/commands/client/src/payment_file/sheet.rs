@@ -230,7 +230,7 @@ fn check_row(
 fn check_flags(header: &Header, record: &Record) -> Result<(), String> {
     for &(column, flag) in &record.flags {
         let cause = match flag {
-            Flag::Struck if !header.is_ignored_by_option(column) => {
+            Flag::StruckThrough if !header.is_ignored_by_option(column) => {
                 "is struck through. Delete the row if it is not to be paid, and otherwise remove the line"
             }
             Flag::Volatile if header.column(Role::Reference) == Some(column) => {

@@ -127,7 +127,8 @@ impl ApprovalFile {
         let approval = match subject {
             Subject::Decision(decision) => identity.approve(&decision, chain.id, index, time)?,
             Subject::Setting(setting) => {
-                // No mempool holds a setting back until the date of its approvals, so they allow for a fast clock (V6).
+                // Mempools do not delay a setting whose approvals are dated in the future. In case this clock is fast, backdate
+                // the approval by up to APPROVAL_AHEAD_MS, but keep it after the last decision (V6).
                 let earliest = chain.rules.decided_ms.0.saturating_add(1);
                 let time = earliest.clamp(
                     time.0.saturating_sub(APPROVAL_AHEAD_MS),

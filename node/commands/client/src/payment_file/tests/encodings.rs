@@ -30,6 +30,7 @@ fn invalid_bytes_that_matter_get_the_row_and_the_option() {
     for title in [
         "Payroll in £",
         "Montants en\u{a0}€",
+        "Montants en\u{a0}€\u{a0}:",
         "Amounts in T€",
         "Prélèvement",
         "Pay date: 1 août 2027",
@@ -70,7 +71,10 @@ fn a_mark_or_a_reference_in_another_script_needs_the_encoding() {
 #[test]
 fn invalid_bytes_in_names_and_notes_are_harmless() {
     for (label, text) in [
-        ("windows-1252", "Löhne Januar\nto;amount;reference;Name;Straße\n@;5;A;René Müller;Königsallee\n"),
+        (
+            "windows-1252",
+            "Löhne Januar\nto;amount;reference;Name;Straße\n@;5;A;René Müller Süß;Königsallee\n",
+        ),
         ("windows-1251", "Зарплата\nto;amount;reference;name\n@;5;A;Иванов\n"),
     ] {
         let file = read_saved_as(label, text, false);

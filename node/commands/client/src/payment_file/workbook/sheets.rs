@@ -68,7 +68,7 @@ impl Sheets {
         record.width = position.column;
         record.push(&cell.text);
         record.kinds.extend(cell.kind.map(|kind| (position.column, kind)));
-        record.flags.extend(cell.is_struck.then_some((position.column, Flag::Struck)));
+        record.flags.extend(cell.is_struck.then_some((position.column, Flag::StruckThrough)));
         record.flags.extend(cell.has_formula.then_some((position.column, Flag::Volatile)));
         if position.is_row_hidden {
             record.damage = Some(
