@@ -9,7 +9,7 @@ use std::collections::VecDeque;
 const LATENCY_FACTOR: u64 = 4;
 /// The number of recent commit latencies that set the lower bound of the view timeout.
 ///
-/// The timeout halves with each commit (R31 with K = 1), so a primary that fails after one block
+/// The timeout halves with each commit (R31), so a primary that fails after one block
 /// does not leave a doubled timeout to its successor. The lower bound keeps the timeout long enough
 /// for a slow network.
 const LATENCIES_MAX: usize = 8;
@@ -73,23 +73,24 @@ pub(super) struct Timeout {
     base_ms: u64,
     max_ms: u64,
     /// The number of consecutive failed views that faulty primaries alone can explain, which is f.
-    unfit_max: usize,
+    faulty_max: usize,
     current_ms: u64,
     /// The timeout that failed views alone have made necessary, regardless of latencies.
     backoff_ms: u64,
     /// The number of views that have failed since the last commit.
     failures: usize,
     latencies_ms: VecDeque<u64>,
+    /// An injected bug, which only tests set.
     #[cfg(debug_assertions)]
     pub(super) never_doubles: bool,
 }
 
 impl Timeout {
-    pub(super) fn new(base_ms: u64, max_ms: u64, unfit_max: usize) -> Self {
+    pub(super) fn new(base_ms: u64, max_ms: u64, faulty_max: usize) -> Self {
         Self {
             base_ms,
             max_ms,
-            unfit_max,
+            faulty_max,
             current_ms: base_ms,
             backoff_ms: base_ms,
             failures: 0,
@@ -115,7 +116,7 @@ impl Timeout {
     /// A primary that has started its view is not down, so its time also doubles with the failed views that leave [`Self::ms`] as it
     /// is. It grows only to the term that a faulty primary can take anyway (R41).
     pub(super) fn in_view_ms(&self) -> u64 {
-        let doublings = self.failures.min(self.unfit_max).saturating_sub(1);
+        let doublings = self.failures.min(self.faulty_max).saturating_sub(1);
         let doubled_ms = self.current_ms.saturating_mul(2_u64.saturating_pow(doublings as u32));
         doubled_ms.min(TERM_TIMEOUTS * self.backoff_ms).min(self.max_ms).max(self.current_ms)
     }
@@ -144,7 +145,7 @@ impl Timeout {
         }
         self.failures += 1;
         self.current_ms = self.current_ms.min(self.backoff_ms.max(INHERITED_TIMEOUTS * self.base_ms));
-        if self.failures > self.unfit_max {
+        if self.failures > self.faulty_max {
             self.current_ms = (self.current_ms * 2).min(self.max_ms);
             self.backoff_ms = self.current_ms;
         }

@@ -137,6 +137,23 @@ mod tests {
     }
 
     #[test]
+    fn an_unknown_outcome_forbids_signing_again_although_its_cause_is_a_rejection() {
+        let node = ScriptedNode::start(Script::ForgedConflict);
+        let mut settings = Settings::new(Vec::new());
+        settings.genesis = Some(genesis().to_json().unwrap());
+        settings.timeout = Duration::from_secs(1);
+        let client = sdk_client(vec![Client::new(&node.url).unwrap()], settings).unwrap();
+        let account = client.account(std::sync::Arc::new(payer()));
+        let steps = vec![quorate_sdk::steps::require_height_below(Height(99))];
+        let error = block_on(account.send(steps, quorate_sdk::SendOptions::default())).unwrap_err();
+        assert!(
+            error.kind() == quorate_sdk::ErrorKind::OutcomeUnknown && error.node_error().is_some(),
+            "{error}"
+        );
+        assert!(ClientError::from(error).may_be_done());
+    }
+
+    #[test]
     fn a_delivery_ends_with_the_receipt_the_rejection_or_a_temporary_error() {
         let committed = deliver(Script::FalseRejection("nonce_taken"), FIRST_NONCE).unwrap();
         assert_eq!(committed.map(|committed| committed.height), Some(Height(1)));

@@ -1,4 +1,4 @@
-//! Trust files, which store the validator sets that a light client has verified.
+//! The blocking wrapper of the SDK's trust files.
 
 use crate::error::ClientError;
 use quorate_sdk::block_on;

@@ -1,4 +1,5 @@
-//! Opens a stream for a host that sends its first request in the background, and so perhaps long after the program's call.
+//! Opens an event stream at the height that the chain had when the application subscribed. The host language may send the
+//! first request much later, and the events in between must not be lost.
 
 use crate::tasks::{EffectHost, warn};
 use quorate_sdk::api::history::BlockAt;
@@ -40,6 +41,7 @@ impl Opening {
     /// Returns the height that the chain had at the opening.
     async fn height(self, client: &Client) -> Result<Height, Error> {
         let age_at_request = self.age_ms();
+        // Only the response's height, block time and age are used.
         let tip = client.ask(&Rules::new()).await?;
         let node_ms = tip.timestamp_ms.0.saturating_add(tip.age_ms);
         // The node has read its clock between the request and the response. Our clock is more exact, unless it is wrong.
