@@ -307,7 +307,8 @@ mod model {
             let mut pool = small();
             let mut next = [0u64; 4];
             for (from, nonce, what) in steps {
-                let (at, one) = (usize::from(from), transaction(from, nonce, 0));
+                let at = usize::from(from);
+                let one = transaction(from, nonce, 0);
                 if what == 0 && nonce == next[at] {
                     next[at] += 1;
                     pool.committed(Height(1), &[one], |_| None);

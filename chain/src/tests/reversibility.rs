@@ -78,7 +78,8 @@ proptest! {
 
     #[test]
     fn a_quorum_can_vote_the_defaults_back_in(votes in prop::collection::vec(parameters(), 1..4)) {
-        let (mut state, mut now) = (with_protocol_version(2, state()), 2_000);
+        let mut state = with_protocol_version(2, state());
+        let mut now = 2_000;
         state.0.insert(StateKey::Parameters, Some(StateValue::Parameters(Parameters::default())));
         for wanted in votes.into_iter().chain([Parameters::default()]) {
             let current = state.parameters().unwrap();

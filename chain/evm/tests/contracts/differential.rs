@@ -225,7 +225,8 @@ proptest! {
         contracts in prop::collection::vec(contract(), CONTRACTS as usize),
         blocks in prop::collection::vec(prop::collection::vec(sent(), 1..6), 3),
     ) {
-        let (mut world, mut reference) = (World::new(), InMemoryDB::default());
+        let mut world = World::new();
+        let mut reference = InMemoryDB::default();
         for seed in [1, 2] {
             reference.insert_account_info(wallet(seed).0.into(), AccountInfo::from_balance(U256::from(FUNDS)));
         }

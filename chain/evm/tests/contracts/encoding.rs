@@ -13,7 +13,8 @@ use quorate_types::*;
 /// Asserts that a value encodes to the concatenated parts, and decodes from them.
 macro_rules! golden {
     ($($value:expr => $($part:expr),+;)*) => {$(
-        let (value, bytes) = ($value, [$(&$part[..]),+].concat());
+        let value = $value;
+        let bytes = [$(&$part[..]),+].concat();
         assert_eq!((encode(&value), decode(&bytes)), (bytes, Ok(value)));
     )*};
 }

@@ -216,7 +216,8 @@ mod tests {
             wanted in vec(0..2_u8, 0..12),
         ) {
             for encoding in ENCODINGS {
-                let (mut page, mut previous) = (Vec::new(), &[][..]);
+                let mut page = Vec::new();
+                let mut previous = &[][..];
                 for key in &keys {
                     encoding.append(&mut page, previous, key, Some(&key[8..]));
                     previous = key;

@@ -117,9 +117,11 @@ proptest! {
     fn the_highest_offer_for_each_nonce_is_kept_and_counted(
         offers in prop::collection::vec((0u8..6, 0u8..20, 0u8..40), 1..40),
     ) {
-        let (mut pool, mut best) = (Mempool::new(Limits::default()), BTreeMap::new());
+        let mut pool = Mempool::new(Limits::default());
+        let mut best = BTreeMap::new();
         for (nonce, fee, input) in offers {
-            let (new, is_best) = (offer(nonce, fee, input), best.get(&nonce).is_none_or(|(old, _)| fee > *old));
+            let new = offer(nonce, fee, input);
+            let is_best = best.get(&nonce).is_none_or(|(old, _)| fee > *old);
             prop_assert_eq!(pool.add(new.clone(), Nonce(0), NOW).is_ok(), is_best);
             if is_best {
                 best.insert(nonce, (fee, new));

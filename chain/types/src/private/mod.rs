@@ -10,7 +10,8 @@
 //! use quorate_types::private::{Contents, Field, commitment};
 //! use quorate_types::{CollectionId, OrganisationId};
 //!
-//! let (collection, writer) = (CollectionId([1; 32]), OrganisationId([2; 32]));
+//! let collection = CollectionId([1; 32]);
+//! let writer = OrganisationId([2; 32]);
 //! let fields = vec![Field::new("amount", b"120".to_vec())?, Field::new("buyer", b"Bank B".to_vec())?];
 //! // A vault draws the seed from the operating system.
 //! let contents = Contents::new([7; 32], fields)?;

@@ -65,7 +65,8 @@ fn table(children: &[(Name, Attributes)]) -> Html {
     html! { table {
         thead { tr { th { "Name" } th.number { "Size (bytes)" } th { "Last written" } } }
         tbody { @for (name, attributes) in directories_first.into_iter().flatten() { tr {
-            @let (link, text) = (utf8_percent_encode(name.as_str(), NON_ALPHANUMERIC), shown(name.as_str()));
+            @let link = utf8_percent_encode(name.as_str(), NON_ALPHANUMERIC);
+            @let text = shown(name.as_str());
             td { @if is_file(attributes) { a href=(link) download { (text) } } @else { a href={ (link) "/" } { (text) "/" } } }
             td.number { @if is_file(attributes) { (attributes.size) } }
             td { (humantime::format_rfc3339_seconds(system_time(attributes.changed_ms)).to_string().replace(['T', 'Z'], " ")) }

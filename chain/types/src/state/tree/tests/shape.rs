@@ -135,7 +135,8 @@ proptest! {
     fn every_version_has_the_root_of_its_content(
         batches in proptest::collection::vec(any_batch(150), 1..5),
     ) {
-        let (mut plain, mut tree) = (Content::new(), Tree::EMPTY);
+        let mut plain = Content::new();
+        let mut tree = Tree::EMPTY;
         let mut versions = Vec::new();
         for batch in &batches {
             apply(&mut plain, batch);
