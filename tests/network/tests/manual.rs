@@ -105,7 +105,8 @@ mod blocking_client {
         let chain = node.status()?.chain_id;
         let nonce = node.account(sender)?.nonce;
 
-        let transfer = Instruction::Transfer { to, asset: AssetId::NATIVE, amount: Amount(5), memo: Default::default() };
+        let memo = Default::default();
+        let transfer = Instruction::Transfer { to, asset: AssetId::NATIVE, amount: Amount(5), memo };
         let body = TransactionBody::new(chain, sender, nonce, vec![transfer])?;
         let transaction = Transaction::sign(body, chain, &[key.secret()])?;
 

@@ -3,34 +3,25 @@
 //! [`TlsSettings::client_config`] builds it. rustls validates the server's certificate, unless that very certificate is in
 //! the user's CA file (see [`Authorities::from_pem`]). [`RejectedCertificate`] explains a rejection to the user.
 
+mod authorities;
+mod error;
 mod rejection;
 mod verifier;
 
+pub use authorities::{Authorities, Verification};
+pub use error::TlsError;
 pub use rejection::RejectedCertificate;
 
+use authorities::certificates;
 use quorate_input::pem;
 use rustls::crypto::aws_lc_rs;
+use rustls::pki_types::PrivateKeyDer;
 use rustls::pki_types::pem::PemObject;
-use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::sign::{CertifiedKey, SingleCertAndKey};
-use rustls::{ClientConfig, DEFAULT_VERSIONS, RootCertStore, SupportedProtocolVersion};
+use rustls::{ClientConfig, DEFAULT_VERSIONS, SupportedProtocolVersion};
 use std::fmt::Display;
 use std::sync::Arc;
 use verifier::{Verifier, public_key};
-
-/// The reason why TLS cannot be set up with the user's files or settings.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum TlsError {
-    /// A file of certificates is invalid.
-    #[error("{0}")]
-    Certificate(String),
-    /// The client's private key is invalid, or does not belong to its certificate.
-    #[error("{0}")]
-    Key(String),
-    /// [`TlsSettings::versions`] is empty.
-    #[error("no version of TLS is allowed")]
-    NoVersion,
-}
 
 /// The settings of a TLS client. By default, it requires a certificate for the host from a public authority.
 #[derive(Debug)]
@@ -89,57 +80,6 @@ impl TlsSettings {
     }
 }
 
-/// The checks that a server's certificate must pass. The server must always prove that it has the certificate's key.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Verification {
-    /// Every certificate is accepted, so the connection is encrypted but the server is not authenticated.
-    Nothing,
-    /// One of the authorities must have signed the certificate, for any host.
-    Signer,
-    /// One of the authorities must have signed the certificate, and it must name the host.
-    SignerAndHost,
-}
-
-/// The certificates that a client trusts.
-#[derive(Debug)]
-pub struct Authorities {
-    roots: RootCertStore,
-    /// The certificates that are accepted without validation if a server presents one as its own.
-    pinned: Vec<CertificateDer<'static>>,
-}
-
-impl Authorities {
-    /// Returns the authorities that browsers trust, from a list that is built into the program.
-    pub fn public() -> Self {
-        Self { roots: RootCertStore { roots: webpki_roots::TLS_SERVER_ROOTS.to_vec() }, pinned: Vec::new() }
-    }
-
-    /// Reads the content of a CA file, which has the certificates of authorities or of servers.
-    ///
-    /// A server's own certificate in the file is trusted whatever its names, dates, issuer and version are. Checking them
-    /// would stop no attacker, because rustls lets the key of any certificate in the file sign a new one for any host and
-    /// period. Only name constraints limit such a key, so a certificate that has them counts only as an authority.
-    ///
-    /// # Errors
-    /// Returns [`TlsError::Certificate`] if there is no certificate, or if one is damaged.
-    pub fn from_pem(file: &[u8]) -> Result<Self, TlsError> {
-        let mut roots = RootCertStore::empty();
-        let mut pinned = Vec::new();
-        for (certificate, number) in certificates(file)?.into_iter().zip(1..) {
-            let root = webpki::anchor_from_trusted_cert(&certificate).map_err(|error| {
-                TlsError::Certificate(format!(
-                    "entry {number} of the CA file is not a valid certificate: {error}"
-                ))
-            })?;
-            roots.roots.push(root.to_owned());
-            if root.name_constraints.is_none() {
-                pinned.push(certificate);
-            }
-        }
-        Ok(Self { roots, pinned })
-    }
-}
-
 /// A client's certificate chain and private key.
 #[derive(Debug)]
 pub struct Identity(CertifiedKey);
@@ -160,11 +100,6 @@ impl Identity {
         }
         Ok(Self(CertifiedKey::new(chain, key)))
     }
-}
-
-fn certificates(file: &[u8]) -> Result<Vec<CertificateDer<'static>>, TlsError> {
-    let all = pem::certificates(file).map_err(|error| TlsError::Certificate(error.to_string()))?;
-    Ok(all.into_iter().map(CertificateDer::from).collect())
 }
 
 fn invalid_key(cause: impl Display) -> TlsError {

@@ -1,7 +1,7 @@
 //! The certificate verifier that rustls calls during a handshake.
 
+use super::authorities::{Authorities, Verification};
 use super::rejection::KEY_NOT_PROVEN;
-use super::{Authorities, Verification};
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::client::{verify_server_cert_signed_by_trust_anchor, verify_server_name};
 use rustls::crypto::{WebPkiSupportedAlgorithms, verify_tls13_signature_with_raw_key};

@@ -43,7 +43,12 @@ fn client(urls: &[&str]) -> Client {
 
 #[test]
 fn a_vault_has_one_url_with_tls_or_on_loopback() {
-    let is_accepted = |urls: &[&str]| client(&["http://node.example"]).vault(client(urls)).is_ok();
+    let is_accepted = |urls: &[&str]| {
+        let settings = Settings::new(urls.iter().map(|url| (*url).to_owned()).collect());
+        Client::with_host(settings, Offline)
+            .and_then(|vault| client(&["http://node.example"]).vault(vault))
+            .is_ok()
+    };
     for url in [
         "https://vault.example",
         "http://127.0.0.1:80",
