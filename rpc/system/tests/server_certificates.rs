@@ -155,6 +155,7 @@ fn a_chain_needs_its_intermediate_authorities_and_the_right_host() {
     assert_eq!(connect(&root, HOST, &[&server, &intermediate]), Ok(()));
     assert_rejected(connect(&root, HOST, &[&server]), "no trusted authority");
     assert_rejected(connect(&root, "other.example", &[&server, &intermediate]), "not valid for name");
+    assert_rejected(connect(&root, "other.example", &[&server, &intermediate]), "Connect to a host in its");
     let chain = vec![server.der().clone(), intermediate.der().clone()];
     assert_rejected(
         handshake(TlsSettings::default(), HOST, chain, server.key(), &TLS13),

@@ -38,9 +38,14 @@ impl RejectedCertificate {
             _ if self.0 == KEY_NOT_PROVEN => {
                 format!("{self}. Check the server's address, and its certificate and key")
             }
-            CertificateError::UnknownIssuer | CertificateError::BadSignature => {
-                format!("{self}. Give {ca_setting} a file with its authority's certificate, or with {pin}")
-            }
+            CertificateError::UnknownIssuer | CertificateError::BadSignature => format!(
+                "{self}. Give {ca_setting} a file with its authority's certificate, or with {pin}. The server must send any \
+                 intermediate certificates"
+            ),
+            CertificateError::NotValidForNameContext { .. } => format!(
+                "{self}. Connect to a host in its subjectAltName, because the common name does not count. Otherwise replace \
+                 the certificate, or give {ca_setting} a file with {pin}"
+            ),
             _ => format!("{self}. Replace the certificate, or give {ca_setting} a file with {pin}"),
         }
     }
