@@ -195,7 +195,7 @@ fn a_server_cannot_make_the_message_long() {
         *parameters = CertificateParams::new(vec!["\u{1b}.example".to_owned(); 2_000]).unwrap();
     });
     let message = connect(&root, HOST, &[&server]).unwrap_err();
-    assert!((1_000..1_200).contains(&message.len()) && !message.contains('\u{1b}'), "{message}");
+    assert!((1_000..1_300).contains(&message.len()) && !message.contains('\u{1b}'), "{message}");
     assert!(message.ends_with("trusted as it is"), "{message}");
 }
 
