@@ -51,7 +51,7 @@ fn path(home: &Path) -> PathBuf {
 }
 
 /// Loads the API tokens of a node. Without the file, they leave public calls open, and
-/// [`NodeConfig::closure`](crate::NodeConfig::closure) decides whether the node serves those. If the file has no token and lacks
+/// [`NodeConfig::lockout`](crate::NodeConfig::closure) decides whether the node serves those. If the file has no token and lacks
 /// `open = true`, no client is served, so that removing the last token does not open the API.
 ///
 /// # Errors

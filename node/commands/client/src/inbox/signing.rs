@@ -76,7 +76,7 @@ impl Inbox<'_> {
         self.refresh(request, file)
     }
 
-    /// Submits an approved request, and returns its new state, which [`Reviewed::check_done`] checks. It is safe to repeat.
+    /// Submits an approved request, and returns its new state, which `Reviewed::check_done` checks. It is safe to repeat.
     pub fn submit(&self, reviewed: Reviewed) -> Result<Reviewed, Error> {
         self.check_spellings(&reviewed)?;
         match run(self.session.sdk()?.submit_request(&reviewed.request)) {
