@@ -1,8 +1,9 @@
 //! A pruned ledger whose index has lost its oldest state.
 
 use crate::chain::{Chain, until};
-use crate::lifecycle::{check_pruned, pruned_with_history, runs};
+use crate::lifecycle::runs;
 use crate::model::check_states;
+use crate::pruning::{check_pruned, pruned_with_history};
 use quorate_history::{DAMAGED_DIRECTORY, has_history};
 use std::fs;
 use std::path::PathBuf;

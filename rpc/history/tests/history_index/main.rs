@@ -10,4 +10,5 @@ mod lifecycle;
 mod limits;
 mod logs;
 mod model;
+mod pruning;
 mod statements;
