@@ -145,7 +145,7 @@ mod tests {
             compute(some);
             assert!(watch.sample() >= some);
         });
-        assert_eq!(watch.over(|| watch.sample()), Duration::ZERO, "the next call begins anew");
+        assert_eq!(watch.over(|| watch.sample()), Duration::ZERO, "the next call starts its own count");
     }
 
     #[test]
