@@ -7,6 +7,7 @@ use crate::Invalid;
 use der::asn1::AnyRef;
 use der::{Decode, Tag, Tagged};
 use quorate_types::text;
+use rustls_pki_types::PrivateKeyDer;
 use rustls_pki_types::pem::{self, PemObject, SectionKind};
 
 const KEYS: [SectionKind; 3] =
@@ -36,15 +37,17 @@ pub fn certificates(file: &[u8]) -> Result<Vec<Vec<u8>>, Invalid> {
     contents(blocks, "the file contains no certificate: expected a line -----BEGIN CERTIFICATE-----")
 }
 
-/// Returns the only private key in a file, as a PEM block that any parser reads. The file may also hold certificates.
+/// Returns the only private key in a file. The file may also hold certificates.
 ///
 /// # Errors
 /// Fails unless there is exactly one key and it is unencrypted, or if any block is damaged or of an unsupported kind.
-pub fn private_key(file: &[u8]) -> Result<String, Invalid> {
+pub fn private_key(file: &[u8]) -> Result<PrivateKeyDer<'static>, Invalid> {
     let mut keys =
         blocks(file, is_certificate_or_key)?.into_iter().filter(|block| KEYS.contains(&block.kind));
     match (keys.next(), keys.next()) {
-        (Some(key), None) => Ok(key.text),
+        (Some(key), None) => {
+            PrivateKeyDer::from_pem(key.kind, key.der).ok_or_else(|| invalid(&key.text, key.line, DAMAGED))
+        }
         (Some(_), Some(second)) => {
             Err(invalid(&second.text, second.line, "is a second key. Keep only the key of the certificate"))
         }
@@ -204,7 +207,10 @@ mod tests {
     #[test]
     fn a_key_file_has_exactly_one_unencrypted_key() {
         let key = block("EC PRIVATE KEY");
-        assert_eq!(private_key((block("EC PARAMETERS") + &key).as_bytes()), Ok(key.clone()));
+        assert_eq!(
+            private_key((block("EC PARAMETERS") + &key).as_bytes()),
+            Ok(PrivateKeyDer::from_pem_slice(key.as_bytes()).unwrap())
+        );
         for (file, expected) in [
             (key.repeat(2).into_bytes(), "second key"),
             (block("ENCRYPTED PRIVATE KEY").into_bytes(), "passphrase"),

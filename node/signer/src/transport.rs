@@ -7,7 +7,6 @@ use quorate_platform::ErrorContext;
 use quorate_platform::certificate_expiry::Bundle;
 use quorate_platform::files::read_bytes;
 use rustls::crypto::aws_lc_rs;
-use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::server::WebPkiClientVerifier;
 use rustls::version::TLS13;
@@ -113,9 +112,7 @@ impl Certificates {
     }
 
     fn key(&self) -> Result<PrivateKeyDer<'static>, SignerError> {
-        let key =
-            pem::private_key(&read_bytes(&self.identity, FileKind::PEM)?).map_err(bad(&self.identity))?;
-        PrivateKeyDer::from_pem_slice(key.as_bytes()).map_err(bad(&self.identity))
+        pem::private_key(&read_bytes(&self.identity, FileKind::PEM)?).map_err(bad(&self.identity))
     }
 
     pub(crate) fn of_node(&self) -> Result<ClientConfig, SignerError> {

@@ -8,8 +8,7 @@ use client_verifier::ClientVerifier;
 use quorate_input::{FileKind, pem};
 use revocation::RevocationLists;
 use rustls::crypto::aws_lc_rs;
-use rustls::pki_types::pem::PemObject;
-use rustls::pki_types::{CertificateDer, PrivateKeyDer};
+use rustls::pki_types::CertificateDer;
 use rustls::server::danger::ClientCertVerifier;
 use rustls::sign::{CertifiedKey, SingleCertAndKey};
 use rustls::{RootCertStore, ServerConfig};
@@ -189,7 +188,6 @@ impl TlsFiles {
     fn own(&self) -> Result<Arc<CertifiedKey>, TlsError> {
         let Self { certificate, key: key_file, .. } = self;
         let key = pem::private_key(&read(key_file)?).map_err(in_file(key_file))?;
-        let key = PrivateKeyDer::from_pem_slice(key.as_bytes()).map_err(in_file(key_file))?;
         let own = CertifiedKey::from_der(certificates(certificate)?, key, &aws_lc_rs::default_provider());
         own.map(Arc::new).map_err(in_file(certificate))
     }

@@ -58,11 +58,6 @@ fn parse_url(text: &str) -> Option<String> {
     Some(NodeUrl::parse(text)?.uri().to_string().trim_end_matches('/').to_owned() + "/")
 }
 
-/// Returns the message for [`ClientError::ExposedToken`] if the network could read a token for `url`.
-fn check_token_url(url: &str, allow_http_token: bool) -> Result<(), String> {
-    quorate_sdk::check_token_url(url, allow_http_token).map_err(|error| error.to_string())
-}
-
 impl Client {
     /// Creates a client for the node at `url`, such as `http://127.0.0.1:26600`. It connects on the first request.
     ///
@@ -109,7 +104,8 @@ impl Client {
     ) -> Result<Self, ClientError> {
         let url = parse_url(url).ok_or_else(|| ClientError::Url(url.to_owned()))?;
         if access.token.is_some() {
-            check_token_url(&url, access.allow_http_token).map_err(ClientError::ExposedToken)?;
+            quorate_sdk::check_token_url(&url, access.allow_http_token)
+                .map_err(|error| ClientError::ExposedToken(error.to_string()))?;
         }
         let tls = access.tls().map_err(|error| ClientError::Certificate(error.to_string()))?;
         let agent = quorate_system::http::agent(tls, |config| {

@@ -23,7 +23,8 @@ pub struct Verified<T> {
 }
 
 impl<T> Verified<T> {
-    pub(crate) fn new(value: T, proof: &Proof) -> Self {
+    /// Pairs a value with the height and time of the block of its proof, which the caller has verified.
+    pub fn new(value: T, proof: &Proof) -> Self {
         let header = &proof.block.header;
         Self { value, height: header.height, timestamp_ms: header.timestamp_ms }
     }
@@ -37,11 +38,19 @@ pub(crate) fn other(what: &str) -> ProofError {
 /// Derives a state query's result from an already verified proof, and checks the query's `min_height`.
 pub(crate) fn replay_state<C: StateCall>(call: &C, proof: &Proof) -> Result<Option<C::Value>, ProofError> {
     let value = call.replay(proof)?;
-    let height = proof.block.header.height;
-    if call.options().min_height.is_some_and(|wanted| height < wanted) {
+    check_min_height(call.options().min_height, proof)?;
+    Ok(value)
+}
+
+/// Checks that a proof's block is not below a state query's `min_height`.
+///
+/// # Errors
+/// Fails if the block is lower.
+pub fn check_min_height(min_height: Option<Height>, proof: &Proof) -> Result<(), ProofError> {
+    if min_height.is_some_and(|wanted| proof.block.header.height < wanted) {
         return Err(other("a height below the requested min_height"));
     }
-    Ok(value)
+    Ok(())
 }
 
 /// Verifies a proof and derives a state query's result from it alone, ignoring the rest of the node's
@@ -73,7 +82,13 @@ pub(crate) fn nothing() -> ProofError {
 
 /// Returns the proven value if the response matches it, as `same` indicates, and an error otherwise.
 pub(crate) fn agreed<T>(proven: T, same: bool) -> Result<T, Unproven> {
-    if same { Ok(proven) } else { Err(other("different data than the response contains").into()) }
+    if same { Ok(proven) } else { Err(differs().into()) }
+}
+
+/// Returns the error for a response whose readable part differs from its proof.
+#[must_use]
+pub fn differs() -> ProofError {
+    other("different data than the response contains")
 }
 
 /// Verifies a node's response to a state query. The verified value is `None` if the item is proven not to exist.

@@ -172,7 +172,7 @@ impl SavedProof {
             return Ok(());
         }
         let count = || {
-            let evidence: Evidence = json::read(&self.result()["evidence"]).ok()?;
+            let evidence = self.evidence().ok()?;
             Some(evidence.other_payments(self.call::<StatementOf>().ok()?.address))
         };
         match count() {

@@ -8,7 +8,7 @@ use crate::lock::lock;
 use crate::recent_accounts::RecentAccounts;
 use crate::trust::Trust;
 use crate::trust_file::TrustFile;
-use crate::urls::check_url;
+use crate::urls::parse_url;
 use quorate_genesis::Genesis;
 use quorate_rpc_types::node::StatusOf;
 use quorate_types::proof::{LightClient, TrustedCheckpoint};
@@ -152,7 +152,7 @@ impl Client {
         if urls.is_empty() {
             return Err(Error::invalid("a client needs the URL of at least one node"));
         }
-        urls.iter().try_for_each(|url| check_url(url))?;
+        urls.iter().try_for_each(|url| parse_url(url).map(drop))?;
         let genesis = genesis.map(|text| Genesis::from_json(&text)).transpose();
         let genesis = genesis
             .map_err(|error| Error::invalid(format_args!("the genesis document is invalid: {error}")))?;

@@ -5,11 +5,11 @@ use crate::delivery::require_proof;
 use crate::error::{Error, ErrorKind};
 use quorate_rpc_types::block::BlockCall;
 use quorate_rpc_types::node::HealthStatus;
-use quorate_rpc_types::proven::Verified;
+use quorate_rpc_types::proven::{Verified, check_min_height};
 use quorate_rpc_types::state::{StateAnswer, StateCall};
 use quorate_rpc_types::{At, RpcError};
+use quorate_types::TimestampMs;
 use quorate_types::proof::{Proof, ProofError};
-use quorate_types::{Header, TimestampMs};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use std::sync::atomic::Ordering;
@@ -146,18 +146,15 @@ impl Client {
         call: &C,
         proof: &Proof,
     ) -> Result<Verified<Option<C::Value>>, ProofError> {
-        let Header { height, timestamp_ms, .. } = proof.block.header;
         // The age is measured with the local clock, because the node's value is not proven.
-        let age = self.0.host.unix_ms().saturating_sub(timestamp_ms.0);
+        let age = self.0.host.unix_ms().saturating_sub(proof.block.header.timestamp_ms.0);
         if let Some(max) = call.options().max_age_ms.filter(|max| age > *max) {
             return Err(ProofError::Other(format!(
                 "a block that is {age} ms old, but max_age_ms allows only {max} ms"
             )));
         }
-        if call.options().min_height.is_some_and(|wanted| height < wanted) {
-            return Err(ProofError::Other("a height below the requested min_height".to_owned()));
-        }
-        Ok(Verified { value: call.replay(proof)?, height, timestamp_ms })
+        check_min_height(call.options().min_height, proof)?;
+        Ok(Verified::new(call.replay(proof)?, proof))
     }
 
     /// Reads a block, a header, a transaction or receipts. The response is verified if the client has a genesis document.

@@ -6,11 +6,11 @@ use crate::error::Error;
 use crate::host::BoxFuture;
 use crate::reads::absence;
 use quorate_rpc_types::block::{BlockAnswer, BlockCall};
-use quorate_rpc_types::proven::Verified;
+use quorate_rpc_types::proven::{Verified, differs};
 use quorate_rpc_types::state::{StateAnswer, StateCall};
 use quorate_rpc_types::{At, SavedProof};
 use quorate_types::Epoch;
-use quorate_types::proof::{Proof, ProofError};
+use quorate_types::proof::Proof;
 use serde_json::Value;
 
 /// The first node of a [`Client`], from [`Client::first_node`].
@@ -21,10 +21,6 @@ use serde_json::Value;
 pub struct SingleNode<'a>(&'a Client);
 
 const FIRST: usize = 0;
-
-fn differs() -> Error {
-    ProofError::Other("different data than the response contains".to_owned()).into()
-}
 
 impl Client {
     /// Returns the node with the first URL, for calls without failover.
@@ -59,7 +55,7 @@ impl<'a> SingleNode<'a> {
         self.0.verify(FIRST, &proof, known.as_deref()).await?;
         let found = self.0.replay_state(&call, &proof)?;
         if !claimed.map_or(found.value.is_none(), |claimed| claimed == found) {
-            return Err(differs());
+            return Err(differs().into());
         }
         call.options().check_current(stale.filter(|_| !allow_stale))?;
         Ok(found)
@@ -76,10 +72,9 @@ impl<'a> SingleNode<'a> {
         let proof = require_proof(proof)?;
         self.0.verify(FIRST, &proof, known.as_deref()).await?;
         if call.replay(&proof)? != claimed {
-            return Err(differs());
+            return Err(differs().into());
         }
-        let header = &proof.block.header;
-        Ok(Verified { value: claimed, height: header.height, timestamp_ms: header.timestamp_ms })
+        Ok(Verified::new(claimed, &proof))
     }
 
     /// Verifies a proof that came from this node. The caller must check what it is a proof of.

@@ -2,15 +2,14 @@
 
 use crate::error::Error;
 use quorate_rpc_types::node_url::NodeUrl;
-use quorate_rpc_types::private::is_confidential_url;
 
-/// Checks that a URL has the scheme `http` or `https` and a host, but no credentials, query or fragment.
-pub(crate) fn check_url(url: &str) -> Result<(), Error> {
+/// Parses a URL that has the scheme `http` or `https` and a host, but no credentials, query or fragment.
+pub(crate) fn parse_url(url: &str) -> Result<NodeUrl, Error> {
     // Hosts decide on TLS by the start of the text, so the scheme must be in lower case.
-    if !NodeUrl::parse(url).is_some_and(|parsed| url.starts_with(parsed.scheme())) {
-        return Err(Error::invalid("a node's URL must have the form http://HOST:PORT or https://HOST:PORT"));
-    }
-    Ok(())
+    let parsed = NodeUrl::parse(url).filter(|parsed| url.starts_with(parsed.scheme()));
+    parsed.ok_or_else(|| {
+        Error::invalid("a node's URL must have the form http://HOST:PORT or https://HOST:PORT")
+    })
 }
 
 /// Checks that a [`Host`](crate::Host) may send a token to this URL, which needs TLS, loopback or `allow_http_token`.
@@ -19,11 +18,11 @@ pub(crate) fn check_url(url: &str) -> Result<(), Error> {
 /// Fails if the URL is invalid, or if the network could read the token. The message names at most the URL's host, because the
 /// rest may contain the token.
 pub fn check_token_url(url: &str, allow_http_token: bool) -> Result<(), Error> {
-    check_url(url)?;
-    if allow_http_token || is_confidential_url(url) {
+    let url = parse_url(url)?;
+    if allow_http_token || url.is_confidential() {
         return Ok(());
     }
-    let host = url.split('/').nth(2).unwrap_or_default();
+    let host = url.authority();
     Err(Error::invalid(format_args!(
         "cannot send a token to {host}, because plain HTTP would expose it to the network. Use an https:// URL. On a network \
          that you trust, pass --allow-http-token to a command, or set a client's option allow_http_token"

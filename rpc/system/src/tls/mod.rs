@@ -15,8 +15,6 @@ pub use rejection::RejectedCertificate;
 use authorities::certificates;
 use quorate_input::pem;
 use rustls::crypto::aws_lc_rs;
-use rustls::pki_types::PrivateKeyDer;
-use rustls::pki_types::pem::PemObject;
 use rustls::sign::{CertifiedKey, SingleCertAndKey};
 use rustls::{ClientConfig, DEFAULT_VERSIONS, SupportedProtocolVersion};
 use std::fmt::Display;
@@ -92,7 +90,6 @@ impl Identity {
     pub fn from_pem(chain_file: &[u8], key_file: &[u8]) -> Result<Self, TlsError> {
         let chain = certificates(chain_file)?;
         let key = pem::private_key(key_file).map_err(invalid_key)?;
-        let key = PrivateKeyDer::from_pem_slice(key.as_bytes()).map_err(invalid_key)?;
         let key = aws_lc_rs::sign::any_supported_type(&key).map_err(invalid_key)?;
         // `CertifiedKey::keys_match` rejects certificates of X.509 version 1, which PostgreSQL accepts from clients.
         if chain.first().and_then(|certificate| public_key(certificate).ok()) != key.public_key() {
