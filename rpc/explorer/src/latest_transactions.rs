@@ -3,11 +3,11 @@
 //! The search needs no index. It remembers the runs of empty blocks that it has passed, so that it reads each header once.
 
 use crate::error::ExplorerError;
+use parking_lot::Mutex;
 use quorate_ledger::Reader;
 use quorate_rpc_types::block::TransactionAnswer;
 use quorate_types::Height;
 use std::collections::BTreeMap;
-use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 /// The number of transactions that the search looks for.
@@ -35,7 +35,7 @@ impl EmptyBlocks {
         reader: &Reader,
         time: Duration,
     ) -> Result<LatestTransactions, ExplorerError> {
-        let known = || self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let known = || self.0.lock();
         let mut runs = known().clone();
         let latest = search(reader, &mut runs, Instant::now() + time)?;
         *known() = runs;

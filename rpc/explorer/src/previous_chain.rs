@@ -2,11 +2,12 @@
 //!
 //! The file is opened on first use, and again whenever the operator has replaced it.
 
+use parking_lot::Mutex;
 use quorate_ledger::tools::{History, HistoryError, LastBlock};
 use std::fs::File;
 use std::os::unix::fs::MetadataExt;
 use std::path::PathBuf;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 /// A file's inode, length and change time, by which a replaced or modified file is detected.
 type FileVersion = (u64, u64, i64, i64);
@@ -48,7 +49,7 @@ impl PreviousChain {
         let file = File::open(&self.path).map_err(HistoryError::from)?;
         let found = file.metadata().map_err(HistoryError::from)?;
         let version = (found.ino(), found.len(), found.ctime(), found.ctime_nsec());
-        let mut opened = self.opened.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut opened = self.opened.lock();
         opened.take_if(|(known, _)| *known != version);
         let open = || (version, History::open(file, self.last).map(Arc::new).map_err(Arc::new));
         opened.get_or_insert_with(open).1.clone()

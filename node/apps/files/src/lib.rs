@@ -53,13 +53,7 @@ pub use threads::reserve_threads;
 
 use quorate_system::now;
 use quorate_types::TimestampMs;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
-
-/// Locks a mutex and ignores poisoning, so that a panic in one request does not break the whole mount.
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
-}
 
 /// Converts a timestamp, capped at the end of the year 9999. A writer can set any time, but HTTP cannot
 /// express later ones.

@@ -2,15 +2,15 @@
 //! relay without a chain.
 
 use crate::error::{FileError, Result};
+use crate::now;
 use crate::store::{Change, Space, Step, Store};
-use crate::{lock, now};
+use parking_lot::Mutex;
 use quorate_rpc_types::folder::{Entry, Key, digest};
 use quorate_types::codec::encode;
 use quorate_types::{Digest, Height, TimestampMs};
 use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::Write;
-use std::sync::Mutex;
 
 /// A [`Store`] that keeps its entries in memory. It can append each change to a file and sync it, as a file
 /// server must, but never reads that file.
@@ -35,7 +35,7 @@ impl Plain {
     /// Returns the keys of all existing entries.
     #[must_use]
     pub fn keys(&self) -> Vec<Key> {
-        lock(&self.0).entries.keys().copied().collect()
+        self.0.lock().entries.keys().copied().collect()
     }
 }
 
@@ -68,12 +68,12 @@ impl State {
 
 impl Store for Plain {
     fn entries(&self, keys: &[Key]) -> Result<Vec<Option<Entry>>> {
-        let state = lock(&self.0);
+        let state = self.0.lock();
         Ok(keys.iter().map(|key| state.entries.get(key).cloned()).collect())
     }
 
     fn chunks(&self, wanted: &[(Key, Digest)]) -> Result<Vec<Option<Vec<u8>>>> {
-        let state = lock(&self.0);
+        let state = self.0.lock();
         let chunk = |(key, wanted): &(Key, Digest)| {
             state.entries.get(key).map(|entry| entry.value.clone()).filter(|bytes| digest(bytes) == *wanted)
         };
@@ -81,11 +81,11 @@ impl Store for Plain {
     }
 
     fn time_of(&self, height: Height) -> Result<Option<TimestampMs>> {
-        Ok(lock(&self.0).times.get(height.previous().0 as usize).copied())
+        Ok(self.0.lock().times.get(height.previous().0 as usize).copied())
     }
 
     fn commit(&self, changes: &mut dyn Iterator<Item = Change>) -> Result<()> {
-        let mut state = lock(&self.0);
+        let mut state = self.0.lock();
         let mut logged = Vec::new();
         for change in changes {
             if !change.iter().all(|step| state.holds(step)) {
@@ -103,7 +103,7 @@ impl Store for Plain {
     }
 
     fn space(&self) -> Space {
-        let used = lock(&self.0).entries.values().map(|entry| entry.value.len() as u64).sum();
+        let used = self.0.lock().entries.values().map(|entry| entry.value.len() as u64).sum();
         Space { used, total: u64::from(u32::MAX) }
     }
 }

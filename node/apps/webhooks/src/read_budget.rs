@@ -1,6 +1,6 @@
 //! Limits the time that all targets together spend reading blocks, so that a replay leaves the CPU and disk to consensus.
 
-use std::sync::{Mutex, PoisonError};
+use parking_lot::Mutex;
 use std::time::{Duration, Instant};
 
 /// Reading blocks may take at most one part in this many of the elapsed time, which a pause after each read
@@ -20,7 +20,7 @@ pub(crate) struct ReadBudget {
 impl ReadBudget {
     /// Records a read, and returns how long its thread must pause.
     pub(crate) fn charge(&self, started: Instant, ended: Instant) -> Duration {
-        let mut paid_at = self.paid_at.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut paid_at = self.paid_at.lock();
         let until = paid_at.map_or(started, |at| at.max(started)) + (ended - started) * PARTS;
         *paid_at = Some(until);
         Some(until.saturating_duration_since(ended))

@@ -5,7 +5,6 @@ use base64::Engine;
 use base64::engine::general_purpose::{STANDARD, STANDARD_NO_PAD};
 use hmac::{Hmac, KeyInit, Mac};
 use sha2::Sha256;
-use std::fmt;
 use std::ops::RangeInclusive;
 use std::str::FromStr;
 
@@ -14,7 +13,8 @@ const PREFIX: &str = "whsec_";
 const LENGTHS: RangeInclusive<usize> = 24..=64;
 
 /// A key that a node shares with one receiver, written as `whsec_` followed by Base64.
-#[derive(Clone)]
+#[derive(Clone, derive_more::Debug)]
+#[debug("Secret(redacted)")]
 pub struct Secret {
     text: String,
     keyed: Hmac<Sha256>,
@@ -59,11 +59,5 @@ impl FromStr for Secret {
         keyed.map(|keyed| Self { text: text.to_owned(), keyed }).ok_or_else(|| {
             WebhookError::new("a secret is invalid. It must be whsec_ followed by 24 to 64 bytes in Base64")
         })
-    }
-}
-
-impl fmt::Debug for Secret {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Secret(redacted)")
     }
 }

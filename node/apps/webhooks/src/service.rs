@@ -6,12 +6,13 @@ use crate::retention;
 use crate::shared_target::{SharedTarget, Status};
 use crate::target::Target;
 use crate::worker::{self, SharedLedger, log_stop};
+use parking_lot::{Mutex, RwLock};
 use quorate_ledger::Reader;
 use quorate_system::now;
 use quorate_types::Height;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, PoisonError, RwLock};
+use std::sync::Arc;
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
@@ -36,7 +37,7 @@ pub struct Monitor(Arc<Mutex<Report>>);
 impl Monitor {
     /// Returns the latest report. This call does no I/O.
     pub fn report(&self) -> Report {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).clone()
+        self.0.lock().clone()
     }
 }
 
@@ -158,7 +159,7 @@ impl Webhooks {
 
     fn publish(&self) {
         let report = self.report();
-        *self.monitor.0.lock().unwrap_or_else(PoisonError::into_inner) = report;
+        *self.monitor.0.lock() = report;
     }
 
     /// Does the periodic work of webhook delivery that can fail, such as saving the cursors. A failure does
@@ -249,7 +250,7 @@ impl Webhooks {
 impl Drop for Webhooks {
     fn drop(&mut self) {
         self.running.values().for_each(|running| running.shared.close());
-        *self.ledger.write().unwrap_or_else(PoisonError::into_inner) = None;
+        *self.ledger.write() = None;
         if let Err(problem) = self.save() {
             tracing::warn!("{problem}");
         }

@@ -2,8 +2,9 @@
 
 use crate::progress::Progress;
 use crate::target::Target;
+use parking_lot::{Condvar, Mutex};
 use quorate_types::ChainId;
-use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 /// The live status of one target.
@@ -43,27 +44,23 @@ impl SharedTarget {
         Self { state: Mutex::new(state), settings_changed: Condvar::new() }
     }
 
-    fn lock(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     pub(crate) fn target(&self) -> Option<Arc<Target>> {
-        self.lock().target.clone()
+        self.state.lock().target.clone()
     }
 
     pub(crate) fn status(&self) -> Status {
-        self.lock().status.clone()
+        self.state.lock().status.clone()
     }
 
     /// Returns the progress, unless `target` has been replaced or removed.
     pub(crate) fn progress_of(&self, target: &Arc<Target>) -> Option<Progress> {
-        let state = self.lock();
+        let state = self.state.lock();
         state.has(target).then(|| state.status.progress.clone())
     }
 
     /// Applies new settings and ends any pause. Returns whether they differ from the current ones.
     pub(crate) fn replace(&self, target: Target, chain: ChainId) -> bool {
-        let mut state = self.lock();
+        let mut state = self.state.lock();
         if state.target.as_ref().is_some_and(|current| current.settings() == target.settings()) {
             return false;
         }
@@ -75,14 +72,14 @@ impl SharedTarget {
 
     /// Makes the thread end after the request that it is making, if any.
     pub(crate) fn close(&self) {
-        self.lock().target = None;
+        self.state.lock().target = None;
         self.settings_changed.notify_all();
     }
 
     /// Records the result of a delivery that used the settings `target`, unless the operator has moved the
     /// cursor in the meantime. Returns whether `target` is still current.
     pub(crate) fn record(&self, target: &Arc<Target>, change: impl FnOnce(&mut Status)) -> bool {
-        let mut state = self.lock();
+        let mut state = self.state.lock();
         if state.status.progress.is_of(target) {
             change(&mut state.status);
         }
@@ -91,6 +88,6 @@ impl SharedTarget {
 
     /// Waits for `duration`, or until `target` is replaced or removed.
     pub(crate) fn pause(&self, target: &Arc<Target>, duration: Duration) {
-        drop(self.settings_changed.wait_timeout_while(self.lock(), duration, |state| state.has(target)));
+        self.settings_changed.wait_while_for(&mut self.state.lock(), |state| state.has(target), duration);
     }
 }

@@ -23,7 +23,8 @@ pub const NAME_BYTES_MAX: usize = 32;
 const _: () = assert!(TARGETS_MAX < quorate_ledger::CONSUMERS_MAX);
 
 /// One `[[webhook]]` table of `webhooks.toml`.
-#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, derive_more::Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[debug("TargetSettings({name:?})")]
 #[serde(deny_unknown_fields)]
 pub struct TargetSettings {
     /// The name that identifies the target in commands, logs and metrics.
@@ -69,14 +70,9 @@ impl TargetSettings {
     }
 }
 
-impl fmt::Debug for TargetSettings {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("TargetSettings").field("name", &self.name).finish_non_exhaustive()
-    }
-}
-
 /// A receiver of webhooks whose settings are valid.
-#[derive(Clone)]
+#[derive(Clone, derive_more::Debug)]
+#[debug("Target({:?})", settings.name)]
 pub struct Target {
     pub(crate) settings: TargetSettings,
     pub(crate) uri: Uri,
@@ -171,12 +167,6 @@ impl Target {
     /// Returns the settings from which the target was made.
     pub const fn settings(&self) -> &TargetSettings {
         &self.settings
-    }
-}
-
-impl fmt::Debug for Target {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Target").field("name", &self.name()).finish_non_exhaustive()
     }
 }
 

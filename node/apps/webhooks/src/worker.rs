@@ -7,11 +7,12 @@ use crate::retry::Failure;
 use crate::sender::Sender;
 use crate::shared_target::SharedTarget;
 use crate::target::Target;
+use parking_lot::RwLock;
 use quorate_ledger::{CommittedBlock, Reader};
 use quorate_rpc_types::query_language::Filter;
 use quorate_rpc_types::search::Cursor;
 use quorate_types::{ChainId, Height};
-use std::sync::{Arc, PoisonError, RwLock};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 /// The interval at which a target that has caught up looks for new blocks. Polling keeps all work off the commit path.
@@ -62,7 +63,7 @@ impl Worker<'_> {
             return Ok(STOPPED_PAUSE);
         }
         let started = Instant::now();
-        let next = match &*self.ledger.read().unwrap_or_else(PoisonError::into_inner) {
+        let next = match &*self.ledger.read() {
             Some(reader) => read(reader, &self.target.filter, progress.next_block())?,
             None => Next::Nothing,
         };
@@ -86,7 +87,7 @@ impl Worker<'_> {
         let header = &block.block.header;
         for mut notice in self.target.filter.notices(&block.block, &block.receipts, after) {
             if notice.lacks_ids() {
-                let ledger = self.ledger.read().unwrap_or_else(PoisonError::into_inner);
+                let ledger = self.ledger.read();
                 let reader =
                     ledger.as_ref().ok_or_else(|| Failure::new("the ledger is being replaced".to_owned()))?;
                 notice

@@ -7,6 +7,7 @@ use crate::account_names::Names;
 use crate::components::formatting::{decimal, readable, short, shortened};
 use crate::decoder::Decoder;
 use maud::{Html, html};
+use parking_lot::Mutex;
 use quorate_ledger::Reader;
 use quorate_rpc_types::account_names::AccountNameView;
 use quorate_rpc_types::address::visible;
@@ -19,7 +20,6 @@ use quorate_types::state::{StateError, StateReader};
 use quorate_types::text::shown;
 use quorate_types::{AccountId, Amount, AssetId, OrganisationId};
 use std::collections::BTreeMap;
-use std::sync::{Mutex, PoisonError};
 
 /// Looks up names in the latest state while one page is rendered. It reads each state entry once.
 pub(crate) struct Labels<'a> {
@@ -49,7 +49,7 @@ impl<'a> Labels<'a> {
     }
 
     pub(crate) fn entry(&self, key: StateKey) -> Option<StateValue> {
-        let mut entries = self.entries.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut entries = self.entries.lock();
         entries.entry(key).or_insert_with_key(|key| self.reader.get(key).ok().flatten()).clone()
     }
 

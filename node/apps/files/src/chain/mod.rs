@@ -25,10 +25,10 @@ pub use creation::Writers;
 pub use nodes::Node;
 
 use crate::error::{FileError, Result};
-use crate::lock;
 use crate::store::{Change, Space, Store, complete};
 use cache::Cache;
 use nodes::Nodes;
+use parking_lot::Mutex;
 use quorate_rpc_client::ClientError;
 use quorate_rpc_types::At;
 use quorate_rpc_types::block::HeaderAt;
@@ -43,8 +43,8 @@ use quorate_types::state::AccountStatus;
 use quorate_types::transaction::{TRANSACTION_BYTES_BEFORE_V3, TRANSACTION_BYTES_MAX};
 use quorate_types::{AccountId, Digest, Height, PublicKey, TimestampMs};
 use sender::Sender;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 /// How long to wait for the node's event for this file relay's own change. If it does not arrive, the whole
@@ -135,7 +135,7 @@ impl Chain {
 
     fn call(&self, keys: impl Iterator<Item = Key>) -> Result<DataMany, ClientError> {
         let keys = List::new(keys.map(Key::bytes).collect()).map_err(|error| ProofError::Other(error.0))?;
-        Ok(DataMany { min_height: Some(lock(&self.cache).floor()), ..DataMany::new(self.folder, keys) })
+        Ok(DataMany { min_height: Some(self.cache.lock().floor()), ..DataMany::new(self.folder, keys) })
     }
 
     /// Reads the folder's data entries with a proof from one node, at a height no lower than any seen before.
@@ -146,7 +146,7 @@ impl Chain {
         let entry =
             |one: Option<_>| one.map(|Written { value, written }| Entry { value: value.to_vec(), written });
         let entries: Vec<_> = entries.map(entry).collect();
-        lock(&self.cache).read(found.height, keys.iter().copied().zip(&entries));
+        self.cache.lock().read(found.height, keys.iter().copied().zip(&entries));
         Ok((found.height, entries))
     }
 
@@ -195,7 +195,7 @@ impl Chain {
     /// Refreshes the folder's write permissions and quota usage from the chain.
     fn refresh_account(&self) -> Result<()> {
         let (account, parameters) = self.nodes.once(|node| {
-            let floor = Some(lock(&self.cache).floor());
+            let floor = Some(self.cache.lock().floor());
             self.nodes.verifying(node, |client| {
                 let account =
                     client.possibly_stale(Account { min_height: floor, ..Account::new(self.folder) })?;
@@ -206,7 +206,7 @@ impl Chain {
         let space =
             Space { used, total: parameters.map_or(0, |parameters| parameters.account_state_bytes_max) };
         let signers = account.map_or(Err(FileError::NotWriter), |account| signers(&account, &self.keys));
-        *lock(&self.standing) = AccountLimits { signers, space };
+        *self.standing.lock() = AccountLimits { signers, space };
         self.look_at_protocol_version()
     }
 
@@ -251,23 +251,23 @@ fn signers(account: &AccountView, keys: &[SecretKey]) -> Result<Vec<PublicKey>> 
 
 impl Store for Chain {
     fn entries(&self, keys: &[Key]) -> Result<Vec<Option<Entry>>> {
-        let known = keys.iter().map(|key| lock(&self.cache).entry(*key)).collect();
+        let known = keys.iter().map(|key| self.cache.lock().entry(*key)).collect();
         fill(known, keys, |some| Ok(self.nodes.ask(|node| self.proven(node, some))?.1))
     }
 
     fn chunks(&self, wanted: &[(Key, Digest)]) -> Result<Vec<Option<Vec<u8>>>> {
-        let known = wanted.iter().map(|(_, digest)| lock(&self.cache).chunk(digest).map(Some)).collect();
+        let known = wanted.iter().map(|(_, digest)| self.cache.lock().chunk(digest).map(Some)).collect();
         fill(known, wanted, |some| {
             let chunks = self.nodes.ask(|node| self.fetch_chunks(node, some))?;
             let found =
                 some.iter().zip(&chunks).filter_map(|((_, digest), bytes)| Some((*digest, bytes.clone()?)));
-            found.for_each(|(digest, bytes)| lock(&self.cache).keep_chunk(digest, bytes));
+            found.for_each(|(digest, bytes)| self.cache.lock().keep_chunk(digest, bytes));
             Ok(chunks)
         })
     }
 
     fn time_of(&self, height: Height) -> Result<Option<TimestampMs>> {
-        if let Some(known) = lock(&self.cache).time(height) {
+        if let Some(known) = self.cache.lock().time(height) {
             return Ok(known);
         }
         let time = self.nodes.ask(|node| {
@@ -280,7 +280,7 @@ impl Store for Chain {
                 header => header.map(|header| Some(header.timestamp_ms)),
             }
         })?;
-        lock(&self.cache).keep_time(height, time);
+        self.cache.lock().keep_time(height, time);
         Ok(time)
     }
 
@@ -308,7 +308,7 @@ impl Store for Chain {
 
     fn earlier_chunks(&self, wanted: &[(Key, Digest)]) -> Result<Vec<Option<Vec<u8>>>> {
         let mut found = vec![None; wanted.len()];
-        let floor = lock(&self.cache).floor();
+        let floor = self.cache.lock().floor();
         // Nodes keep the latest 32 states by default.
         for height in [1, 2, 4, 8, 16, 30].map(|back| Height(floor.0.saturating_sub(back))) {
             found = fill(found.into_iter().map(|bytes| bytes.map(Some)).collect(), wanted, |some| {
@@ -321,9 +321,9 @@ impl Store for Chain {
 
     fn await_earlier_changes(&self) {
         let deadline = Instant::now() + EVENT_PATIENCE;
-        while !lock(&self.cache).has_seen_own_changes() {
+        while !self.cache.lock().has_seen_own_changes() {
             if Instant::now() >= deadline {
-                let mut cache = lock(&self.cache);
+                let mut cache = self.cache.lock();
                 let floor = cache.floor();
                 return cache.marked(floor, floor, false);
             }
@@ -332,15 +332,15 @@ impl Store for Chain {
     }
 
     fn may_write(&self) -> Result<()> {
-        lock(&self.standing).signers.clone().map(drop)
+        self.standing.lock().signers.clone().map(drop)
     }
 
     fn space(&self) -> Space {
-        lock(&self.standing).space
+        self.standing.lock().space
     }
 
     fn forget(&self, keys: &[Key]) {
-        lock(&self.cache).forget(keys.iter().copied());
+        self.cache.lock().forget(keys.iter().copied());
     }
 
     fn is_strict(&self) -> bool {

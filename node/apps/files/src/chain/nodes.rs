@@ -2,13 +2,13 @@
 //! fails.
 
 use crate::error::{FileError, Result};
-use crate::lock;
+use parking_lot::Mutex;
 use quorate_rpc_client::{Access, Client, ClientError, VerifyingClient};
 use quorate_sdk::delivery::Failure;
 use quorate_types::proof::{LightClient, ProofError};
 use quorate_types::{ChainId, TransactionId};
+use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 /// The time limit of a read, which exceeds a node's wait for a height. `COMMIT_TIMEOUT` likewise exceeds its
@@ -76,7 +76,7 @@ impl Nodes {
     }
 
     pub(super) fn trusted(&self) -> Arc<LightClient> {
-        Arc::clone(&lock(&self.trusted))
+        Arc::clone(&self.trusted.lock())
     }
 
     pub(super) fn chain(&self) -> ChainId {
@@ -89,15 +89,15 @@ impl Nodes {
         call: impl FnOnce(&mut VerifyingClient) -> Result<T, ClientError>,
     ) -> Result<T, ClientError> {
         let trusted = self.trusted();
-        let idle = lock(&node.verifiers).pop().filter(|client| client.trusted().epoch() == trusted.epoch());
+        let idle = node.verifiers.lock().pop().filter(|client| client.trusted().epoch() == trusted.epoch());
         let mut client =
             idle.unwrap_or_else(|| VerifyingClient::new(node.client.clone(), (*trusted).clone()));
         let answer = call(&mut client);
-        let mut known = lock(&self.trusted);
+        let mut known = self.trusted.lock();
         if client.trusted().epoch() > known.epoch() && client.trusted().continues(&known) {
             *known = Arc::new(client.trusted().clone());
         }
-        lock(&node.verifiers).push(client);
+        node.verifiers.lock().push(client);
         answer
     }
 

@@ -3,8 +3,8 @@
 
 use super::{Chain, Node};
 use crate::error::{FileError, Result};
-use crate::lock;
 use crate::store::{Change, Step};
+use parking_lot::Mutex;
 use quorate_rpc_client::ClientError;
 use quorate_rpc_types::folder::{Key, digest};
 use quorate_sdk::delivery::Nonces;
@@ -14,7 +14,7 @@ use quorate_types::receipt::ExecutionError;
 use quorate_types::state::AccountStatus;
 use quorate_types::{AccountId, Height, Nonce, TimestampMs, Transaction, TransactionBody};
 use std::collections::BTreeSet;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 /// The maximum number of transactions in flight, each of up to 60 kB. They delay other clients' transactions,
@@ -48,7 +48,7 @@ struct Executed {
 
 impl Sender {
     pub(super) fn window(&self) -> usize {
-        let is_shared = lock(&self.others_seen).is_some_and(|at| at.elapsed() < GIVE_WAY_FOR);
+        let is_shared = self.others_seen.lock().is_some_and(|at| at.elapsed() < GIVE_WAY_FOR);
         if is_shared { WINDOW_SHARED } else { WINDOW_ALONE }
     }
 }
@@ -61,8 +61,8 @@ impl Chain {
     /// Sends the folder's changes together and returns the outcome of each, or one error for all of them.
     pub(super) fn send(&self, changes: &[Change]) -> Result<Vec<Result<()>>> {
         let deadline = Instant::now() + self.nodes.patience;
-        let mut turn = lock(&self.sender.turn);
-        let before = lock(&self.cache).floor();
+        let mut turn = self.sender.turn.lock();
+        let before = self.cache.lock().floor();
         while Instant::now() < deadline && !changes.is_empty() {
             let known = turn.next.take();
             let mut reserved = Vec::new();
@@ -77,11 +77,11 @@ impl Chain {
                     (signed.collect::<Result<_, _>>().map_err(unsendable)?, Some((account, nonces)))
                 }
             };
-            transactions.iter().for_each(|one| lock(&self.cache).sending(one.id()));
+            transactions.iter().for_each(|one| self.cache.lock().sending(one.id()));
             let executed = match self.settle(changes, &transactions, deadline, sender.is_none()) {
                 Ok(executed) => executed,
                 Err(error) => {
-                    lock(&self.cache).forget_own_changes(&changes.concat());
+                    self.cache.lock().forget_own_changes(&changes.concat());
                     if matches!(error, FileError::Unknown(_)) {
                         turn.unsettled = Some((changes.to_vec(), transactions));
                     }
@@ -154,7 +154,7 @@ impl Chain {
     /// Updates the cache with the result of a change, and returns its outcome.
     fn record(&self, change: &Change, sent: &Transaction, executed: Option<Executed>) -> Result<()> {
         let Executed { height, time, error } = executed.ok_or(FileError::Stale)?;
-        let mut cache = lock(&self.cache);
+        let mut cache = self.cache.lock();
         cache.committed(height, time, change, error.is_none());
         if error.is_none() && is_marked(change) {
             cache.last_own = Some(sent.id());
@@ -167,12 +167,12 @@ impl Chain {
     fn detect_other_writers(&self, above: Height, own: usize) {
         let blocks = self.nodes.once(|node| node.client.outcomes(above.next(), Duration::ZERO));
         if blocks.iter().flatten().map(|block| block.transactions.len()).sum::<usize>() > own {
-            *lock(&self.sender.others_seen) = Some(Instant::now());
+            *self.sender.others_seen.lock() = Some(Instant::now());
         }
     }
 
     fn signing_keys(&self) -> Result<Vec<&SecretKey>> {
-        let signers = lock(&self.standing).signers.clone()?;
+        let signers = self.standing.lock().signers.clone()?;
         Ok(self.keys.iter().filter(|key| signers.contains(&key.public())).collect())
     }
 

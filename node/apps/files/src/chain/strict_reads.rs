@@ -8,7 +8,6 @@
 use super::Chain;
 use super::nodes::{Nodes, PAUSE, log_invalid_response};
 use crate::error::{FileError, Result};
-use crate::lock;
 use crate::threads::spawn_on_pool;
 use quorate_rpc_client::VerifyingClient;
 use quorate_rpc_types::node::AttestSettled;
@@ -90,7 +89,7 @@ impl Chain {
             }
             // A validator counts only if it proves the height that it attests. Otherwise the quorum must come
             // from the others.
-            let is_known = lock(&self.cache).holds_at(attested.height);
+            let is_known = self.cache.lock().holds_at(attested.height);
             if is_known
                 || self
                     .read_mark(node, false)

@@ -5,11 +5,11 @@ use super::sender::Sender;
 use super::{AccountLimits, Chain};
 use crate::error::FileError;
 use crate::store::{Change, Space, Step, Store};
+use parking_lot::Mutex;
 use quorate_rpc_client::Access;
 use quorate_rpc_types::folder::Key;
 use quorate_scripted_node::{Script, ScriptedNode, genesis, payer};
 use quorate_types::AccountId;
-use std::sync::Mutex;
 use std::sync::atomic::AtomicUsize;
 use std::time::Duration;
 

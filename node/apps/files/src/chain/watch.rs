@@ -3,7 +3,6 @@
 
 use super::Chain;
 use crate::error::Result;
-use crate::lock;
 use quorate_rpc_client::{ClientError, Events};
 use quorate_rpc_types::folder::Key;
 use quorate_rpc_types::search::{Cursor, Notice};
@@ -43,12 +42,12 @@ fn listen(chain: &Weak<Chain>, mut height: Height) {
                 Instruction::PutData { key, .. } | Instruction::DeleteData { key, .. } => decode(key).ok(),
                 _ => None,
             });
-            lock(&chain.cache).apply_event(found.committed.id, found.committed.height, changed);
+            chain.cache.lock().apply_event(found.committed.id, found.committed.height, changed);
         }
         sleep(LOOK_EVERY);
         // The subscription cannot resume at its cursor. Events may have been missed, so invalidate the cache.
         if let Some(chain) = chain.upgrade() {
-            let mut cache = lock(&chain.cache);
+            let mut cache = chain.cache.lock();
             height = cache.floor();
             cache.marked(height, height, false);
         }
@@ -72,7 +71,7 @@ impl Chain {
     pub(super) fn read_mark(&self, node: &super::Node, trusts_events: bool) -> Result<Height, ClientError> {
         let (height, mark) = self.proven(node, &[Key::Mark])?;
         let changed = mark.into_iter().flatten().next().map_or(height, |mark| mark.written);
-        lock(&self.cache).marked(height, changed, trusts_events);
+        self.cache.lock().marked(height, changed, trusts_events);
         Ok(height)
     }
 }

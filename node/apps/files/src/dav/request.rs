@@ -5,15 +5,15 @@
 
 use crate::error::{FileError, Result, name};
 use crate::folder::{Attributes, Conditions, NameInDirectory, Unlocked};
-use crate::lock;
 use crate::relay::Relay;
 use axum::http::{HeaderMap, Method, StatusCode, Uri, header};
 use dav_server::davpath::DavPath;
 use dav_server::fs::{FsError, FsFuture, FsResult};
 use futures::FutureExt;
+use parking_lot::Mutex;
 use quorate_rpc_types::folder::{InodeNumber, Kind, Name};
 use quorate_types::TimestampMs;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 #[derive(Clone, Debug)]
 pub(super) struct Request(Arc<Facts>);
@@ -146,7 +146,7 @@ impl Facts {
     /// Returns the attributes of a path, which stay the same throughout the request. A request that changes
     /// anything fetches them from a node instead of the cache.
     pub(super) fn show(&self, names: &[Name]) -> Result<Attributes> {
-        if let Some(shown) = lock(&self.state).shown.iter().find(|shown| shown.names == names) {
+        if let Some(shown) = self.state.lock().shown.iter().find(|shown| shown.names == names) {
             return shown.attributes.ok_or(FileError::NotFound);
         } else if !self.only_reads() {
             self.relay.folder().refresh_path(names)?;
@@ -156,18 +156,18 @@ impl Facts {
             Err(FileError::NotFound) => None,
             attributes => Some(attributes?),
         };
-        lock(&self.state).shown.push(ReportedState { names: names.to_vec(), place, attributes });
+        self.state.lock().shown.push(ReportedState { names: names.to_vec(), place, attributes });
         attributes.ok_or(FileError::NotFound)
     }
 
     pub(super) fn require_unlocked(&self, unlocked: Unlocked) {
-        lock(&self.state).unlocked.push(unlocked);
+        self.state.lock().unlocked.push(unlocked);
     }
 
     /// Returns the preconditions of the transaction that carries out this request. Fails if an earlier error
     /// was recorded, which `dav-server` may have ignored.
     pub(super) fn conditions(&self) -> Result<Conditions> {
-        let state = lock(&self.state);
+        let state = self.state.lock();
         state.failure.clone().map_or(Ok(()), Err)?;
         let identity = |one: Attributes| (one.number, if one.kind == Kind::Directory { 0 } else { one.tag });
         let names = state
@@ -180,7 +180,7 @@ impl Facts {
 
     /// Records an error that must decide the response, however `dav-server` handles it.
     pub(super) fn fail(&self, error: FileError) {
-        lock(&self.state).failure.get_or_insert(error);
+        self.state.lock().failure.get_or_insert(error);
     }
 
     pub(super) fn failed(&self, error: FileError) -> FsError {
@@ -196,7 +196,7 @@ impl Facts {
 
     /// Logs the request's error, and returns it with its status.
     pub(super) fn failure(&self) -> Option<(StatusCode, FileError)> {
-        let error = lock(&self.state).failure.take()?;
+        let error = self.state.lock().failure.take()?;
         let status = match error {
             FileError::Conflict | FileError::Exists if self.is_conditional || !self.may_overwrite => {
                 return Some((StatusCode::PRECONDITION_FAILED, error));

@@ -5,13 +5,13 @@ use super::attempt::{Attempt, RECIPIENTS};
 use super::read::Version;
 use crate::age::{Age, count_recipients, encrypt_for};
 use crate::error::{FileError, Result};
-use crate::lock;
 use crate::store::{Change, Step};
 use hashlink::LruCache;
+use parking_lot::Mutex;
 use quorate_rpc_types::folder::{CHUNK_BYTES, Entries, Key, MARK_ENCRYPTED};
 use quorate_types::Digest;
 use quorate_types::codec::{decode, encode};
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 const RECIPIENTS_BYTES_MAX: usize = 12 * 1024;
 /// The number of encrypted files that are kept decrypted.
@@ -115,12 +115,12 @@ impl Folder {
     pub(super) fn encrypts_with(&self, recipients: &[String], old: Option<&Version>) -> Result<bool> {
         if !recipients.is_empty() {
             let age = self.keys.age("folder")?;
-            if *lock(&self.keys.checked) != recipients {
+            if *self.keys.checked.lock() != recipients {
                 let foreign = "the identity in --age is not one of the folder's recipients. A writer can add it with \
                                `quorate files encrypt`";
                 age.decrypt(&encrypt_for(recipients, b"")?)
                     .map_err(|_| FileError::Encrypted(foreign.to_owned()))?;
-                *lock(&self.keys.checked) = recipients.to_vec();
+                *self.keys.checked.lock() = recipients.to_vec();
             }
         } else if old.is_some_and(Version::is_encrypted) {
             self.keys.age("file")?;
@@ -154,12 +154,12 @@ impl Folder {
 
     pub(super) fn decrypted(&self, version: &Version) -> Result<Arc<Vec<u8>>> {
         let age = self.keys.age("file")?;
-        let known = lock(&self.keys.decrypted).get(&version.contents.digest).cloned();
+        let known = self.keys.decrypted.lock().get(&version.contents.digest).cloned();
         let plain = known.map_or_else(|| age.decrypt(&self.whole(version)?).map(Arc::new), Ok)?;
         if plain.len() as u64 != version.contents.length() {
             return Err(FileError::Damaged(Key::Inode(version.number)));
         }
-        lock(&self.keys.decrypted).insert(version.contents.digest, Arc::clone(&plain));
+        self.keys.decrypted.lock().insert(version.contents.digest, Arc::clone(&plain));
         Ok(plain)
     }
 }

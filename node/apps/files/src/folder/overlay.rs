@@ -1,12 +1,11 @@
 //! The data entries that pending changes will write, laid over the committed ones.
 
 use crate::error::Result;
-use crate::lock;
 use crate::store::{Change, Step, Store, complete};
+use parking_lot::Mutex;
 use quorate_rpc_types::folder::{Entry, Key, digest};
 use quorate_types::{Digest, Height};
 use std::collections::HashMap;
-use std::sync::Mutex;
 
 /// The placeholder height of a data entry that is not committed yet.
 pub(super) const PENDING: Height = Height(u64::MAX);
@@ -55,7 +54,7 @@ pub(super) struct View<'a> {
 
 impl View<'_> {
     fn pending(&self, keys: impl Iterator<Item = Key>) -> Vec<Option<Option<Vec<u8>>>> {
-        let overlay = lock(self.overlay);
+        let overlay = self.overlay.lock();
         let is_seen = |(id, _): &&Written| self.sees_all || *id <= overlay.acknowledged;
         keys.map(|key| Some(overlay.values.get(&key)?.iter().rfind(is_seen)?.1.clone())).collect()
     }

@@ -9,11 +9,11 @@ use super::attempt::{Attempt, RECIPIENTS};
 use super::batch::{Batch, encoded_bytes};
 use super::overlay::{Overlay, View};
 use crate::error::{FileError, Result};
-use crate::lock;
 use crate::store::{Change, Step, Store};
+use parking_lot::{Condvar, Mutex, MutexGuard};
 use std::collections::VecDeque;
 use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 /// The number of changes that may be pending before a writer has to wait.
@@ -86,21 +86,18 @@ struct State {
     urgent: u64,
     is_running: bool,
     /// The number of commit rounds that have timed out, and the latest one's error.
-    stalls: (u64, Option<FileError>),
+    stalls: u64,
+    stall_error: Option<FileError>,
 }
 
+#[derive(derive_more::Debug)]
+#[debug("Queue")]
 pub(super) struct Queue {
     store: Arc<dyn Store>,
     /// Held while a change is built, which gives the changes their order.
     state: Mutex<State>,
     changed: Condvar,
     overlay: Mutex<Overlay>,
-}
-
-impl std::fmt::Debug for Queue {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Queue").finish_non_exhaustive()
-    }
 }
 
 fn build(view: View<'_>, operation: &mut dyn Operation, tries: u32) -> Result<Change> {
@@ -143,14 +140,14 @@ impl Queue {
                 Some(Err(error)) if error != FileError::Stale => return Err(error),
                 _ => {}
             }
-            let state = self.wait_until(lock(&self.state), |state| self.has_room(state));
-            let mut state = state.map_err(|_| FileError::Waiting)?;
+            let mut state = self.state.lock();
+            self.wait_until(&mut state, |state| self.has_room(state)).map_err(|_| FileError::Waiting)?;
             match build(self.writers_view(), &mut *operation, 0) {
                 Ok(change) if !change.is_empty() => {
                     self.start(&mut state)?;
                     state.last_id += 1;
                     let id = state.last_id;
-                    let mut overlay = lock(&self.overlay);
+                    let mut overlay = self.overlay.lock();
                     overlay.add(id, &change);
                     match mode {
                         Mode::Awaited => state.urgent = id,
@@ -172,14 +169,14 @@ impl Queue {
 
     /// Waits until all changes that are pending now have their outcome.
     pub(super) fn barrier(&self) -> Result<()> {
-        self.drain(lock(&self.state))
+        self.drain(self.state.lock())
     }
 
     fn drain(&self, mut state: MutexGuard<'_, State>) -> Result<()> {
         let last = state.last_id;
         state.urgent = last;
         self.changed.notify_all();
-        self.wait_until(state, |state| state.pending.front().is_none_or(|first| first.id > last)).map(drop)
+        self.wait_until(&mut state, |state| state.pending.front().is_none_or(|first| first.id > last))
     }
 
     /// Returns whether the queue can take another change. It holds up to `PENDING_MAX` changes, and the bytes
@@ -191,15 +188,10 @@ impl Queue {
     }
 
     /// Waits for a condition, or until a round of transactions times out.
-    fn wait_until<'a>(
-        &self,
-        state: MutexGuard<'a, State>,
-        holds: impl Fn(&State) -> bool,
-    ) -> Result<MutexGuard<'a, State>> {
-        let stalls = state.stalls.0;
-        let state = self.changed.wait_while(state, |state| !holds(state) && state.stalls.0 == stalls);
-        let state = state.unwrap_or_else(PoisonError::into_inner);
-        if holds(&state) { Ok(state) } else { Err(state.stalls.1.clone().unwrap_or(FileError::Waiting)) }
+    fn wait_until(&self, state: &mut MutexGuard<'_, State>, holds: impl Fn(&State) -> bool) -> Result<()> {
+        let stalls = state.stalls;
+        self.changed.wait_while(state, |state| !holds(state) && state.stalls == stalls);
+        if holds(state) { Ok(()) } else { Err(state.stall_error.clone().unwrap_or(FileError::Waiting)) }
     }
 
     fn start(self: &Arc<Self>, state: &mut State) -> Result<()> {
@@ -220,8 +212,8 @@ impl Queue {
         if catch_unwind(AssertUnwindSafe(|| while self.round() {})).is_err() {
             let error =
                 FileError::Node("the relay had an internal error while it committed the change".to_owned());
-            let mut state = lock(&self.state);
-            *lock(&self.overlay) = Overlay::default();
+            let mut state = self.state.lock();
+            *self.overlay.lock() = Overlay::default();
             state.pending.drain(..).for_each(|one| one.operation.finish(Err(error.clone())));
             state.is_running = false;
             self.changed.notify_all();
@@ -238,19 +230,19 @@ impl Queue {
             outcomes = self.store.commit_each(&changes);
         }
         if outcomes.iter().all(Result::is_ok) && !changes.is_empty() {
-            let mut state = lock(&self.state);
+            let mut state = self.state.lock();
             let done: Vec<_> = state.pending.drain(..counts.iter().sum::<usize>()).collect();
-            lock(&self.overlay).remove_up_to(done.last().map_or(0, |last| last.id));
+            self.overlay.lock().remove_up_to(done.last().map_or(0, |last| last.id));
             done.into_iter().for_each(|one| one.operation.finish(Ok(())));
         } else {
             let failed = changes.iter().zip(&outcomes).filter(|(_, outcome)| outcome.is_err());
             let required =
                 failed.flat_map(|(change, _)| change).filter(|step| matches!(step, Step::Require(..)));
-            let tries = lock(&self.state).pending.front().map_or(0, |first| first.tries);
+            let tries = self.state.lock().pending.front().map_or(0, |first| first.tries);
             // Back off randomly, so that two conflicting relays do not retry at the same time.
             std::thread::sleep(Duration::from_micros(rand::random_range(0..=u64::from(tries) * 2_000)));
             self.store.forget(&required.map(Step::key).chain([RECIPIENTS]).collect::<Vec<_>>());
-            self.rebuild(&mut lock(&self.state), &counts, outcomes);
+            self.rebuild(&mut self.state.lock(), &counts, outcomes);
         }
         self.changed.notify_all();
         true
@@ -258,16 +250,13 @@ impl Queue {
 
     /// Waits for changes, and returns the next transactions with the number of changes in each.
     fn next_transactions(&self) -> Option<(Vec<usize>, Vec<Change>)> {
-        let wait = |state, time, goes_on: &dyn Fn(&State) -> bool| {
-            let waited = self.changed.wait_timeout_while(state, time, |state: &mut State| goes_on(state));
-            waited.unwrap_or_else(PoisonError::into_inner).0
-        };
-        let mut state = wait(lock(&self.state), IDLE, &|state| state.pending.is_empty());
+        let mut state = self.state.lock();
+        self.changed.wait_while_for(&mut state, |state| state.pending.is_empty(), IDLE);
         let Some(first) = state.pending.front().map(|first| first.id) else {
             state.is_running = false;
             return None;
         };
-        let state = wait(state, LINGER, &|state| state.urgent < first && self.has_room(state));
+        self.changed.wait_while_for(&mut state, |state| state.urgent < first && self.has_room(state), LINGER);
         let bytes_max = self.store.transaction_bytes_max();
         let mut counts = Vec::new();
         let mut batches = Vec::<Batch>::new();
@@ -295,7 +284,7 @@ impl Queue {
     /// Decides whether to keep waiting for the first `sent` changes after a timeout. Acknowledged changes are never given up
     /// while their transactions may still commit, but the callers that wait are released.
     fn keeps_waiting(&self, sent: usize, error: &FileError) -> bool {
-        let mut state = lock(&self.state);
+        let mut state = self.state.lock();
         if !state.pending.iter().any(|one| one.mode == Mode::Behind) {
             return false;
         }
@@ -309,7 +298,8 @@ impl Queue {
                 (one.change, one.failure) = (Change::new(), Some(error));
             }
         }
-        state.stalls = (state.stalls.0 + 1, Some(error.clone()));
+        state.stalls += 1;
+        state.stall_error = Some(error.clone());
         self.changed.notify_all();
         true
     }
@@ -321,7 +311,7 @@ impl Queue {
         let mut stall = outcomes.iter().find_map(|outcome| outcome.clone().err().filter(is_stall));
         let outcomes = counts.iter().zip(outcomes);
         let mut outcomes = outcomes.flat_map(|(count, outcome)| vec![(outcome, *count > 1); *count]);
-        let overlay = Mutex::default();
+        let overlay = Mutex::<Overlay>::default();
         let mut finished = Vec::new();
         let view = View { overlay: &overlay, ..self.writers_view() };
         let mut unreadable = None;
@@ -347,7 +337,7 @@ impl Queue {
                     Err(error) if is_stall(&error) => {
                         (unreadable, stall) = (Some(error.clone()), Some(error.clone()));
                         one.fail(error, false);
-                        lock(&overlay).add(one.id, &one.change);
+                        overlay.lock().add(one.id, &one.change);
                         Change::new()
                     }
                     Err(error) => {
@@ -359,18 +349,19 @@ impl Queue {
             if let Some(error) = one.failure {
                 finished.push((one.operation, Err(error)));
             } else {
-                lock(&overlay).add(one.id, &one.change);
+                overlay.lock().add(one.id, &one.change);
                 state.pending.push_back(one);
             }
         }
-        let mut overlay = overlay.into_inner().unwrap_or_else(PoisonError::into_inner);
-        let mut shown = lock(&self.overlay);
+        let mut overlay = overlay.into_inner();
+        let mut shown = self.overlay.lock();
         overlay.acknowledged = shown.acknowledged;
         *shown = overlay;
         drop(shown);
         finished.into_iter().for_each(|(operation, outcome)| operation.finish(outcome));
         if stall.is_some() {
-            state.stalls = (state.stalls.0 + 1, stall);
+            state.stalls += 1;
+            state.stall_error = stall;
         }
     }
 }
@@ -401,15 +392,15 @@ mod tests {
     fn a_full_queue_has_no_room_for_another_change() {
         let queue = Arc::new(Queue::new(crate::tests::empty()));
         // No thread starts, so nothing is committed.
-        lock(&queue.state).is_running = true;
+        queue.state.lock().is_running = true;
         for number in 0..PENDING_MAX as u64 {
-            assert!(queue.has_room(&lock(&queue.state)));
+            assert!(queue.has_room(&queue.state.lock()));
             let work = move |attempt: &mut Attempt<'_>| {
                 attempt.put(Key::Inode(InodeNumber(2 + number)), &number);
                 Ok(())
             };
             queue.submit(Mode::Behind, work, drop).unwrap();
         }
-        assert!(!queue.has_room(&lock(&queue.state)));
+        assert!(!queue.has_room(&queue.state.lock()));
     }
 }

@@ -12,12 +12,13 @@ use super::plan::NewPiece;
 use super::queue::Mode;
 use super::read::Version;
 use crate::error::{FileError, Result};
+use crate::now;
 use crate::threads::spawn_on_pool;
-use crate::{lock, now};
+use parking_lot::Mutex;
 use quorate_rpc_types::folder::{CHUNK_BYTES, Entries, InodeNumber, Key, Piece, digest};
 use quorate_types::Digest;
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 /// The bytes that one chunk takes in a transaction, including its share of the signatures and the other
 /// instructions.
@@ -61,7 +62,7 @@ impl Transfer {
     }
 
     pub(super) fn failure(&self) -> Option<FileError> {
-        lock(&self.failure).clone()
+        self.failure.lock().clone()
     }
 
     /// Queues the written chunks below the offset `end` that differ from those of `old`. It waits while the queue is full.
@@ -91,7 +92,7 @@ impl Transfer {
             self.send(&fresh, end, true)
         };
         if let Err(error) = stream() {
-            lock(&self.failure).get_or_insert(error);
+            self.failure.lock().get_or_insert(error);
         }
     }
 
@@ -142,7 +143,7 @@ impl Transfer {
                 Ok(())
             };
             let finish = move |outcome: Result<()>| {
-                drop(outcome.map_err(|error| lock(&failure).get_or_insert(error).clone()))
+                drop(outcome.map_err(|error| failure.lock().get_or_insert(error).clone()))
             };
             self.folder.queue.submit(Mode::Upload, work, finish)?;
             self.slot = Some((slot, after));

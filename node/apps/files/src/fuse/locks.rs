@@ -4,12 +4,13 @@
 
 use crate::error::{FileError, Result};
 use crate::folder::Lease;
+use crate::now;
 use crate::relay::{Handle, Relay};
-use crate::{lock, now};
+use parking_lot::Mutex;
 use quorate_rpc_types::folder::InodeNumber;
 use quorate_types::TimestampMs;
 use std::collections::HashMap;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 /// How long a lease (a file lock on the chain) outlives a file relay process that has died or lost its
@@ -78,9 +79,9 @@ impl FileLocks {
         handle: &Handle,
         wanted: &Range,
     ) -> Result<Option<Range>> {
-        let local = lock(&self.ranges).iter().find(|range| range.blocks(wanted)).copied();
+        let local = self.ranges.lock().iter().find(|range| range.blocks(wanted)).copied();
         let (None, Some(path)) = (local, handle.path()) else { return Ok(local) };
-        let own = lock(&self.lease).clone().unwrap_or_else(|| new_lease(path, false));
+        let own = self.lease.lock().clone().unwrap_or_else(|| new_lease(path, false));
         let conflicting_lock =
             relay.folder().conflicting_lease(&Lease { is_exclusive: wanted.is_exclusive, ..own })?;
         let whole = |conflicting_lock: Lease| Range {
@@ -96,8 +97,8 @@ impl FileLocks {
     /// Takes a lock unless another one conflicts with it, and returns whether it did. The handle then shows
     /// the latest version of the file, unless it has uncommitted changes.
     pub(super) fn try_lock(&self, relay: &Relay, handle: &Handle, wanted: &Range) -> Result<bool> {
-        let mut held = lock(&self.lease);
-        let ranges = lock(&self.ranges).clone();
+        let mut held = self.lease.lock();
+        let ranges = self.ranges.lock().clone();
         if ranges.iter().any(|range| range.blocks(wanted)) {
             return Ok(false);
         } else if ranges.len() >= RANGES_MAX {
@@ -122,7 +123,7 @@ impl FileLocks {
         }
         let moved = handle.move_to_latest();
         if moved.is_ok() {
-            let mut ranges = lock(&self.ranges);
+            let mut ranges = self.ranges.lock();
             cut(&mut ranges, wanted);
             ranges.push(*wanted);
         }
@@ -133,7 +134,7 @@ impl FileLocks {
     /// Releases the lock on a byte range for this machine, and returns whether that has changed anything.
     /// [`Self::reduce_lease`] must follow.
     pub(super) fn unlock(&self, range: &Range) -> bool {
-        let mut ranges = lock(&self.ranges);
+        let mut ranges = self.ranges.lock();
         let before = ranges.clone();
         cut(&mut ranges, range);
         *ranges != before
@@ -141,15 +142,16 @@ impl FileLocks {
 
     /// Releases the owner's shared `flock`, which Linux does before it converts the lock.
     pub(super) fn unlock_shared(&self, wanted: &Range) {
-        lock(&self.ranges)
+        self.ranges
+            .lock()
             .retain(|range| range.is_exclusive || range.owner != wanted.owner || !range.overlaps(wanted));
     }
 
     /// Gives up as much of the file's lease (its lock on the chain) as the remaining local locks allow, after
     /// committing what was written under it.
     pub(super) fn reduce_lease(&self, relay: &Relay, handle: &Handle) -> Result<()> {
-        let mut held = lock(&self.lease);
-        let needed = lock(&self.ranges).iter().map(|range| range.is_exclusive).max();
+        let mut held = self.lease.lock();
+        let needed = self.ranges.lock().iter().map(|range| range.is_exclusive).max();
         let Some(lease) = held.clone().filter(|lease| Some(lease.is_exclusive) > needed) else {
             return Ok(());
         };
@@ -167,7 +169,7 @@ impl FileLocks {
     }
 
     fn renew(&self, relay: &Relay) {
-        let Ok(mut held) = self.lease.try_lock() else { return };
+        let Some(mut held) = self.lease.try_lock() else { return };
         let Some(lease) = &mut *held else { return };
         lease.ends_ms = lease_end();
         match relay.folder().take_lease(lease) {
@@ -185,7 +187,7 @@ pub(super) struct Locks(Mutex<HashMap<InodeNumber, Arc<FileLocks>>>);
 
 impl Locks {
     pub(super) fn of(&self, number: InodeNumber) -> Arc<FileLocks> {
-        Arc::clone(lock(&self.0).entry(number).or_default())
+        Arc::clone(self.0.lock().entry(number).or_default())
     }
 
     /// Releases either all `flock` locks or all `fcntl` locks that an owner has on a file, and returns the
@@ -197,13 +199,13 @@ impl Locks {
         is_flock: bool,
     ) -> Option<Arc<FileLocks>> {
         let all = Range { owner, is_flock, first: 0, last: u64::MAX, is_exclusive: false, process: 0 };
-        lock(&self.0).get(&number).cloned().filter(|file| file.unlock(&all))
+        self.0.lock().get(&number).cloned().filter(|file| file.unlock(&all))
     }
 
     /// Renews all leases (file locks on the chain) together, and forgets the files without locks.
     pub(super) fn renew(&self, relay: &Relay) {
-        let mut all = lock(&self.0);
-        all.retain(|_, file| Arc::strong_count(file) > 1 || !lock(&file.ranges).is_empty());
+        let mut all = self.0.lock();
+        all.retain(|_, file| Arc::strong_count(file) > 1 || !file.ranges.lock().is_empty());
         for (file, relay) in all.values().map(|file| (Arc::clone(file), relay.clone())) {
             crate::threads::spawn_on_pool(move || file.renew(&relay));
         }
@@ -212,7 +214,7 @@ impl Locks {
     /// Releases all leases (file locks on the chain) when the folder is unmounted.
     pub(super) fn release_all(&self, relay: &Relay) {
         let all: Vec<_> =
-            lock(&self.0).drain().filter_map(|(_, file)| file.lease.try_lock().ok()?.take()).collect();
+            self.0.lock().drain().filter_map(|(_, file)| file.lease.try_lock()?.take()).collect();
         let _ = all.iter().try_for_each(|lease| relay.folder().release_lease(lease));
     }
 }

@@ -21,14 +21,15 @@ mod waiting;
 use crate::error::{FileError, Result};
 use crate::folder::{Attributes, NameInDirectory};
 use crate::relay::{Handle, Relay};
-use crate::{lock, system_time};
+use crate::system_time;
 use fuser::{BackgroundSession, Config, Errno, FileAttr, FileHandle, FileType, INodeNo, MountOption};
 use hashlink::LruCache;
+use parking_lot::Mutex;
 use quorate_rpc_types::folder::{Child, Kind};
 use std::collections::HashMap;
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, OnceLock, Weak};
+use std::sync::{Arc, OnceLock, Weak};
 use std::time::{Duration, Instant};
 
 /// The number of threads that serve the kernel's requests. A request that may wait for the validators to
@@ -125,12 +126,12 @@ struct Open {
 impl Open {
     /// Fails if another program's lock has moved the file off the version that this descriptor has read.
     fn check_version(&self) -> Result<()> {
-        let is_same = lock(&self.read_at).is_none_or(|moves| moves == self.handle.moves());
+        let is_same = self.read_at.lock().is_none_or(|moves| moves == self.handle.moves());
         if is_same { Ok(()) } else { Err(FileError::Conflict) }
     }
 
     fn read(&self, offset: u64, count: usize) -> Result<Vec<u8>> {
-        lock(&self.read_at).get_or_insert(self.handle.moves());
+        self.read_at.lock().get_or_insert(self.handle.moves());
         let bytes = self.handle.read(offset, count)?;
         self.check_version().map(|()| bytes)
     }
@@ -157,7 +158,7 @@ impl Open {
 
 impl Drop for Open {
     fn drop(&mut self) {
-        lock(&self.nodes).closed(self.node.0);
+        self.nodes.lock().closed(self.node.0);
     }
 }
 
@@ -189,12 +190,12 @@ impl Mount {
 
     fn keep(&self, open: Open) -> FileHandle {
         let number = self.next_handle();
-        lock(&self.files).insert(number, Arc::new(open));
+        self.files.lock().insert(number, Arc::new(open));
         FileHandle(number)
     }
 
     fn file(&self, handle: FileHandle) -> Result<Arc<Open>> {
-        lock(&self.files).get(&handle.0).cloned().ok_or(FileError::Stale)
+        self.files.lock().get(&handle.0).cloned().ok_or(FileError::Stale)
     }
 }
 

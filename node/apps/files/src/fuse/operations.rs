@@ -6,7 +6,6 @@ use super::{Mount, Open, attr};
 use crate::error::{FileError, Result};
 use crate::faults::{Fault, is_injected};
 use crate::folder::{Attributes, NameInDirectory};
-use crate::lock;
 use crate::relay::{Access, Amendment, Handle};
 use fuser::{Errno, FileAttr, FileHandle, INodeNo};
 use quorate_rpc_types::folder::{Child, InodeNumber, Kind};
@@ -29,7 +28,7 @@ impl Drop for LockGuard {
 
 impl Mount {
     pub(super) fn number(&self, node: INodeNo) -> InodeNumber {
-        lock(&self.nodes).number(node.0)
+        self.nodes.lock().number(node.0)
     }
 
     /// Looks up a name. Returns its attributes, and the id of its current FUSE node if that has an outdated
@@ -43,7 +42,7 @@ impl Mount {
             }
             found => found,
         }?;
-        let nodes = lock(&self.nodes);
+        let nodes = self.nodes.lock();
         let open = nodes.latest(found.number).and_then(|id| Some((id, nodes.version(id)?)));
         drop(nodes);
         match open {
@@ -54,11 +53,11 @@ impl Mount {
 
     /// Counts a kernel lookup, and returns the attributes for the reply with the node id as the inode number.
     pub(super) fn lookup_reply(&self, found: &Attributes, outdated: Option<u64>) -> FileAttr {
-        FileAttr { ino: INodeNo(lock(&self.nodes).count_lookup(found.number, outdated)), ..attr(found) }
+        FileAttr { ino: INodeNo(self.nodes.lock().count_lookup(found.number, outdated)), ..attr(found) }
     }
 
     pub(super) fn attributes(&self, node: INodeNo) -> Result<FileAttr> {
-        let version = lock(&self.nodes).version(node.0);
+        let version = self.nodes.lock().version(node.0);
         match version {
             Some(version) => {
                 Ok(FileAttr { nlink: (!version.is_removed()).into(), ..attr(&version.attributes()?) })
@@ -73,7 +72,7 @@ impl Mount {
         handle: Option<FileHandle>,
         amendment: Amendment,
     ) -> Result<FileAttr> {
-        let version = lock(&self.nodes).version(node.0);
+        let version = self.nodes.lock().version(node.0);
         match (handle.and_then(|handle| self.file(handle).ok()), version) {
             (Some(open), _) => open.check_version().and_then(|()| open.edited().amend(amendment)).map(drop),
             (None, Some(version)) if amendment.size.is_some() => {
@@ -108,13 +107,14 @@ impl Mount {
 
     /// Checks whether a request is the kernel's repetition of one that has just failed with `ESTALE`.
     fn is_repeated(&self, process: u32, what: Option<&NameInDirectory>) -> bool {
-        lock(&self.refused)
+        self.refused
+            .lock()
             .remove(&process)
             .is_some_and(|(at, place)| place.as_ref() == what && at.elapsed() < REPEATED_WITHIN)
     }
 
     fn expect_repetition(&self, process: u32, what: Option<NameInDirectory>) {
-        lock(&self.refused).insert(process, (Instant::now(), what));
+        self.refused.lock().insert(process, (Instant::now(), what));
     }
 
     /// Opens a FUSE node. If its file version is outdated, the error makes the kernel look the path up again.
@@ -124,7 +124,7 @@ impl Mount {
         let is_repeated = self.is_repeated(process, None);
         writes.then(|| self.relay.folder().may_write()).transpose()?;
         let checked = self.before_opening(number, writes);
-        let version = lock(&self.nodes).version(node.0);
+        let version = self.nodes.lock().version(node.0);
         let version = match (version, checked) {
             // The version was the latest when the path was looked up again, or it is opened through /proc.
             (Some(version), Ok(()) | Err(FileError::Stale)) if is_repeated => Ok(version),
@@ -148,8 +148,8 @@ impl Mount {
         writes: bool,
         opener: u32,
     ) -> Result<Open> {
-        let version = lock(&self.nodes).opened(node.0, version);
-        let handle = version.reopen(writes).inspect_err(|_| lock(&self.nodes).closed(node.0))?;
+        let version = self.nodes.lock().opened(node.0, version);
+        let handle = version.reopen(writes).inspect_err(|_| self.nodes.lock().closed(node.0))?;
         let (is_settled, read_at) = Default::default();
         Ok(Open { handle, node, nodes: Arc::clone(&self.nodes), opener, is_settled, read_at })
     }
@@ -180,12 +180,12 @@ impl Mount {
         offset: u64,
     ) -> Result<Arc<Vec<Child>>> {
         let (mut children, is_outdated) =
-            lock(&self.listings).get(&handle.0).cloned().ok_or(FileError::Stale)?;
+            self.listings.lock().get(&handle.0).cloned().ok_or(FileError::Stale)?;
         if offset == 0 {
             is_outdated.then(|| self.relay.folder().catch_up()).transpose()?;
             children = Arc::new(self.relay.list(number)?);
         }
-        lock(&self.listings).insert(handle.0, (Arc::clone(&children), true));
+        self.listings.lock().insert(handle.0, (Arc::clone(&children), true));
         Ok(children)
     }
 
@@ -212,7 +212,7 @@ impl Mount {
         }
         // A program that has locked a file expects its latest version, through any of its descriptors.
         let is_own = |other: &&Arc<Open>| other.node == open.node && other.opener == open.opener;
-        lock(&self.files).values().filter(is_own).for_each(|own| *lock(&own.read_at) = None);
+        self.files.lock().values().filter(is_own).for_each(|own| *own.read_at.lock() = None);
         Ok(LockGuard(Some((file, range))))
     }
 }

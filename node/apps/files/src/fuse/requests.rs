@@ -5,9 +5,9 @@ use super::replies::{attributes, data, entry, has, ok, place, range, stale};
 use super::{BLOCK_BYTES, Mount, Requests, errno, file_type, opener, plain_errno};
 use crate::error::{FileError, Result};
 use crate::folder::ModeAndTime;
+use crate::now;
 use crate::relay::{Access, Amendment};
 use crate::threads::spawn_on_pool;
-use crate::{lock, now};
 use fuser::{
     Errno, FileHandle, FileType, Filesystem, FopenFlags, Generation, INodeNo, InitFlags, KernelConfig,
     LockOwner, LockType, Mode, OpenAccMode, OpenFlags, Owner, RenameFlags, ReplyAttr, ReplyCreate, ReplyData,
@@ -61,7 +61,7 @@ impl Filesystem for Requests {
     }
 
     fn forget(&self, _: &Request, node: INodeNo, lookups: u64) {
-        lock(&self.0.nodes).forget(node.0, lookups);
+        self.0.nodes.lock().forget(node.0, lookups);
     }
 
     fn getattr(&self, _: &Request, node: INodeNo, _: Option<FileHandle>, reply: ReplyAttr) {
@@ -359,7 +359,7 @@ impl Filesystem for Requests {
         _: bool,
         reply: ReplyEmpty,
     ) {
-        let Some(open) = lock(&self.0.files).remove(&handle.0) else { return reply.ok() };
+        let Some(open) = self.0.files.lock().remove(&handle.0) else { return reply.ok() };
         let unlocked = owner.and_then(|owner| self.0.locks.unlock_all(open.handle.number(), owner.0, true));
         // It was written through a mapping, after the last descriptor was closed.
         let publishes = !open.is_settled.load(Ordering::Relaxed) && open.handle.is_dirty();
@@ -446,7 +446,7 @@ impl Filesystem for Requests {
         match self.0.before_opening(number, false).and_then(|()| self.0.relay.folder().inode(number)) {
             Ok(_) => {
                 let handle = self.0.next_handle();
-                lock(&self.0.listings).insert(handle, (Arc::default(), false));
+                self.0.listings.lock().insert(handle, (Arc::default(), false));
                 reply.opened(FileHandle(handle), FopenFlags::empty());
             }
             Err(error) => reply.error(stale(error)),
@@ -481,7 +481,7 @@ impl Filesystem for Requests {
     }
 
     fn releasedir(&self, _: &Request, _: INodeNo, handle: FileHandle, _: OpenFlags, reply: ReplyEmpty) {
-        lock(&self.0.listings).remove(&handle.0);
+        self.0.listings.lock().remove(&handle.0);
         reply.ok();
     }
 

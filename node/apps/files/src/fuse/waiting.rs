@@ -4,14 +4,14 @@
 //! An early answer does not stop the work, so its change may still be committed.
 
 use super::Mount;
-use crate::lock;
 use crate::threads::spawn_on_pool;
 use fuser::{
     Errno, ReplyAttr, ReplyCreate, ReplyEmpty, ReplyEntry, ReplyOpen, ReplyWrite, Request, RequestId,
 };
+use parking_lot::Mutex;
 use std::collections::HashMap;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 /// The age from which a waiting request fails with a timeout if it blocks another program. The kernel locks a
@@ -72,7 +72,8 @@ impl Waiting {
     /// Marks a waiting request as interrupted by a signal. Returns false if no request with this id is
     /// waiting.
     pub(super) fn interrupt(&self, id: RequestId) -> bool {
-        lock(&self.0)
+        self.0
+            .lock()
             .get(&id)
             .inspect(|waiter| waiter.is_interrupted.store(true, Ordering::Relaxed))
             .is_some()
@@ -81,7 +82,7 @@ impl Waiting {
     /// Records that a process is about to use a directory, so that the requests which hold its lock are
     /// blocking it.
     pub(super) fn wants(&self, directory: u64) {
-        let all = lock(&self.0);
+        let all = self.0.lock();
         let in_the_way = all.values().filter(|waiter| waiter.locked.contains(&directory));
         in_the_way.for_each(|waiter| waiter.is_in_the_way.store(true, Ordering::Relaxed));
     }
@@ -89,7 +90,7 @@ impl Waiting {
     /// Fails the waiting requests whose process is being terminated, and those that have blocked a directory
     /// for too long.
     pub(super) fn release_some(&self) {
-        let all: Vec<_> = lock(&self.0).values().cloned().collect();
+        let all: Vec<_> = self.0.lock().values().cloned().collect();
         for waiter in all {
             let gives_way =
                 waiter.is_in_the_way.load(Ordering::Relaxed) && waiter.began.elapsed() >= GIVE_WAY_AFTER;
@@ -122,14 +123,14 @@ impl Mount {
             is_in_the_way: false.into(),
             is_interrupted: false.into(),
             refuse: Box::new(move |errno| {
-                lock(&early).take().into_iter().for_each(|reply| reply.refuse(errno))
+                early.lock().take().into_iter().for_each(|reply| reply.refuse(errno))
             }),
         });
-        lock(&self.waiting.0).insert(id, Arc::clone(&waiter));
+        self.waiting.0.lock().insert(id, Arc::clone(&waiter));
         spawn_on_pool(move || {
             let outcome = work(&mount, &waiter);
-            lock(&mount.waiting.0).remove(&id);
-            let reply = lock(&reply).take();
+            mount.waiting.0.lock().remove(&id);
+            let reply = reply.lock().take();
             match (reply, outcome) {
                 (Some(reply), Ok(value)) => answer(&mount, reply, value),
                 (Some(reply), Err(errno)) => reply.refuse(errno),

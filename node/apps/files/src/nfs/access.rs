@@ -5,12 +5,11 @@
 
 use nfs3_server::nfs3_types::nfs3::nfsstat3;
 use nfs3_server::vfs::FileHandle;
-use std::fmt;
-use std::sync::{Mutex, PoisonError};
+use parking_lot::Mutex;
 
 /// The handle of a file or directory, which consists of the server's secret and an id.
-#[derive(Clone)]
-pub(super) struct SecretHandle([u8; 24]);
+#[derive(Clone, derive_more::Debug)]
+pub(super) struct SecretHandle(#[debug(skip)] [u8; 24]);
 
 impl FileHandle for SecretHandle {
     fn len(&self) -> usize {
@@ -23,12 +22,6 @@ impl FileHandle for SecretHandle {
 
     fn from_bytes(bytes: &[u8]) -> Option<Self> {
         bytes.try_into().ok().map(Self)
-    }
-}
-
-impl fmt::Debug for SecretHandle {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        formatter.debug_tuple("SecretHandle").finish_non_exhaustive()
     }
 }
 
@@ -51,12 +44,12 @@ impl Access {
 
     /// Returns the path with which the next client can mount the folder.
     pub(super) fn mount_path(&self) -> String {
-        format!("/{:032x}", *self.mount_secret.lock().unwrap_or_else(PoisonError::into_inner))
+        format!("/{:032x}", *self.mount_secret.lock())
     }
 
     /// Uses up the mount path, which the library passes without its slash.
     pub(super) fn mount(&self, path: &str) -> Result<(), nfsstat3> {
-        let mut secret = self.mount_secret.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut secret = self.mount_secret.lock();
         if u128::from_str_radix(path, 16) != Ok(*secret) {
             tracing::warn!(
                 "refused an NFS mount with a wrong or used path. Use the mount command that was printed last"

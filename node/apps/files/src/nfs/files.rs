@@ -6,12 +6,12 @@
 
 use crate::error::{FileError, Result};
 use crate::folder::Attributes;
-use crate::lock;
 use crate::relay::{Amendment, Handle, Relay};
 use hashlink::LruCache;
+use parking_lot::Mutex;
 use quorate_rpc_types::folder::{InodeNumber, Kind};
 use std::collections::HashMap;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 /// The bit that marks the handle of a file. Directories and links use their inode number, which never has it.
@@ -60,7 +60,7 @@ impl Files {
     }
 
     fn get(&self, id: u64) -> Result<Arc<File>> {
-        let mut table = lock(&self.table);
+        let mut table = self.table.lock();
         let file =
             table.all.get(&id).cloned().or_else(|| table.unstable.get(&id).map(|(file, _)| Arc::clone(file)));
         file.ok_or(if is_file(id) { FileError::NotFound } else { FileError::IsADirectory })
@@ -78,14 +78,14 @@ impl Files {
         if kind != Kind::File {
             return Ok(number.0);
         }
-        let known = lock(&self.table).latest.get(&number).copied();
+        let known = self.table.lock().latest.get(&number).copied();
         match known.map(|id| self.latest(id).map(|_| id)) {
             None | Some(Err(FileError::NotFound)) => {}
             Some(found) => return found,
         }
         let handle = self.relay.open_private(number, true)?;
         let id = FILE | rand::random::<u64>();
-        let mut table = lock(&self.table);
+        let mut table = self.table.lock();
         // Another request may have opened it meanwhile.
         if let Some(other) = table.latest.get(&number).copied().filter(|other| Some(*other) != known) {
             return Ok(other);
@@ -118,7 +118,7 @@ impl Files {
         }
         let file = self.get(id)?;
         file.handle.reopen(true)?;
-        let mut rewritten = lock(&file.rewritten);
+        let mut rewritten = file.rewritten.lock();
         *rewritten = amendment.size.map(|_| Instant::now()).or(*rewritten);
         file.handle.amend(amendment)?;
         drop(rewritten);
@@ -131,7 +131,7 @@ impl Files {
     pub(super) fn write(&self, id: u64, offset: u64, data: &[u8], is_stable: bool) -> Result<Attributes> {
         let file = self.get(id)?;
         file.handle.reopen(true)?;
-        let mut rewritten = lock(&file.rewritten);
+        let mut rewritten = file.rewritten.lock();
         let may_append = rewritten.is_none_or(|at| at.elapsed() >= REWRITING);
         match may_append.then(|| file.handle.as_append(offset, data)).transpose()?.flatten() {
             Some(appended) => file.handle.write(None, appended)?,
@@ -140,7 +140,7 @@ impl Files {
                 file.handle.write(Some(offset), data)?;
             }
         }
-        lock(&self.table).unstable.insert(id, (Arc::clone(&file), Instant::now()));
+        self.table.lock().unstable.insert(id, (Arc::clone(&file), Instant::now()));
         drop(rewritten);
         is_stable.then(|| self.commit(id)).transpose()?;
         file.handle.attributes()
@@ -148,9 +148,9 @@ impl Files {
 
     pub(super) fn commit(&self, id: u64) -> Result<()> {
         let file = self.get(id)?;
-        let _no_writes = lock(&file.rewritten);
+        let _no_writes = file.rewritten.lock();
         let synced = file.handle.sync();
-        let mut table = lock(&self.table);
+        let mut table = self.table.lock();
         table.unstable.remove(&id);
         // The client is told, so a write that was refused must not remain visible.
         let is_refused = file.handle.is_dirty() && !synced.as_ref().is_err_and(FileError::is_transient);
@@ -164,9 +164,9 @@ impl Files {
     /// file relay.
     pub(super) fn drop_removed(&self) {
         let unstable: Vec<_> =
-            lock(&self.table).unstable.iter().map(|(id, (file, _))| (*id, Arc::clone(file))).collect();
+            self.table.lock().unstable.iter().map(|(id, (file, _))| (*id, Arc::clone(file))).collect();
         for (id, _) in unstable.iter().filter(|(_, file)| file.handle.is_removed()) {
-            let mut table = lock(&self.table);
+            let mut table = self.table.lock();
             table.unstable.remove(id);
             table.all.remove(id);
         }
@@ -174,7 +174,7 @@ impl Files {
 
     pub(super) fn commit_idle(&self) {
         self.drop_removed();
-        let table = lock(&self.table);
+        let table = self.table.lock();
         let idle = table.unstable.iter().filter(|(_, (_, at))| at.elapsed() >= LEFT_UNCOMMITTED);
         let idle: Vec<_> = idle.map(|(id, _)| *id).collect();
         drop(table);
@@ -203,7 +203,7 @@ mod tests {
         let written = create(&files, "written");
         files.write(written, 0, b"bytes", false).unwrap();
         let filler = files.get(idle).unwrap();
-        (0..HANDLES_MAX as u64).for_each(|id| drop(lock(&files.table).all.insert(id, Arc::clone(&filler))));
+        (0..HANDLES_MAX as u64).for_each(|id| drop(files.table.lock().all.insert(id, Arc::clone(&filler))));
         assert_eq!((files.commit(idle), files.commit(written)), (Err(FileError::NotFound), Ok(())));
     }
 

@@ -4,10 +4,11 @@ use super::write_buffer::Reservation;
 use crate::error::{FileError, Result};
 use crate::folder::{Attributes, Content, Folder, NameInDirectory, Target, Transfer, within};
 use crate::now;
+use parking_lot::{Mutex, RwLock, RwLockReadGuard, RwLockWriteGuard};
 use quorate_rpc_types::folder::{CHUNK_BYTES, InodeNumber};
 use std::collections::{BTreeMap, HashMap};
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
 
 /// An open version of a file with this machine's changes to it. It never switches to another machine's
 /// version by itself.
@@ -130,12 +131,12 @@ impl File {
     }
 
     pub(super) fn draft(&self) -> RwLockReadGuard<'_, Draft> {
-        self.draft.read().unwrap_or_else(PoisonError::into_inner)
+        self.draft.read()
     }
 
     /// Locks the draft (the file's buffered writes) for writing. The caller must hold the edit lock `turn`.
     pub(super) fn draft_mut(&self) -> RwLockWriteGuard<'_, Draft> {
-        self.draft.write().unwrap_or_else(PoisonError::into_inner)
+        self.draft.write()
     }
 }
 

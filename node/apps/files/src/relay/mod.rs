@@ -26,10 +26,10 @@ pub use upload::Upload;
 
 use crate::error::{FileError, Result};
 use crate::folder::{ATTEMPTS_MAX, Attributes, Conditions, Folder, NameInDirectory};
-use crate::lock;
+use parking_lot::Mutex;
 use quorate_rpc_types::folder::{Child, InodeNumber, Kind, Name};
 use quorate_types::TimestampMs;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 /// The time without progress after which an upload counts as abandoned. A file relay also searches for such
@@ -117,7 +117,7 @@ impl Relay {
     /// Returns the attributes of the file or directory with this name in `directory`.
     pub fn lookup(&self, directory: InodeNumber, name: &Name) -> Result<Attributes> {
         let place = NameInDirectory::new(directory, name);
-        let own = lock(&self.shared.files).named(&place);
+        let own = self.shared.files.lock().named(&place);
         if let Some(handle) = own.and_then(|number| self.drafted(number)) {
             return handle.attributes();
         }
@@ -129,7 +129,7 @@ impl Relay {
     /// Returns the inode number of a name in `directory`, or `None` if the name does not exist.
     pub fn number(&self, directory: InodeNumber, name: &Name) -> Result<Option<InodeNumber>> {
         let place = NameInDirectory::new(directory, name);
-        let own = lock(&self.shared.files).named(&place);
+        let own = self.shared.files.lock().named(&place);
         let number =
             if own.is_some() { own } else { self.folder.child(directory, name)?.map(|child| child.inode) };
         Ok(number.inspect(|number| self.found(*number, &place)))
@@ -167,7 +167,7 @@ impl Relay {
             inode: *inode,
             kind: Kind::File,
         };
-        let mut all: Vec<_> = lock(&self.shared.files).children(directory).map(child).collect();
+        let mut all: Vec<_> = self.shared.files.lock().children(directory).map(child).collect();
         all.extend(self.folder.list(directory)?);
         all.sort_by(|one, other| one.name.as_str().cmp(other.name.as_str()));
         all.dedup_by(|one, other| one.name == other.name);
@@ -214,16 +214,16 @@ impl Relay {
 
     /// Notes the name by which a user has found an inode.
     pub(crate) fn found(&self, number: InodeNumber, place: &NameInDirectory) {
-        lock(&self.shared.known).places.insert(number, place.clone());
+        self.shared.known.lock().places.insert(number, place.clone());
     }
 
     fn place(&self, number: InodeNumber) -> Option<NameInDirectory> {
-        lock(&self.shared.known).places.get(&number).cloned()
+        self.shared.known.lock().places.get(&number).cloned()
     }
 
     /// Returns the path by which users have reached a name. It begins with an ellipsis if its top is no longer known.
     pub(crate) fn path(&self, place: &NameInDirectory) -> String {
-        let above = lock(&self.shared.known).path_to(place.directory);
+        let above = self.shared.known.lock().path_to(place.directory);
         let top = above.last().map_or(place, |(_, top)| top).directory;
         let names =
             above.iter().rev().map(|(_, place)| place).chain([place]).map(|place| place.name.as_str());
@@ -236,7 +236,7 @@ impl Relay {
     /// refers to the same inode. With `asks_node`, it bypasses the cache.
     #[cfg(target_os = "linux")]
     pub(crate) fn check_path(&self, number: InodeNumber, asks_node: bool) -> Result<()> {
-        let way = lock(&self.shared.known).path_to(number);
+        let way = self.shared.known.lock().path_to(number);
         if asks_node {
             self.folder.refresh(&way.iter().map(|(_, place)| place.clone()).collect::<Vec<_>>())?;
         }
@@ -245,7 +245,7 @@ impl Relay {
             match self.number(place.directory, &place.name) {
                 Ok(found) if found == Some(number) => {}
                 Ok(_) | Err(FileError::NotFound) => {
-                    lock(&self.shared.known).places.remove(&number);
+                    self.shared.known.lock().places.remove(&number);
                     verdict = Err(FileError::Stale);
                 }
                 Err(error) => return Err(error),

@@ -8,7 +8,6 @@ use crate::folder::{
     Attributes, Conditions, Content, Durability, Identity, ModeAndTime, Move, NameInDirectory, Target,
     conflict_name,
 };
-use crate::lock;
 use quorate_rpc_types::folder::{InodeNumber, Kind, Name};
 use std::sync::Arc;
 
@@ -79,8 +78,8 @@ impl Relay {
         let number = self.number(place.directory, &place.name)?.ok_or(FileError::NotFound)?;
         self.check_nothing_is_written_in(number)?;
         let handles = self.handles_of(&[number]);
-        let _turns: Vec<_> = handles.iter().map(|handle| lock(&handle.file.turn)).collect();
-        if lock(&self.shared.files).named(place) != Some(number) {
+        let _turns: Vec<_> = handles.iter().map(|handle| handle.file.turn.lock()).collect();
+        if self.shared.files.lock().named(place) != Some(number) {
             handles.iter().for_each(Handle::keep_readable);
             // A removal that is applied later must not take a newer version with it.
             let pinned = self.is_write_behind.then(|| self.folder.identity(place)).transpose()?;
@@ -98,7 +97,7 @@ impl Relay {
             return Err(FileError::NotADirectory);
         }
         handles.iter().for_each(Handle::mark_removed);
-        lock(&self.shared.known).removed(place);
+        self.shared.known.lock().removed(place);
         Ok(())
     }
 
@@ -111,11 +110,11 @@ impl Relay {
         moved: InodeNumber,
         conditions: &Conditions,
     ) -> Result<bool> {
-        let Some(former) = lock(&self.shared.known).moved_unseen.get(&moved).cloned() else {
+        let Some(former) = self.shared.known.lock().moved_unseen.get(&moved).cloned() else {
             return Ok(false);
         };
         let Some((_, generation)) = self.folder.identity(place)? else { return Ok(false) };
-        let is_unseen = lock(&self.shared.known).is_unseen(place, generation);
+        let is_unseen = self.shared.known.lock().is_unseen(place, generation);
         if !is_unseen || self.folder.identity(&former)?.is_none_or(|(successor, _)| successor == moved) {
             return Ok(false);
         }
@@ -128,7 +127,7 @@ impl Relay {
         let conditions = conditions.clone();
         let request = Move { from, to, moved, may_replace: false, aside: None, conditions };
         self.folder.rename(request, &Durability::Committed)?;
-        lock(&self.shared.known).moved_unseen.remove(&moved);
+        self.shared.known.lock().moved_unseen.remove(&moved);
         tracing::warn!(path = self.path(&former), copy, "{CONFLICT_MESSAGE}");
         Ok(true)
     }
@@ -202,7 +201,7 @@ impl Relay {
             return Ok(());
         }
         for place in [&from, &to] {
-            let unpublished = lock(&self.shared.files).named(place);
+            let unpublished = self.shared.files.lock().named(place);
             unpublished
                 .and_then(|number| self.shared(number))
                 .map_or(Ok(()), |handle| handle.publish(true))?;
@@ -215,7 +214,7 @@ impl Relay {
         let handles = self.handles_of(
             &[Some(moved), replaced.map(|(number, _)| number)].into_iter().flatten().collect::<Vec<_>>(),
         );
-        let _turns: Vec<_> = handles.iter().map(|handle| lock(&handle.file.turn)).collect();
+        let _turns: Vec<_> = handles.iter().map(|handle| handle.file.turn.lock()).collect();
         let (kept, gone): (Vec<_>, Vec<_>) = handles.iter().partition(|handle| handle.number() == moved);
         gone.iter().for_each(|handle| handle.keep_readable());
         self.folder.rename(request.clone(), &self.durability_of_move(request))?;
@@ -225,7 +224,7 @@ impl Relay {
             place.iter_mut().filter(|place| **place == from).for_each(|place| place.clone_from(&to));
         }
         self.found(moved, &to);
-        let mut known = lock(&self.shared.known);
+        let mut known = self.shared.known.lock();
         if source.is_some_and(|(_, generation)| known.is_unseen(&from, generation)) {
             known.moved_unseen.insert(moved, from.clone());
         }
@@ -245,7 +244,7 @@ impl Relay {
         self.folder.refresh(std::slice::from_ref(to))?;
         let Some((number, generation)) = self.folder.identity(to)? else { return Ok(None) };
         self.check_nothing_is_written_in(number)?;
-        let is_unseen = lock(&self.shared.known).is_unseen(to, generation) && !is_injected(Fault::Conflicts);
+        let is_unseen = self.shared.known.lock().is_unseen(to, generation) && !is_injected(Fault::Conflicts);
         if is_unseen && generation != 0 && !self.have_same_bytes(moved, number) {
             return Err(FileError::Conflict);
         }
@@ -284,7 +283,7 @@ impl Relay {
     /// Returns a handle on each open version of these inodes, in the order in which their edit locks (`turn`)
     /// must be taken.
     fn handles_of(&self, numbers: &[InodeNumber]) -> Vec<Handle> {
-        let mut files = lock(&self.shared.files);
+        let mut files = self.shared.files.lock();
         let mut open: Vec<_> = numbers.iter().flat_map(|number| files.of(*number)).cloned().collect();
         open.retain(|file| !file.is_upload.get());
         open.sort_unstable_by_key(Arc::as_ptr);
@@ -293,7 +292,7 @@ impl Relay {
     }
 
     fn check_nothing_is_written_in(&self, directory: InodeNumber) -> Result<()> {
-        lock(&self.shared.files).children(directory).next().map_or(Ok(()), |_| Err(FileError::NotEmpty))
+        self.shared.files.lock().children(directory).next().map_or(Ok(()), |_| Err(FileError::NotEmpty))
     }
 }
 
@@ -314,6 +313,6 @@ impl Handle {
         let mut draft = self.file.draft_mut();
         draft.is_removed |= !draft.is_diverted;
         draft.unsettled.clear();
-        lock(&self.relay.shared.files).remove_name(self.number());
+        self.relay.shared.files.lock().remove_name(self.number());
     }
 }

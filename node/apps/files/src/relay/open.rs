@@ -4,8 +4,8 @@ use super::Relay;
 use super::files::{Draft, File, Files};
 use crate::error::{FileError, Result};
 use crate::folder::{Attributes, Content, Durability, ModeAndTime, NameInDirectory, Target};
+use crate::now;
 use crate::relay::Amendment;
-use crate::{lock, now};
 use quorate_rpc_types::folder::{FILE_BYTES_MAX, InodeNumber, Key, Kind, Name};
 use std::sync::Arc;
 
@@ -52,7 +52,7 @@ impl Relay {
 
     /// Returns the open file that a new `open` of this inode would share.
     pub(super) fn shared(&self, number: InodeNumber) -> Option<Handle> {
-        let mut files = lock(&self.shared.files);
+        let mut files = self.shared.files.lock();
         let file = Arc::clone(files.shared(number)?);
         Some(self.handle(&mut files, &file, false))
     }
@@ -97,7 +97,7 @@ impl Relay {
         self.folder.may_write()?;
         self.check_free(&place)?;
         let file = self.new_file(&place, mode & 0o777)?;
-        let mut files = lock(&self.shared.files);
+        let mut files = self.shared.files.lock();
         files.add_name(&place, file.number)?;
         file.is_shared.set(true);
         Ok(self.handle(&mut files, &file, true))
@@ -108,7 +108,7 @@ impl Relay {
     #[cfg(target_os = "linux")]
     pub(crate) fn create_for_appends(&self, place: &NameInDirectory, mode: u16) -> Result<Handle> {
         let handle = self.create(place.directory, &place.name, mode)?;
-        let turn = lock(&handle.file.turn);
+        let turn = handle.file.turn.lock();
         let mut draft = handle.file.draft_mut();
         draft.only_appends = draft.len() == 0;
         drop((draft, turn));
@@ -123,7 +123,7 @@ impl Relay {
         // A private file with a random name is no lock, so it can be committed together with its contents and its rename.
         if is_temporary(&place.name) && mode & 0o777 == 0o600 {
             let handle = self.create(place.directory, &place.name, mode)?;
-            let turn = lock(&handle.file.turn);
+            let turn = handle.file.turn.lock();
             handle.file.draft_mut().is_temporary = true;
             drop(turn);
             return Ok(handle);
@@ -166,7 +166,7 @@ impl Relay {
         let version =
             version.map_err(|error| if error == FileError::Conflict { FileError::Exists } else { error })?;
         self.found(target.number, place);
-        lock(&self.shared.known).wrote(place, None, version.contents.generation);
+        self.shared.known.lock().wrote(place, None, version.contents.generation);
         Ok(target.number)
     }
 
@@ -193,7 +193,7 @@ impl Relay {
                 return handle.reopen(false);
             }
             let file = self.stored_file(number)?;
-            let mut files = lock(&self.shared.files);
+            let mut files = self.shared.files.lock();
             let is_same =
                 |now: &Arc<File>| before.as_ref().is_some_and(|before| Arc::ptr_eq(&before.file, now));
             if files.shared(number).is_none_or(is_same) {
@@ -208,7 +208,7 @@ impl Relay {
     pub(crate) fn open_private(&self, number: InodeNumber, writes: bool) -> Result<Handle> {
         let file = self.stored_file(number)?;
         file.draft_mut().infers_appends = true;
-        Ok(self.handle(&mut lock(&self.shared.files), &file, writes))
+        Ok(self.handle(&mut self.shared.files.lock(), &file, writes))
     }
 }
 
@@ -226,7 +226,7 @@ impl Handle {
             self.relay.folder.may_write()?;
             self.relay.folder.encrypts(self.file.draft().target.old.as_ref())?;
         }
-        Ok(self.relay.handle(&mut lock(&self.relay.shared.files), &self.file, writes))
+        Ok(self.relay.handle(&mut self.relay.shared.files.lock(), &self.file, writes))
     }
 
     /// Checks whether this handle's version is the one that the file's name refers to, as far as the file
@@ -268,7 +268,7 @@ impl Handle {
         if let (false, Some(place), Some(generation)) =
             (self.file.was_read.set(true), &draft.target.place, draft.generation())
         {
-            lock(&self.relay.shared.known).read(place, generation);
+            self.relay.shared.known.lock().read(place, generation);
         }
         Ok(bytes)
     }
@@ -277,7 +277,7 @@ impl Handle {
     /// commits in the meantime.
     pub fn write(&self, offset: Option<u64>, data: &[u8]) -> Result<()> {
         let folder = &self.relay.folder;
-        let mut streamed = lock(&self.file.turn);
+        let mut streamed = self.file.turn.lock();
         let end = self.edit(|draft| {
             let start = offset.unwrap_or(draft.len());
             let end = Some(start.saturating_add(data.len() as u64)).filter(|end| *end <= FILE_BYTES_MAX);
@@ -303,7 +303,7 @@ impl Handle {
     /// Checks whether a write of this size is sure not to wait for a node.
     #[cfg(target_os = "linux")]
     pub(crate) fn writes_at_once(&self, bytes: usize) -> bool {
-        let Ok(_turn) = self.file.turn.try_lock() else { return false };
+        let Some(_turn) = self.file.turn.try_lock() else { return false };
         let draft = self.file.draft();
         !draft.only_appends && draft.len() + (bytes as u64) < STREAMED_FROM / 2
     }
@@ -334,13 +334,13 @@ impl Handle {
     /// machine has read.
     fn note_if_unseen(&self, draft: &mut Draft) {
         if let (Some(place), Some(old)) = (&draft.target.place, &draft.target.old) {
-            let is_unseen = lock(&self.relay.shared.known).is_unseen(place, old.contents.generation);
+            let is_unseen = self.relay.shared.known.lock().is_unseen(place, old.contents.generation);
             draft.replaces_unseen |= is_unseen && old.contents.length() > 0;
         }
     }
 
     pub(crate) fn set_len(&self, length: u64) -> Result<()> {
-        let _turn = lock(&self.file.turn);
+        let _turn = self.file.turn.lock();
         self.edit(|draft| {
             if length > FILE_BYTES_MAX {
                 return Err(FileError::TooBig);
@@ -374,7 +374,7 @@ impl Handle {
     /// committed with them.
     pub(crate) fn amend(&self, amendment: Amendment) -> Result<Attributes> {
         amendment.size.map(|size| self.set_len(size)).transpose()?;
-        let turn = lock(&self.file.turn);
+        let turn = self.file.turn.lock();
         let mode = amendment.mode.map(|mode| mode & 0o777);
         let mut draft = self.file.draft_mut();
         if self.file.is_dirty.get() || draft.is_removed {
@@ -400,7 +400,7 @@ impl Handle {
 
     /// Checks whether no other handle writes this version of the file.
     pub(crate) fn is_only_writer(&self) -> bool {
-        lock(&self.relay.shared.files).writers(&self.file) == 1
+        self.relay.shared.files.lock().writers(&self.file) == 1
     }
 
     pub(crate) fn is_removed(&self) -> bool {
@@ -428,7 +428,7 @@ impl Handle {
     /// Moves a file without uncommitted changes to the latest version, for a program that has just locked it.
     #[cfg(target_os = "linux")]
     pub(crate) fn move_to_latest(&self) -> Result<()> {
-        let _turn = lock(&self.file.turn);
+        let _turn = self.file.turn.lock();
         if self.file.is_dirty.get() || self.is_removed() || self.is_latest()? {
             return Ok(());
         }
@@ -450,6 +450,6 @@ impl Handle {
 
 impl Drop for Handle {
     fn drop(&mut self) {
-        lock(&self.relay.shared.files).closed(&self.file, self.writes);
+        self.relay.shared.files.lock().closed(&self.file, self.writes);
     }
 }

@@ -8,7 +8,6 @@ use crate::faults::{Fault, is_injected};
 use crate::folder::{
     ATTEMPTS_MAX, Content, Durability, ModeAndTime, NameInDirectory, Target, Transfer, Version, conflict_name,
 };
-use crate::lock;
 use quorate_rpc_types::folder::{InodeNumber, Kind, Name};
 use std::time::Duration;
 
@@ -102,7 +101,7 @@ impl Handle {
 
     /// Commits the file's buffered changes. Reads continue in the meantime, while edits wait.
     pub(super) fn publish(&self, is_behind: bool) -> Result<()> {
-        let mut streamed = lock(&self.file.turn);
+        let mut streamed = self.file.turn.lock();
         let draft = self.file.draft();
         if !self.file.is_dirty.get() || draft.is_removed {
             return Ok(());
@@ -149,7 +148,7 @@ impl Handle {
     /// committed. Others may be half of a file, so they are stored as a copy. A conflict is an error only if
     /// it has left no copy.
     pub(super) fn save_for_stop(&self) -> Result<()> {
-        let turn = lock(&self.file.turn);
+        let turn = self.file.turn.lock();
         let draft = self.file.draft();
         if draft.only_appends || draft.infers_appends || draft.is_diverted || !draft.unsettled.is_empty() {
             drop((draft, turn));
@@ -177,7 +176,7 @@ impl Handle {
     }
 
     fn keep_trying(&self) {
-        let own = self.relay.handle(&mut lock(&self.relay.shared.files), &self.file, true);
+        let own = self.relay.handle(&mut self.relay.shared.files.lock(), &self.file, true);
         crate::threads::spawn_on_pool(move || {
             for pause in retry_pauses() {
                 std::thread::sleep(pause);
@@ -256,7 +255,7 @@ impl Handle {
                 Err(error) => return Err(error),
             }
         }
-        lock(&self.relay.shared.known).read(place, old.contents.generation);
+        self.relay.shared.known.lock().read(place, old.contents.generation);
         drop(draft);
         self.file.draft_mut().replaces_unseen = false;
         Ok(())
@@ -282,7 +281,7 @@ impl Handle {
         let mut draft = self.file.draft_mut();
         draft.is_diverted |= version.number != draft.target.number;
         if let Some(place) = &place {
-            lock(&self.relay.shared.known).wrote(place, draft.generation(), version.contents.generation);
+            self.relay.shared.known.lock().wrote(place, draft.generation(), version.contents.generation);
         }
         draft.attributes =
             stored.filter(|stored| stored.tag == version.contents.generation).unwrap_or(draft.attributes);
@@ -295,7 +294,7 @@ impl Handle {
     }
 
     fn cleaned(&self, is_detached: bool) {
-        let mut files = lock(&self.relay.shared.files);
+        let mut files = self.relay.shared.files.lock();
         files.remove_name(self.number());
         self.file.is_dirty.set(false);
         if is_detached {

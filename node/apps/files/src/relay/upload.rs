@@ -5,7 +5,6 @@ use super::files::Custody;
 use super::{Handle, Relay};
 use crate::error::{FileError, Result};
 use crate::folder::{Attributes, Conditions, Content, NameInDirectory};
-use crate::lock;
 use quorate_rpc_types::folder::{InodeNumber, Kind, Name};
 use quorate_types::TimestampMs;
 
@@ -30,7 +29,7 @@ impl Relay {
         self.folder.encrypts(file.draft().target.old.as_ref())?;
         file.draft_mut().custody = Custody::Shared;
         file.is_upload.set(true);
-        let handle = self.handle(&mut lock(&self.shared.files), &file, true);
+        let handle = self.handle(&mut self.shared.files.lock(), &file, true);
         if keeps {
             handle.amend(super::Amendment { size: Some(handle.attributes()?.size), ..Default::default() })?;
         } else {
@@ -51,7 +50,7 @@ impl Upload {
     /// Replaces the bytes with those of another file.
     pub(crate) fn copy_from(&mut self, source: InodeNumber) -> Result<()> {
         let version = self.0.relay.folder.version(source)?;
-        let _turn = lock(&self.0.file.turn);
+        let _turn = self.0.file.turn.lock();
         self.0.edit(|draft| {
             draft.reserve(version.contents.length() as usize)?;
             draft.content = Content::of(version);
@@ -62,7 +61,7 @@ impl Upload {
     /// Sets the upload's preconditions. If `may_refuse` is set, a conflict leaves no copy, because the client
     /// asked for the write to fail in that case.
     pub(crate) fn require(&mut self, conditions: Conditions, may_refuse: bool) {
-        let _turn = lock(&self.0.file.turn);
+        let _turn = self.0.file.turn.lock();
         let mut draft = self.0.file.draft_mut();
         draft.target.conditions = conditions;
         draft.custody = if may_refuse { Custody::Writer } else { Custody::Shared };

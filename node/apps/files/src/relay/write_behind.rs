@@ -4,10 +4,10 @@
 use super::Relay;
 use crate::error::{FileError, Result};
 use crate::folder::{Durability, NameInDirectory, OnFailure};
-use crate::lock;
 use crate::threads::spawn_on_pool;
+use parking_lot::{Condvar, Mutex};
 use std::collections::{BTreeSet, VecDeque};
-use std::sync::{Arc, Condvar, Mutex, PoisonError, Weak};
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 /// The pause between two tries to save the data of a write-behind change that failed after it was
@@ -59,16 +59,11 @@ fn loss(cause: FileError) -> FileError {
     }
 }
 
-#[derive(Default)]
+#[derive(Default, derive_more::Debug)]
 pub(super) struct Failures {
+    #[debug(skip)]
     state: Mutex<State>,
     changed: Condvar,
-}
-
-impl std::fmt::Debug for Failures {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Failures").finish_non_exhaustive()
-    }
 }
 
 impl Relay {
@@ -82,7 +77,7 @@ impl Relay {
         place: Option<NameInDirectory>,
         rescue: impl Fn(&Self) -> Result<()> + Send + Sync + 'static,
     ) -> Durability {
-        let mut state = lock(&self.shared.failures.state);
+        let mut state = self.shared.failures.state.lock();
         let place = Arc::new(place);
         if !state.unsaved.is_empty() {
             return Durability::Committed;
@@ -92,7 +87,7 @@ impl Relay {
         let relay = self.clone();
         let rescue = Arc::new(rescue);
         Durability::Behind(OnFailure(Arc::new(move |error: FileError| {
-            let mut state = lock(&relay.shared.failures.state);
+            let mut state = relay.shared.failures.state.lock();
             let is_reported = relay.is_write_behind;
             if is_reported {
                 state.report(error.clone());
@@ -114,7 +109,7 @@ impl Relay {
     /// it tries again for as long as the file relay runs.
     fn rescue_all(&self) {
         let Failures { state, changed } = &self.shared.failures;
-        let mut next = lock(state).unsaved.front().cloned();
+        let mut next = state.lock().unsaved.front().cloned();
         while let Some(Failed { place, error, rescue, is_reported }) = &next {
             let path = (**place).as_ref().map(|place| self.path(place));
             match rescue(self) {
@@ -124,7 +119,7 @@ impl Relay {
                         path,
                         "an acknowledged change is not committed yet. The relay keeps trying"
                     );
-                    lock(state).stalls += 1;
+                    state.lock().stalls += 1;
                     changed.notify_all();
                     std::thread::sleep(RESCUE_PAUSE);
                     continue;
@@ -132,11 +127,11 @@ impl Relay {
                 Err(cause) => {
                     tracing::error!(path, %error, %cause, "a change that was already acknowledged is lost");
                     if *is_reported {
-                        lock(state).report(loss(cause));
+                        state.lock().report(loss(cause));
                     }
                 }
             }
-            let mut state = lock(state);
+            let mut state = state.lock();
             state.unsaved.pop_front();
             next = state.unsaved.front().cloned();
             changed.notify_all();
@@ -154,10 +149,9 @@ impl Relay {
     pub(crate) fn settle(&self) -> Result<()> {
         self.folder.barrier()?;
         let Failures { state, changed } = &self.shared.failures;
-        let state = lock(state);
+        let mut state = state.lock();
         let stalls = state.stalls;
-        let state = changed.wait_while(state, |state| !state.unsaved.is_empty() && state.stalls == stalls);
-        let mut state = state.unwrap_or_else(PoisonError::into_inner);
+        changed.wait_while(&mut state, |state| !state.unsaved.is_empty() && state.stalls == stalls);
         if state.unsaved.is_empty() {
             state.error.take().map_or(Ok(()), Err)
         } else {
@@ -173,7 +167,7 @@ impl Relay {
     /// Fails if a change could not be committed, unless it has lost a conflict with another writer and its
     /// data is kept as a copy. The log names the files.
     pub fn flush(&self) -> Result<()> {
-        let mut files = lock(&self.shared.files);
+        let mut files = self.shared.files.lock();
         let dirty: Vec<_> = files.dirty().cloned().collect();
         let handles: Vec<_> = dirty.iter().map(|file| self.handle(&mut files, file, false)).collect();
         drop(files);
@@ -208,7 +202,7 @@ impl Relay {
         // A conflict has left a copy, so nothing is lost.
         failures.extend(self.settle().err().filter(|error| *error != FileError::Conflict));
         let Some(error) = failures.into_iter().next() else { return Ok(()) };
-        let uncommitted = lock(&self.shared.failures.state).uncommitted.clone();
+        let uncommitted = self.shared.failures.state.lock().uncommitted.clone();
         places.extend(uncommitted.iter().filter_map(Weak::upgrade).map(|place| (*place).clone()));
         for path in places.iter().flatten().map(|place| self.path(place)).collect::<BTreeSet<_>>() {
             tracing::error!(path, "the relay is stopping, and a change to this file is not committed");

@@ -127,13 +127,13 @@ fn an_append_that_timed_out_is_committed_once_whether_or_not_its_transaction_was
         let inner = Arc::clone(&store);
         let is_down = Arc::new(Mutex::new(true));
         let down = Arc::clone(&is_down);
-        let own = hooked(&store, move |_| if *lock(&down) { Err(DEAD) } else { Ok(()) });
+        let own = hooked(&store, move |_| if *down.lock() { Err(DEAD) } else { Ok(()) });
         let handle = open(&own, "f", Access::Write);
         assert_eq!(handle.write(None, b"a").and_then(|()| handle.sync()), Err(DEAD));
         assert_eq!(handle.write(None, b"more"), Err(FileError::Waiting));
         let theirs = open(&relay(&inner), "f", Access::Write);
         theirs.write(None, if was_committed { b"ab" } else { b"b" }).and_then(|()| theirs.sync()).unwrap();
-        *lock(&is_down) = false;
+        *is_down.lock() = false;
         drop(handle);
         own.flush().unwrap();
         assert_eq!(get(&other, ROOT, "f").unwrap(), if was_committed { b"0ab" } else { b"0ba" });

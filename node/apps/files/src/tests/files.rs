@@ -67,7 +67,7 @@ fn larger_transactions_halve_an_upload_and_a_relay_with_the_old_limit_reads_it()
         put(&Relay::new(Folder::new(way.clone(), None)), ROOT, "file", &bytes).unwrap();
         assert!(get(&relay(&store), ROOT, "file").unwrap() == bytes);
         assert_sound(&store);
-        lock(&way.1).0
+        way.1.lock().0
     });
     assert!(small > 50 && large < 32, "{small} and {large} transactions");
 }
@@ -78,21 +78,21 @@ fn a_small_file_is_one_commit_and_an_append_writes_only_its_end() {
     let sent = Arc::new(Mutex::new(0));
     let counted = Arc::clone(&sent);
     let relay = hooked(&store, move |count| {
-        *lock(&counted) = count + 1;
+        *counted.lock() = count + 1;
         Ok(())
     });
     let handle = relay.create(ROOT, &name("small"), 0o600).unwrap();
     handle.write(None, &noise(1, 16 * 1024)).unwrap();
     relay.amend(handle.number(), Amendment { mode: Some(0o755), ..Amendment::default() }).unwrap();
-    assert_eq!((*lock(&sent), get(&self::relay(&store), ROOT, "small")), (0, Err(FileError::NotFound)));
+    assert_eq!((*sent.lock(), get(&self::relay(&store), ROOT, "small")), (0, Err(FileError::NotFound)));
     handle.sync().unwrap();
-    assert_eq!((*lock(&sent), self::relay(&store).lookup(ROOT, &name("small")).unwrap().mode), (1, 0o755));
+    assert_eq!((*sent.lock(), self::relay(&store).lookup(ROOT, &name("small")).unwrap().mode), (1, 0o755));
 
     put(&relay, ROOT, "log", &noise(2, (PIECES_IN_LIST + 2) * CHUNK_BYTES + 1)).unwrap();
-    let before = *lock(&sent);
+    let before = *sent.lock();
     let handle = relay.open(relay.walk(&[name("log")]).unwrap(), Access::Write).unwrap();
     handle.write(None, b"a line").and_then(|()| handle.sync()).unwrap();
-    assert_eq!(*lock(&sent), before + 1);
+    assert_eq!(*sent.lock(), before + 1);
     assert_sound(&store);
 }
 

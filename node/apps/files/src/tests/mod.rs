@@ -10,7 +10,8 @@ mod pipeline;
 
 use crate::error::Result;
 use crate::folder::{Conditions, Durability};
-use crate::{Access, Amendment, Change, FileError, Folder, Plain, Relay, Space, Step, Store, lock};
+use crate::{Access, Amendment, Change, FileError, Folder, Plain, Relay, Space, Step, Store};
+use parking_lot::Mutex;
 use quorate_rpc_types::folder::{
     Bucket, CHUNK_BYTES, Entry, Inode, InodeNumber, Key, Kind, Name, PIECES_IN_LIST, PROPERTIES_BYTES_MAX,
     Property,
@@ -23,7 +24,7 @@ use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex, mpsc};
+use std::sync::{Arc, mpsc};
 use std::time::Duration;
 
 const ROOT: InodeNumber = InodeNumber::ROOT;
@@ -71,7 +72,7 @@ impl Store for HookedStore {
                 change.len() <= INSTRUCTIONS_MAX
                     && bytes + 64 + WITNESSES_MAX * 97 <= self.transaction_bytes_max()
             );
-            let (count, hook) = &mut *lock(&self.1);
+            let (count, hook) = &mut *self.1.lock();
             hook(*count)?;
             *count += 1;
             // As on a chain: one that fails does not keep the next from being executed.

@@ -218,13 +218,13 @@ fn an_acknowledged_upload_outlasts_an_outage() {
     let down = Arc::clone(&is_down);
     let own = hooked(&store, move |_| {
         let _ = released.recv();
-        if *lock(&down) { Err(DEAD) } else { Ok(()) }
+        if *down.lock() { Err(DEAD) } else { Ok(()) }
     });
     let own = own.with_write_behind(true);
     write_and_close(&own, ROOT, "f", &bytes);
     drop(release);
     (0..3).for_each(|_| assert_eq!(own.settle(), Err(DEAD)));
-    *lock(&is_down) = false;
+    *is_down.lock() = false;
     while own.settle().is_err() {}
     assert!(get(&relay(&store), ROOT, "f").unwrap() == bytes);
     assert_sound(&store);
