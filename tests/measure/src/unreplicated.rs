@@ -19,7 +19,7 @@ pub(crate) struct Arguments {
 
 pub(crate) fn run(Arguments { place, log }: &Arguments) -> Outcome<()> {
     let store = Plain::syncing(std::fs::File::create_new(log)?);
-    store.commit(&mut std::iter::once(Folder::first_change()))?;
+    store.commit(Folder::first_change())?;
     let mounted = fuse::mount(Relay::new(Folder::new(Arc::new(store), None)), place)?;
     println!("ready");
     std::io::copy(&mut std::io::stdin(), &mut std::io::sink())?;

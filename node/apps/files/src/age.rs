@@ -3,7 +3,7 @@
 //! run.
 
 use crate::error::{FileError, Result};
-use std::ffi::{OsStr, OsString};
+use std::ffi::OsString;
 use std::io::{self, Read, Write};
 use std::path::PathBuf;
 use std::process::{Child, ChildStdin, Command, ExitStatus, Stdio};
@@ -27,26 +27,6 @@ impl Age {
         self.decrypt(&self.encrypt(b"")?).map(drop)
     }
 
-    /// Starts the program `age` with a pipe for its error output. The program does not inherit Quorate's API tokens.
-    ///
-    /// # Errors
-    /// Fails if the program cannot be started. The message says how to install it.
-    pub fn start_program(
-        arguments: impl IntoIterator<Item: AsRef<OsStr>>,
-        input: Stdio,
-        output: Stdio,
-    ) -> io::Result<Child> {
-        let mut command = Command::new("age");
-        command.args(arguments).env_remove("QUORATE_TOKEN").env_remove("QUORATE_VAULT_TOKEN");
-        command.stdin(input).stdout(output).stderr(Stdio::piped()).spawn().map_err(|error| {
-            let message = format!(
-                "cannot run the encryption program `age`: {error}. Check that it is installed (on Debian, run \
-                 `apt-get install age`)"
-            );
-            io::Error::new(error.kind(), message)
-        })
-    }
-
     pub(crate) fn encrypt(&self, plain: &[u8]) -> Result<Vec<u8>> {
         run(encrypting(&self.recipients).chain(["--identity".into(), self.identity.clone().into()]), plain)
     }
@@ -61,12 +41,24 @@ impl Age {
 pub struct AgeProcess(Child);
 
 impl AgeProcess {
-    /// Starts the program as [`Age::start_program`] does, and returns the pipe for its input.
+    /// Starts the program `age`, and returns the pipe for its input. It does not inherit Quorate's API tokens.
+    ///
+    /// # Errors
+    /// Fails if the program cannot be started. The message says how to install it.
     pub fn start(
         arguments: impl IntoIterator<Item = OsString>,
         output: Stdio,
     ) -> io::Result<(Self, ChildStdin)> {
-        let mut age = Self(Age::start_program(arguments, Stdio::piped(), output)?);
+        let mut command = Command::new("age");
+        command.args(arguments).env_remove("QUORATE_TOKEN").env_remove("QUORATE_VAULT_TOKEN");
+        command.stdin(Stdio::piped()).stdout(output).stderr(Stdio::piped());
+        let mut age = command.spawn().map(Self).map_err(|error| {
+            let message = format!(
+                "cannot run the encryption program `age`: {error}. Check that it is installed (on Debian, run \
+                 `apt-get install age`)"
+            );
+            io::Error::new(error.kind(), message)
+        })?;
         let input = age.0.stdin.take().ok_or_else(|| io::Error::other("cannot open a pipe to `age`"))?;
         Ok((age, input))
     }

@@ -36,13 +36,6 @@ pub enum FileError {
          more than 24 levels deep"
     )]
     TooLong,
-    /// A rename between a file kept only in memory and one on the chain (`EXDEV`). This release never returns
-    /// it, because it stores all files on the chain.
-    #[error(
-        "cannot rename between a temporary file that the relay keeps only in memory (such as `.*.swp`) and a \
-         file that is stored on the chain. Copy the file instead"
-    )]
-    Local,
     /// The file would exceed the size limit (`EFBIG`).
     #[error("the file exceeds the shared folder's size limit of {} MiB per file", FILE_BYTES_MAX >> 20)]
     TooBig,
@@ -119,7 +112,6 @@ impl FileError {
             Self::IntoItself => Errno::INVAL,
             Self::BadName => Errno::ILSEQ,
             Self::TooLong => Errno::NAMETOOLONG,
-            Self::Local => Errno::XDEV,
             Self::TooBig => Errno::FBIG,
             Self::NoRoom(_) => Errno::NOSPC,
             Self::Quota => Errno::DQUOT,
@@ -139,8 +131,7 @@ impl FileError {
     /// Logs the error unless its error number explains it, and returns it. Many programs ignore the result of
     /// `close`, so the log may be the only trace.
     pub(crate) fn logged(self) -> Self {
-        let is_plain =
-            [Errno::NOENT, Errno::EXIST, Errno::NOTDIR, Errno::ISDIR, Errno::NOTEMPTY, Errno::XDEV];
+        let is_plain = [Errno::NOENT, Errno::EXIST, Errno::NOTDIR, Errno::ISDIR, Errno::NOTEMPTY];
         if !is_plain.contains(&self.errno()) {
             tracing::warn!("a file operation failed: {self}");
         }

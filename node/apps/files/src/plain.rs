@@ -49,7 +49,9 @@ impl State {
         }
     }
 
-    fn apply(&mut self, change: Change, logged: &mut Vec<u8>) {
+    /// Applies a change, and returns its keys and values for the log file.
+    fn apply(&mut self, change: Change) -> Vec<u8> {
+        let mut logged = Vec::new();
         self.times.push(now());
         let written = Height(self.times.len() as u64);
         for step in change {
@@ -63,6 +65,7 @@ impl State {
                 Step::Delete(key) => drop(self.entries.remove(&key)),
             }
         }
+        logged
     }
 }
 
@@ -84,15 +87,12 @@ impl Store for Plain {
         Ok(self.0.lock().times.get(height.previous().0 as usize).copied())
     }
 
-    fn commit(&self, changes: &mut dyn Iterator<Item = Change>) -> Result<()> {
+    fn commit(&self, change: Change) -> Result<()> {
         let mut state = self.0.lock();
-        let mut logged = Vec::new();
-        for change in changes {
-            if !change.iter().all(|step| state.holds(step)) {
-                return Err(FileError::Stale);
-            }
-            state.apply(change, &mut logged);
+        if !change.iter().all(|step| state.holds(step)) {
+            return Err(FileError::Stale);
         }
+        let logged = state.apply(change);
         let synced =
             state.log.as_mut().map_or(Ok(()), |log| log.write_all(&logged).and_then(|()| log.sync_data()));
         synced.map_err(|error| FileError::Node(format!("cannot write the change to the log file: {error}")))

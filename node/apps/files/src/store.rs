@@ -67,16 +67,15 @@ pub trait Store: Send + Sync + std::fmt::Debug {
     /// checkpoint.
     fn time_of(&self, height: Height) -> Result<Option<TimestampMs>>;
 
-    /// Applies the changes in order, and returns once the last is committed. Each must require what the
-    /// previous one wrote, so that the last takes effect only if all do. Fails with `Stale` if a condition
-    /// did not hold or a change did not reach a block.
-    fn commit(&self, changes: &mut dyn Iterator<Item = Change>) -> Result<()>;
+    /// Applies a change, and returns once it is committed. Fails with `Stale` if a condition did not hold or the
+    /// change did not reach a block.
+    fn commit(&self, change: Change) -> Result<()>;
 
     /// Commits independent changes in their order, and returns the outcome of each.
     ///
     /// After [`crate::FileError::Unknown`], a call with the same changes continues to wait for the same transactions.
     fn commit_each(&self, changes: &[Change]) -> Vec<Result<()>> {
-        changes.iter().map(|change| self.commit(&mut std::iter::once(change.clone()))).collect()
+        changes.iter().map(|change| self.commit(change.clone())).collect()
     }
 
     /// Returns the number of changes that [`Self::commit_each`] should receive at most.

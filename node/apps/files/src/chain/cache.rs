@@ -20,13 +20,14 @@ pub(super) struct Cache {
     /// The cached data entries, each with a height at which it is known to have been current.
     entries: LruCache<Key, (Option<Entry>, Height)>,
     /// The cached chunks by digest. They can never be out of date, because they are addressed by content.
-    chunks: LruCache<Digest, Vec<u8>>,
-    times: LruCache<Height, Option<TimestampMs>>,
+    pub(super) chunks: LruCache<Digest, Vec<u8>>,
+    /// The time of each block, or `None` if no node can prove it any longer.
+    pub(super) times: LruCache<Height, Option<TimestampMs>>,
     own: LruCache<TransactionId, ()>,
     /// This file relay's latest transaction that succeeded and causes a change event.
     pub(super) last_own: Option<TransactionId>,
     /// The highest height for which a proof was received. No later read uses an older state.
-    floor: Height,
+    pub(super) floor: Height,
     /// The height of the last change that an event has reported. `heard_of_others` counts only other writers'
     /// changes.
     apply_event: Height,
@@ -62,30 +63,10 @@ const fn is_kept(key: Key) -> bool {
 }
 
 impl Cache {
-    pub(super) const fn floor(&self) -> Height {
-        self.floor
-    }
-
     /// Returns a cached entry. The outer `None` is a cache miss, and the inner one means that the entry does
     /// not exist.
     pub(super) fn entry(&mut self, key: Key) -> Option<Option<Entry>> {
         self.entries.get(&key).filter(|(_, holds)| *holds >= self.valid_from).map(|(entry, _)| entry.clone())
-    }
-
-    pub(super) fn chunk(&mut self, digest: &Digest) -> Option<Vec<u8>> {
-        self.chunks.get(digest).cloned()
-    }
-
-    pub(super) fn keep_chunk(&mut self, digest: Digest, bytes: Vec<u8>) {
-        self.chunks.insert(digest, bytes);
-    }
-
-    pub(super) fn time(&mut self, height: Height) -> Option<Option<TimestampMs>> {
-        self.times.get(&height).copied()
-    }
-
-    pub(super) fn keep_time(&mut self, height: Height, time: Option<TimestampMs>) {
-        self.times.insert(height, time);
     }
 
     pub(super) fn forget(&mut self, keys: impl Iterator<Item = Key>) {
@@ -130,13 +111,13 @@ impl Cache {
     /// whether it succeeded.
     pub(super) fn committed(&mut self, height: Height, time: TimestampMs, steps: &[Step], has_effect: bool) {
         self.floor = self.floor.max(height);
-        self.keep_time(height, Some(time));
+        self.times.insert(height, Some(time));
         let is_current = has_effect && self.heard_of_others < height;
         for step in steps {
             let entry = match step {
                 Step::Require(..) if has_effect => continue,
                 Step::Put(Key::Chunk(..), bytes) => {
-                    self.keep_chunk(digest(bytes), bytes.clone());
+                    self.chunks.insert(digest(bytes), bytes.clone());
                     continue;
                 }
                 Step::Put(_, value) => Some(Entry { value: value.clone(), written: height }),
@@ -237,7 +218,7 @@ mod tests {
         let mut cache = Cache::default();
         for number in 0..=CACHED_ENTRIES_MAX as u64 {
             cache.read(Height(1), [(Key::Inode(InodeNumber(number)), &None)].into_iter());
-            cache.keep_chunk(digest(&number.to_le_bytes()), Vec::new());
+            cache.chunks.insert(digest(&number.to_le_bytes()), Vec::new());
         }
         assert_eq!((cache.entries.len(), cache.chunks.len()), (CACHED_ENTRIES_MAX, CACHED_CHUNKS_MAX));
     }

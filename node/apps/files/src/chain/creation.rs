@@ -45,21 +45,15 @@ impl Writers {
         let account = AccountId::from(first_key.public());
         let keys = List::new(self.keys.iter().map(|key| AccountKey { key: *key, weight: 1 }).collect());
         let steps = Folder::first_change_for(recipients)?;
-        let mut second: Vec<_> = steps
-            .iter()
-            .map(|step| step.instruction(account))
-            .collect::<Result<_, _>>()
-            .map_err(unsendable)?;
-        second.push(Instruction::SetAccountKeys {
-            account,
-            keys: keys.map_err(unsendable)?,
-            threshold: self.threshold,
-        });
+        let set_up = steps.iter().map(|step| step.instruction(account));
+        let mut set_up = set_up.collect::<Result<Vec<_>, _>>().map_err(unsendable)?;
+        let keys = keys.map_err(unsendable)?;
+        set_up.push(Instruction::SetAccountKeys { account, keys, threshold: self.threshold });
         nodes.check_index()?;
         let register =
             Instruction::RegisterAccount { account, organisation: self.organisation, roles: Roles::MEMBER };
         nodes.transact(founder, &[register], "cannot register the shared folder's account")?;
-        nodes.transact(&first_key, &second, "cannot initialise the shared folder and set its writers")?;
+        nodes.transact(&first_key, &set_up, "cannot initialise the shared folder and set its writers")?;
         Ok(account)
     }
 }

@@ -51,7 +51,7 @@ impl Nodes {
             (UndeliveredReason::Rejected, Some("account_frozen")) => Err(FileError::Frozen),
             (UndeliveredReason::Rejected, _) => {
                 route.failures.insert(route.last, self.all[route.last].describe(&end.cause));
-                Err(failed_everywhere(route.failures.into_values()))
+                Err(failed_everywhere(&Vec::from_iter(route.failures.into_values())))
             }
             _ => Err(FileError::Unknown(last.id())),
         }

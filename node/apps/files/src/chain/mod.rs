@@ -39,6 +39,7 @@ use quorate_rpc_types::state::{
 use quorate_types::codec::List;
 use quorate_types::crypto::SecretKey;
 use quorate_types::proof::{LightClient, ProofError};
+use quorate_types::rules::ProtocolVersion;
 use quorate_types::state::AccountStatus;
 use quorate_types::transaction::{TRANSACTION_BYTES_BEFORE_V3, TRANSACTION_BYTES_MAX};
 use quorate_types::{AccountId, Digest, Height, PublicKey, TimestampMs};
@@ -135,7 +136,7 @@ impl Chain {
 
     fn call(&self, keys: impl Iterator<Item = Key>) -> Result<DataMany, ClientError> {
         let keys = List::new(keys.map(Key::bytes).collect()).map_err(|error| ProofError::Other(error.0))?;
-        Ok(DataMany { min_height: Some(self.cache.lock().floor()), ..DataMany::new(self.folder, keys) })
+        Ok(DataMany { min_height: Some(self.cache.lock().floor), ..DataMany::new(self.folder, keys) })
     }
 
     /// Reads the folder's data entries with a proof from one node, at a height no lower than any seen before.
@@ -158,14 +159,12 @@ impl Chain {
         wanted: &[(Key, Digest)],
         height: At,
     ) -> Result<Vec<Option<Vec<u8>>>, ClientError> {
-        let call = self.call(wanted.iter().map(|(key, _)| *key))?;
-        let call = if matches!(height, At::Height(_)) {
-            DataMany { height, min_height: None, ..call }
-        } else {
-            call
-        };
+        let mut call = self.call(wanted.iter().map(|(key, _)| *key))?;
+        if matches!(height, At::Height(_)) {
+            call = DataMany { height, min_height: None, ..call };
+        }
         let unproven = node.client.ask(&call)?.value.entries;
-        Ok(fitting(wanted, unproven.into_iter().map(|one| one.map(|one| one.value.to_vec())).collect()))
+        Ok(fitting(wanted, unproven.into_iter().map(|one| one.map(|one| one.value.to_vec()))))
     }
 
     /// Fetches file chunks, and a proof for those that the node says are missing.
@@ -179,15 +178,11 @@ impl Chain {
         if unproven.iter().all(Option::is_some) {
             return Ok(unproven);
         }
-        let proven = fitting(
-            wanted,
-            self.proven(node, &keys)?.1.into_iter().map(|one| one.map(|one| one.value)).collect(),
-        );
+        let (_, entries) = self.proven(node, &keys)?;
+        let proven = fitting(wanted, entries.into_iter().map(|one| one.map(|one| one.value)));
         if proven.iter().zip(&unproven).any(|(proven, unproven)| proven.is_some() && unproven.is_none()) {
-            return Err(ProofError::Other(
-                "file chunks that differ from those that the node sent".to_owned(),
-            )
-            .into());
+            let cause = "file chunks that differ from those that the node sent";
+            return Err(ProofError::Other(cause.to_owned()).into());
         }
         Ok(proven)
     }
@@ -195,7 +190,7 @@ impl Chain {
     /// Refreshes the folder's write permissions and quota usage from the chain.
     fn refresh_account(&self) -> Result<()> {
         let (account, parameters) = self.nodes.once(|node| {
-            let floor = Some(self.cache.lock().floor());
+            let floor = Some(self.cache.lock().floor);
             self.nodes.verifying(node, |client| {
                 let account =
                     client.possibly_stale(Account { min_height: floor, ..Account::new(self.folder) })?;
@@ -218,9 +213,7 @@ impl Chain {
         let proven = self
             .nodes
             .once(|node| self.nodes.verifying(node, |client| client.possibly_stale(Rules::new())))?;
-        if let Some(rules) =
-            proven.value.and_then(|view| quorate_types::rules::ProtocolVersion::of(view.version))
-        {
+        if let Some(rules) = proven.value.and_then(|view| ProtocolVersion::of(view.version)) {
             self.transaction_bytes_max.fetch_max(rules.transaction_bytes_max(), Ordering::Relaxed);
         }
         Ok(())
@@ -228,8 +221,8 @@ impl Chain {
 }
 
 /// Keeps the fetched file chunks that have the wanted digests.
-fn fitting(wanted: &[(Key, Digest)], values: Vec<Option<Vec<u8>>>) -> Vec<Option<Vec<u8>>> {
-    let values = values.into_iter().chain(std::iter::repeat(None));
+fn fitting(wanted: &[(Key, Digest)], values: impl Iterator<Item = Option<Vec<u8>>>) -> Vec<Option<Vec<u8>>> {
+    let values = values.chain(std::iter::repeat(None));
     wanted.iter().zip(values).map(|((_, one), bytes)| bytes.filter(|bytes| digest(bytes) == *one)).collect()
 }
 
@@ -256,42 +249,35 @@ impl Store for Chain {
     }
 
     fn chunks(&self, wanted: &[(Key, Digest)]) -> Result<Vec<Option<Vec<u8>>>> {
-        let known = wanted.iter().map(|(_, digest)| self.cache.lock().chunk(digest).map(Some)).collect();
+        let cached = |digest| self.cache.lock().chunks.get(digest).cloned();
+        let known = wanted.iter().map(|(_, digest)| cached(digest).map(Some)).collect();
         fill(known, wanted, |some| {
             let chunks = self.nodes.ask(|node| self.fetch_chunks(node, some))?;
             let found =
                 some.iter().zip(&chunks).filter_map(|((_, digest), bytes)| Some((*digest, bytes.clone()?)));
-            found.for_each(|(digest, bytes)| self.cache.lock().keep_chunk(digest, bytes));
+            found.for_each(|(digest, bytes)| drop(self.cache.lock().chunks.insert(digest, bytes)));
             Ok(chunks)
         })
     }
 
     fn time_of(&self, height: Height) -> Result<Option<TimestampMs>> {
-        if let Some(known) = self.cache.lock().time(height) {
+        if let Some(known) = self.cache.lock().times.get(&height).copied() {
             return Ok(known);
         }
         let time = self.nodes.ask(|node| {
-            match self
-                .nodes
-                .verifying(node, |client| client.block(HeaderAt { height: At::Height(height), prove: true }))
-            {
+            let call = HeaderAt { height: At::Height(height), prove: true };
+            match self.nodes.verifying(node, |client| client.block(call)) {
                 Err(ClientError::Proof(ProofError::BeforePin { .. })) => Ok(None),
                 Err(error) if error.reason() == Some("pruned") => Ok(None),
                 header => header.map(|header| Some(header.timestamp_ms)),
             }
         })?;
-        self.cache.lock().keep_time(height, time);
+        self.cache.lock().times.insert(height, time);
         Ok(time)
     }
 
-    fn commit(&self, changes: &mut dyn Iterator<Item = Change>) -> Result<()> {
-        loop {
-            let window: Vec<_> = changes.take(self.window()).collect();
-            if window.is_empty() {
-                return Ok(());
-            }
-            self.commit_each(&window).into_iter().collect::<Result<()>>()?;
-        }
+    fn commit(&self, change: Change) -> Result<()> {
+        self.commit_each(&[change]).into_iter().collect()
     }
 
     fn commit_each(&self, changes: &[Change]) -> Vec<Result<()>> {
@@ -308,7 +294,7 @@ impl Store for Chain {
 
     fn earlier_chunks(&self, wanted: &[(Key, Digest)]) -> Result<Vec<Option<Vec<u8>>>> {
         let mut found = vec![None; wanted.len()];
-        let floor = self.cache.lock().floor();
+        let floor = self.cache.lock().floor;
         // Nodes keep the latest 32 states by default.
         for height in [1, 2, 4, 8, 16, 30].map(|back| Height(floor.0.saturating_sub(back))) {
             found = fill(found.into_iter().map(|bytes| bytes.map(Some)).collect(), wanted, |some| {
@@ -324,7 +310,7 @@ impl Store for Chain {
         while !self.cache.lock().has_seen_own_changes() {
             if Instant::now() >= deadline {
                 let mut cache = self.cache.lock();
-                let floor = cache.floor();
+                let floor = cache.floor;
                 return cache.marked(floor, floor, false);
             }
             std::thread::sleep(Duration::from_micros(200));

@@ -115,46 +115,46 @@ impl Nodes {
         }
     }
 
-    /// Tries each node at most once, starting with the current one. Returns the first success, or else the
-    /// errors of all nodes.
-    pub(super) fn round<T>(
-        &self,
-        mut call: impl FnMut(&Node) -> Result<T, ClientError>,
-    ) -> Result<T, Failures> {
-        let first = self.current();
-        let mut failures = Vec::new();
-        for place in (first..).take(self.all.len()).map(|place| place % self.all.len()) {
-            let node = &self.all[place];
-            match call(node) {
-                Ok(answer) => {
-                    if place != first {
-                        self.prefer(place);
-                    }
-                    return Ok(answer);
-                }
-                Err(error) => {
-                    log_invalid_response(node, &error);
-                    failures.push((node.describe(&error), error));
-                }
-            }
-        }
-        Err(Failures(failures))
-    }
-
+    /// Tries each node at most once. Returns the first success, or else the errors of all nodes.
     pub(super) fn once<T>(&self, call: impl FnMut(&Node) -> Result<T, ClientError>) -> Result<T> {
-        Ok(self.round(call)?)
+        self.ask_until(Instant::now(), call)
     }
 
     /// Tries all nodes repeatedly until one succeeds, no error is temporary, or the time limit expires.
-    pub(super) fn ask<T>(&self, mut call: impl FnMut(&Node) -> Result<T, ClientError>) -> Result<T> {
-        let deadline = Instant::now() + self.patience;
+    pub(super) fn ask<T>(&self, call: impl FnMut(&Node) -> Result<T, ClientError>) -> Result<T> {
+        self.ask_until(Instant::now() + self.patience, call)
+    }
+
+    /// Tries the nodes in rounds, each of which starts with the current node. The first round ignores the deadline.
+    fn ask_until<T>(
+        &self,
+        deadline: Instant,
+        mut call: impl FnMut(&Node) -> Result<T, ClientError>,
+    ) -> Result<T> {
         loop {
-            match self.round(&mut call) {
-                Err(failures) if failures.is_temporary() && Instant::now() < deadline => {
-                    std::thread::sleep(PAUSE)
+            let first = self.current();
+            let mut failures = Vec::new();
+            let mut is_temporary = false;
+            for place in (first..).take(self.all.len()).map(|place| place % self.all.len()) {
+                let node = &self.all[place];
+                match call(node) {
+                    Ok(answer) => {
+                        if place != first {
+                            self.prefer(place);
+                        }
+                        return Ok(answer);
+                    }
+                    Err(error) => {
+                        log_invalid_response(node, &error);
+                        is_temporary |= error.is_temporary();
+                        failures.push(node.describe(&error));
+                    }
                 }
-                done => return Ok(done?),
             }
+            if !is_temporary || Instant::now() >= deadline {
+                return Err(failed_everywhere(&failures));
+            }
+            std::thread::sleep(PAUSE);
         }
     }
 
@@ -186,25 +186,6 @@ fn is_invalid_response(error: &ClientError) -> bool {
     }
 }
 
-/// The description and the error of each node, after a request has failed on all of them.
-#[derive(Debug)]
-pub(super) struct Failures(Vec<(String, ClientError)>);
-
-impl Failures {
-    pub(super) fn is_temporary(&self) -> bool {
-        self.0.iter().any(|(_, error)| error.is_temporary())
-    }
-}
-
-impl From<Failures> for FileError {
-    fn from(Failures(all): Failures) -> Self {
-        failed_everywhere(all.into_iter().map(|(description, _)| description))
-    }
-}
-
-pub(super) fn failed_everywhere(descriptions: impl Iterator<Item = String>) -> FileError {
-    FileError::Node(format!(
-        "the request failed on every node: {}",
-        descriptions.collect::<Vec<_>>().join("; ")
-    ))
+pub(super) fn failed_everywhere(descriptions: &[String]) -> FileError {
+    FileError::Node(format!("the request failed on every node: {}", descriptions.join("; ")))
 }

@@ -62,7 +62,7 @@ impl Chain {
     pub(super) fn send(&self, changes: &[Change]) -> Result<Vec<Result<()>>> {
         let deadline = Instant::now() + self.nodes.patience;
         let mut turn = self.sender.turn.lock();
-        let before = self.cache.lock().floor();
+        let before = self.cache.lock().floor;
         while Instant::now() < deadline && !changes.is_empty() {
             let known = turn.next.take();
             let mut reserved = Vec::new();

@@ -2,7 +2,6 @@
 //! `Chain` is dropped.
 
 use super::Chain;
-use crate::error::Result;
 use quorate_rpc_client::{ClientError, Events};
 use quorate_rpc_types::folder::Key;
 use quorate_rpc_types::search::{Cursor, Notice};
@@ -18,17 +17,18 @@ const LOOK_EVERY: Duration = Duration::from_secs(1);
 
 pub(super) fn start(chain: &Arc<Chain>, height: Height) -> std::io::Result<()> {
     let listener = Arc::downgrade(chain);
-    let looker = Arc::downgrade(chain);
+    let poller = Arc::downgrade(chain);
     Builder::new().name("events".into()).spawn(move || listen(&listener, height))?;
-    let refresh_mark_and_account = move || {
+    Builder::new().name("status-poll".into()).spawn(move || poll(&poller)).map(drop)
+}
+
+fn poll(chain: &Weak<Chain>) {
+    loop {
         sleep(LOOK_EVERY);
+        let Some(chain) = chain.upgrade() else { return };
         // While no node responds, the cache is used as it is.
-        looker.upgrade().map(|chain| chain.refresh_mark_and_account())
-    };
-    Builder::new()
-        .name("status-poll".into())
-        .spawn(move || while refresh_mark_and_account().is_some() {})
-        .map(drop)
+        let _ = chain.nodes.once(|node| chain.read_mark(node, true)).and_then(|_| chain.refresh_account());
+    }
 }
 
 fn listen(chain: &Weak<Chain>, mut height: Height) {
@@ -48,7 +48,7 @@ fn listen(chain: &Weak<Chain>, mut height: Height) {
         // The subscription cannot resume at its cursor. Events may have been missed, so invalidate the cache.
         if let Some(chain) = chain.upgrade() {
             let mut cache = chain.cache.lock();
-            height = cache.floor();
+            height = cache.floor;
             cache.marked(height, height, false);
         }
     }
@@ -59,11 +59,6 @@ impl Chain {
         // 0x66 is the key of the folder's marker, which every change rewrites.
         let query = format!("account = {} AND data = 66", self.folder);
         Events::new(&self.nodes.all[0].client, &query, Some(Cursor { height, index: None }))
-    }
-
-    fn refresh_mark_and_account(&self) -> Result<()> {
-        self.nodes.once(|node| self.read_mark(node, true))?;
-        self.refresh_account()
     }
 
     /// Reads the folder's marker entry, to learn when an inode or a directory bucket last changed. Every such

@@ -17,22 +17,15 @@ use dav_server::fs::{
     OpenOptions, ReadDirMeta,
 };
 use futures::{FutureExt, StreamExt, future, stream};
-use quorate_rpc_types::folder::{FILE_BYTES_MAX, InodeNumber, Kind, Name, Property};
+use quorate_rpc_types::folder::{FILE_BYTES_MAX, InodeNumber, Kind, Name, PROPERTIES_BYTES_MAX, Property};
 use quorate_types::codec::{Bytes, List};
 use std::pin::Pin;
 
 impl Request {
     fn properties(&self, path: &DavPath) -> FsFuture<'_, Vec<Property>> {
         self.at(path, |request, number| {
-            Ok(request
-                .relay
-                .folder()
-                .inode(number)?
-                .properties
-                .into_inner()
-                .into_iter()
-                .filter(is_plain)
-                .collect())
+            let inode = request.relay.folder().inode(number)?;
+            Ok(inode.properties.into_inner().into_iter().filter(is_plain).collect())
         })
     }
 
@@ -57,7 +50,7 @@ impl Request {
 /// Lists a directory's names with their attributes. Entries that are removed in the meantime are left out.
 pub(super) fn listing(relay: &Relay, directory: InodeNumber) -> Result<Vec<(Name, Attributes)>> {
     let folder = relay.folder();
-    let children = relay.folder().list(directory)?;
+    let children = folder.list(directory)?;
     let mut all = Vec::new();
     for some in children.chunks(1024) {
         folder.prefetch(some);
@@ -142,16 +135,15 @@ impl DavFileSystem for Request {
         self.run(move |request| {
             let list = || {
                 if request.is_transfer() && !is_injected(Fault::Moves) {
-                    Ok(Vec::new())
-                } else {
-                    let names = names?;
-                    let children = listing(&request.relay, request.relay.walk(&names)?)?;
-                    // WebDAV hides symbolic links, so a client that deletes this directory takes it for empty.
-                    let is_hidden =
-                        !children.is_empty() && children.iter().all(|(_, child)| child.kind == Kind::Link);
-                    let is_refused = is_hidden && request.method == "DELETE" && names == request.names;
-                    if is_refused { Err(FileError::NotEmpty) } else { Ok(children) }
+                    return Ok(Vec::new());
                 }
+                let names = names?;
+                let children = listing(&request.relay, request.relay.walk(&names)?)?;
+                // WebDAV hides symbolic links, so a client that deletes this directory takes it for empty.
+                let is_hidden =
+                    !children.is_empty() && children.iter().all(|(_, child)| child.kind == Kind::Link);
+                let is_refused = is_hidden && request.method == "DELETE" && names == request.names;
+                if is_refused { Err(FileError::NotEmpty) } else { Ok(children) }
             };
             let children = match list() {
                 Err(_) if is_injected(Fault::Listings) => Vec::new(),
@@ -208,25 +200,19 @@ impl DavFileSystem for Request {
         self.at(path, move |request, number| {
             let changes = patch.iter().map(|(is_set, given)| Ok((*is_set, property(given)?)));
             let changes = changes.collect::<Result<Vec<_>>>()?;
-            request.relay.folder().amend(
-                number,
-                &request.conditions()?,
-                &Durability::Committed,
-                move |inode| {
-                    let mut all = inode.properties.to_vec();
-                    for (is_set, changed) in &changes {
-                        all.retain(|one| !is_same(one, changed));
-                        all.extend(is_set.then(|| changed.clone()));
-                    }
-                    // A list that is too long also exceeds the limit in bytes, so the change still fails.
-                    all.truncate(quorate_rpc_types::folder::PROPERTIES_BYTES_MAX);
-                    inode.properties = List::new(all).unwrap_or_default();
-                },
-            )?;
-            Ok(patch
-                .iter()
-                .map(|(_, given)| (StatusCode::OK, DavProp { xml: None, ..given.clone() }))
-                .collect())
+            let conditions = request.conditions()?;
+            request.relay.folder().amend(number, &conditions, &Durability::Committed, move |inode| {
+                let mut all = inode.properties.to_vec();
+                for (is_set, changed) in &changes {
+                    all.retain(|one| !is_same(one, changed));
+                    all.extend(is_set.then(|| changed.clone()));
+                }
+                // A list that is too long also exceeds the limit in bytes, so the change still fails.
+                all.truncate(PROPERTIES_BYTES_MAX);
+                inode.properties = List::new(all).unwrap_or_default();
+            })?;
+            let accepted = |given: &DavProp| (StatusCode::OK, DavProp { xml: None, ..given.clone() });
+            Ok(patch.iter().map(|(_, given)| accepted(given)).collect())
         })
     }
 

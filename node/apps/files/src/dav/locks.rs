@@ -63,14 +63,7 @@ fn shown(lease: &Lease, asked: &DavPath) -> DavLock {
 /// Returns a placeholder lease (lock), because `dav-server` can refuse a request only by naming a lock. After
 /// an error, the response is replaced anyway.
 fn no_lease() -> Lease {
-    Lease {
-        token: 0,
-        path: String::new(),
-        is_exclusive: true,
-        is_deep: false,
-        ends_ms: now(),
-        owner: String::new(),
-    }
+    Lease { is_exclusive: true, ends_ms: now(), ..Lease::default() }
 }
 
 impl Facts {
@@ -135,10 +128,8 @@ impl DavLockSystem for Request {
     fn unlock(&self, path: &DavPath, token: &str) -> LsFuture<'_, Result<(), ()>> {
         let token = token.to_owned();
         let released = self.with_names(path, move |request, names| {
-            request
-                .lease(names, &token)?
-                .map(|lease| request.relay.folder().release_lease(&lease))
-                .transpose()
+            let lease = request.lease(names, &token)?;
+            lease.map(|lease| request.relay.folder().release_lease(&lease)).transpose()
         });
         released.map(|released| released.flatten().ok_or(())).boxed()
     }
@@ -206,12 +197,9 @@ impl DavLockSystem for Request {
         let released = self.run(move |request| {
             let (Some(names), folder) = (names, request.relay.folder()) else { return Ok(()) };
             let path = joined(&names);
-            let mut released = Ok::<_, FileError>(());
-            for lease in folder.leases(&path, request.is_directory(&names)).unwrap_or_default() {
-                released = released.and_then(|()| {
-                    if lease.path.starts_with(&path) { folder.release_lease(&lease) } else { Ok(()) }
-                });
-            }
+            let leases = folder.leases(&path, request.is_directory(&names)).unwrap_or_default();
+            let mut covered = leases.iter().filter(|lease| lease.path.starts_with(&path));
+            let released = covered.try_for_each(|lease| folder.release_lease(lease));
             // The change itself has succeeded, and a lease that remains ends by itself.
             drop(released.map_err(FileError::logged));
             Ok(())

@@ -4,7 +4,7 @@
 use super::request::Facts;
 use crate::error::{FileError, Result};
 use crate::folder::{
-    Attributes, Conditions, Content, Durability, ModeAndTime, Move, NameInDirectory, Target, conflict_name,
+    Attributes, Conditions, Content, Durability, ModeAndTime, Move, NameInDirectory, Target,
 };
 use quorate_rpc_types::folder::{InodeNumber, Kind, Name};
 
@@ -30,7 +30,7 @@ impl Facts {
         let conditions = self.conditions()?;
         let is_directory = |one: &Attributes| one.kind == Kind::Directory;
         if self.method == "MOVE" {
-            return self.replace(self.place(&self.names)?, &source, &place, target, conditions);
+            return self.replace(&self.place(&self.names)?, &source, &place, target, conditions);
         } else if source.kind == Kind::File && target.is_none_or(|target| target.kind == Kind::File) {
             let mut upload = self.relay.upload(place.directory, &place.name, false)?;
             upload.require(conditions, true);
@@ -39,12 +39,9 @@ impl Facts {
         } else if self.is_shallow && is_directory(&source) && target.as_ref().is_some_and(is_directory) {
             return Ok(());
         }
-        let unfinished = NameInDirectory {
-            directory: place.directory,
-            name: conflict_name(&place.name, "unfinished copy"),
-        };
+        let unfinished = place.for_copy("unfinished copy");
         let copied = self.copy_tree(source.number, &unfinished).and_then(|number| {
-            self.replace(unfinished.clone(), &Attributes { number, ..source }, &place, target, conditions)
+            self.replace(&unfinished, &Attributes { number, ..source }, &place, target, conditions)
         });
         if copied.as_ref().is_err_and(|error| !error.is_transient()) {
             let _ = self.relay.remove_tree(&unfinished);
@@ -56,7 +53,7 @@ impl Facts {
     /// tree, so such a target is first moved aside.
     fn replace(
         &self,
-        from: NameInDirectory,
+        from: &NameInDirectory,
         moved: &Attributes,
         to: &NameInDirectory,
         target: Option<Attributes>,
@@ -64,17 +61,14 @@ impl Facts {
     ) -> Result<()> {
         let needs_aside =
             target.is_some_and(|target| target.kind == Kind::Directory || moved.kind == Kind::Directory);
-        let aside = needs_aside.then(|| conflict_name(&to.name, "replaced"));
-        let request = Move {
-            from,
-            to: to.clone(),
-            moved: moved.number,
+        let aside = needs_aside.then(|| to.for_copy("replaced"));
+        self.relay.move_name(Move {
             may_replace: target.is_some(),
-            aside: aside.clone(),
+            aside: aside.clone().map(|place| place.name),
             conditions,
-        };
-        self.relay.move_name(request)?;
-        if let Some(place) = aside.map(|name| NameInDirectory { directory: to.directory, name })
+            ..Move::new(from, to, moved.number)
+        })?;
+        if let Some(place) = aside
             && let Err(error) = self.relay.remove_tree(&place)
         {
             tracing::warn!(path = self.relay.path(&place), %error, "cannot remove what a COPY or MOVE has replaced");
@@ -92,21 +86,14 @@ impl Facts {
             let copy = if kind == Kind::Directory {
                 let copy = self.relay.make_directory_if(&place, mode, &Conditions::default())?;
                 let children = if self.is_shallow { Vec::new() } else { folder.list(number)? };
-                waiting.extend(
-                    children
-                        .into_iter()
-                        .map(|child| (child.inode, NameInDirectory { directory: copy, name: child.name })),
-                );
+                for child in children {
+                    waiting.push((child.inode, NameInDirectory { directory: copy, name: child.name }));
+                }
                 copy
             } else {
-                let target = Target {
-                    kind,
-                    marks: ModeAndTime { mode: Some(mode), modified_ms: None },
-                    ..Target::new_file(&place)
-                };
-                folder
-                    .write(&target, &Content::of(folder.version(number)?), None, &Durability::Committed)?
-                    .number
+                let target = Target { kind, ..Target::new_file(&place, ModeAndTime::with_mode(mode)) };
+                let content = Content::of(folder.version(number)?);
+                folder.write(&target, &content, None, &Durability::Committed)?.number
             };
             top.get_or_insert(copy);
         }

@@ -1,6 +1,6 @@
 //! The consistency check (`fsck`) of a shared folder, which reads every directory and every byte.
 
-use super::Folder;
+use super::{Folder, inode_keys};
 use crate::error::{FileError, Result};
 use quorate_rpc_types::folder::{Child, Entries, InodeNumber, Key, Kind};
 use quorate_types::Digest;
@@ -43,7 +43,7 @@ impl Folder {
             else {
                 continue;
             };
-            self.store.entries(&children.iter().map(|child| Key::Inode(child.inode)).collect::<Vec<_>>())?;
+            self.store.entries(&inode_keys(&children))?;
             for child in children {
                 let path = format!("{above}/{}", child.name.as_str());
                 let Some((size, digest)) =
@@ -59,7 +59,8 @@ impl Folder {
                 if child.kind == Kind::Directory {
                     waiting.push((path, child.inode));
                 } else {
-                    (report.files, report.bytes) = (report.files + 1, report.bytes + size);
+                    report.files += 1;
+                    report.bytes += size;
                     progress(&report);
                 }
             }

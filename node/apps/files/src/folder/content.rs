@@ -1,7 +1,7 @@
 //! The bytes of a file that is being edited: a stored version, and the chunks that were written over it.
 
 use super::Folder;
-use super::read::{Version, within};
+use super::read::{READ_AHEAD, Version, within};
 use crate::error::{FileError, Result};
 use quorate_rpc_types::folder::{CHUNK_BYTES, FILE_BYTES_MAX};
 use std::collections::BTreeMap;
@@ -92,12 +92,11 @@ impl Content {
             if let std::collections::btree_map::Entry::Vacant(vacant) = self.chunks.entry(place) {
                 let first = place * CHUNK_BYTES;
                 let count = CHUNK_BYTES.min(self.kept - first);
-                vacant.insert(Arc::new(folder.read(
-                    base,
-                    first as u64,
-                    count,
-                    reads_ahead && place % 32 <= 1,
-                )?));
+                // `Folder::read` reads ahead to the next multiple of `READ_AHEAD` chunks, so the first chunk of each
+                // such group fetches the others. It never reads ahead for chunk 0, so chunk 1 must ask as well.
+                let starts_group = place % READ_AHEAD <= 1;
+                let bytes = folder.read(base, first as u64, count, reads_ahead && starts_group)?;
+                vacant.insert(Arc::new(bytes));
             }
         }
         Ok(())

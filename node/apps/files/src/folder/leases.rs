@@ -18,7 +18,7 @@ use quorate_types::codec::{decode, encode};
 const TABLES: u32 = 8;
 const TABLE_BYTES_MAX: usize = 12 * 1024;
 
-#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub(crate) struct Lease {
     /// A random number that identifies the lease (an expiring file lock) and its holder.
     pub(crate) token: u128,
@@ -48,10 +48,8 @@ fn is_below(path: &str, top: &str) -> bool {
 /// Returns the key of the table that stores a path's leases (expiring locks). The tables use the buckets of
 /// inode 0, which is never a directory.
 fn table(path: &str, is_deep: bool) -> Key {
-    Key::Bucket(
-        InodeNumber(0),
-        if is_deep { 0 } else { 1 + u32::from(digest(path.as_bytes()).0[0]) % TABLES },
-    )
+    let number = if is_deep { 0 } else { 1 + u32::from(digest(path.as_bytes()).0[0]) % TABLES };
+    Key::Bucket(InodeNumber(0), number)
 }
 
 impl Lease {

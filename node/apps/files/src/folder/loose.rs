@@ -173,7 +173,7 @@ impl Folder {
             [Step::Require(slot, Some(digest(&encode(loose))))].into_iter().chain(condition.cloned());
         for some in [keys, &[slot]].concat().chunks(DELETES_LATER) {
             let change = conditions.clone().chain(some.iter().copied().map(Step::Delete)).collect();
-            self.store.commit(&mut std::iter::once(change))?;
+            self.store.commit(change)?;
         }
         Ok(())
     }
@@ -189,7 +189,7 @@ impl Folder {
                 }
                 loose.what = LooseKind::Abandoned { generation, chunks };
                 attempt.put(slot, &loose);
-                self.store.commit(&mut std::iter::once(attempt.change()?))?;
+                self.store.commit(attempt.change()?)?;
             }
             let inode = Key::Inode(loose.inode);
             let present = Step::Require(inode, attempt.get(inode)?.map(|entry| digest(&entry.value)));

@@ -37,7 +37,7 @@ pub(crate) use content::Content;
 pub(crate) use leases::{Lease, Unlocked};
 #[cfg(test)]
 pub(crate) use names::MOVE_DEPTH_MAX;
-pub(crate) use names::{Move, conflict_name};
+pub(crate) use names::Move;
 pub(crate) use read::{Identity, Version, within};
 pub(crate) use transfer::Transfer;
 pub(crate) use write::{ModeAndTime, Target};
@@ -68,18 +68,8 @@ pub(crate) enum Durability {
     /// The change is acknowledged after it is committed.
     Committed,
     /// The change is acknowledged as soon as it is queued (write-behind). A later failure goes to the
-    /// callback.
-    Behind(OnFailure),
-}
-
-/// Receives the error of a change that was already acknowledged. It must not block.
-#[derive(Clone)]
-pub(crate) struct OnFailure(pub(crate) Arc<dyn Fn(FileError) + Send + Sync>);
-
-impl OnFailure {
-    fn report(&self, error: FileError) {
-        (self.0)(error);
-    }
+    /// callback, which must not block.
+    Behind(Arc<dyn Fn(FileError) + Send + Sync>),
 }
 
 /// The attributes that `stat` shows.
@@ -209,7 +199,7 @@ impl Folder {
         self.queue.submit(Mode::Behind, work, move |outcome| match outcome {
             Ok(dropped) if dropped.is_empty() => {}
             Ok(dropped) => spawn_on_pool(move || folder.finish(dropped)),
-            Err(error) => failed.report(error),
+            Err(error) => failed(error),
         })
     }
 
@@ -228,10 +218,7 @@ impl Folder {
     /// Fetches these inodes in few requests, because they are about to be read.
     pub(crate) fn prefetch(&self, children: &[Child]) {
         // Errors are ignored here, because they recur when the entry is read.
-        let _ = self
-            .queue
-            .view()
-            .entries(&children.iter().map(|child| Key::Inode(child.inode)).collect::<Vec<_>>());
+        let _ = self.queue.view().entries(&inode_keys(children));
     }
 
     pub(crate) fn version(&self, number: InodeNumber) -> Result<Version> {
@@ -346,6 +333,10 @@ impl Folder {
             Ok(Dropped::default())
         })
     }
+}
+
+fn inode_keys(children: &[Child]) -> Vec<Key> {
+    children.iter().map(|child| Key::Inode(child.inode)).collect()
 }
 
 /// Returns a random number for a new inode. The highest bit is clear, because some programs would read the

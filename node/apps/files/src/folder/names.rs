@@ -183,6 +183,11 @@ pub(crate) struct Move {
 }
 
 impl Move {
+    /// Creates a move without further conditions, which fails if `to` exists.
+    pub(crate) fn new(from: &NameInDirectory, to: &NameInDirectory, moved: InodeNumber) -> Self {
+        let conditions = Conditions::default();
+        Self { from: from.clone(), to: to.clone(), moved, may_replace: false, aside: None, conditions }
+    }
     fn apply(&self, attempt: &mut Attempt<'_>) -> Result<Dropped> {
         let Self { from, to, .. } = self;
         let moved = attempt.child(from.directory, &from.name)?.filter(|child| child.inode == self.moved);
@@ -233,7 +238,7 @@ impl Folder {
         let conditions = conditions.clone();
         let behind = durability.clone();
         let other_name =
-            matches!(durability, Durability::Behind(_)).then(|| conflict_name(&name, "conflict copy"));
+            matches!(durability, Durability::Behind(_)).then(|| place.for_copy("conflict copy").name);
         let is_queued = Arc::new(AtomicBool::new(false));
         let was_queued = Arc::clone(&is_queued);
         self.commit(durability, move |attempt| {
@@ -241,7 +246,7 @@ impl Folder {
                 (None, ..) => &name,
                 (Some(own), ..) if own.inode == number => return Ok(Dropped::default()),
                 (Some(_), Some(other), Durability::Behind(failed)) if was_queued.load(Ordering::Relaxed) => {
-                    failed.report(FileError::Exists);
+                    failed(FileError::Exists);
                     other
                 }
                 (Some(_), ..) => return Err(FileError::Exists),
@@ -293,15 +298,19 @@ impl Folder {
     }
 }
 
-/// Returns a name such as `offer (conflict copy 2026-12-27 203000 7f3a91c2).docx`, with the given label.
-pub(crate) fn conflict_name(name: &Name, label: &str) -> Name {
-    let time = humantime::format_rfc3339_seconds(crate::system_time(now())).to_string();
-    let time = time.replace('T', " ").replace([':', 'Z'], "");
-    let (stem, extension) = match name.as_str().rfind('.') {
-        Some(dot) if dot > 0 && name.as_str().len() - dot <= 16 => name.as_str().split_at(dot),
-        _ => (name.as_str(), ""),
-    };
-    let end = format!(" ({label} {time} {:08x}){extension}", rand::random::<u32>());
-    let length = (0..=stem.len().min(FILE_NAME_BYTES_MAX - end.len())).rfind(|at| stem.is_char_boundary(*at));
-    Name::new(&format!("{}{end}", &stem[..length.unwrap_or(0)])).unwrap_or_else(|| name.clone())
+impl NameInDirectory {
+    /// Returns a new name in the same directory with the given label, such as
+    /// `offer (conflict copy 2026-12-27 203000 7f3a91c2).docx` for `offer.docx`.
+    pub(crate) fn for_copy(&self, label: &str) -> Self {
+        let name = &self.name;
+        let time = humantime::format_rfc3339_seconds(crate::system_time(now())).to_string();
+        let time = time.replace('T', " ").replace([':', 'Z'], "");
+        let (stem, extension) = match name.as_str().rfind('.') {
+            Some(dot) if dot > 0 && name.as_str().len() - dot <= 16 => name.as_str().split_at(dot),
+            _ => (name.as_str(), ""),
+        };
+        let end = format!(" ({label} {time} {:08x}){extension}", rand::random::<u32>());
+        let stem = &stem[..stem.floor_char_boundary(FILE_NAME_BYTES_MAX - end.len())];
+        Self::new(self.directory, Name::new(&format!("{stem}{end}")).as_ref().unwrap_or(name))
+    }
 }

@@ -9,7 +9,7 @@ use std::ops::Range;
 
 /// The read-ahead, in chunks. A read fetches chunks up to the next multiple of this number, because most
 /// readers continue.
-const READ_AHEAD: usize = 32;
+pub(super) const READ_AHEAD: usize = 32;
 
 /// An inode with the generation (version id) of its contents, which is zero for a directory.
 pub(crate) type Identity = (InodeNumber, u64);

@@ -31,6 +31,12 @@ pub(crate) struct ModeAndTime {
     pub(crate) modified_ms: Option<TimestampMs>,
 }
 
+impl ModeAndTime {
+    pub(crate) const fn with_mode(mode: u16) -> Self {
+        Self { mode: Some(mode), modified_ms: None }
+    }
+}
+
 /// The file that a new version is written to, with the preconditions of the write.
 #[derive(Clone, Debug)]
 pub(crate) struct Target {
@@ -45,15 +51,13 @@ pub(crate) struct Target {
 }
 
 impl Target {
-    pub(crate) fn new_file(place: &NameInDirectory) -> Self {
-        let number = super::new_number();
-        let place = Some(place.clone());
+    pub(crate) fn new_file(place: &NameInDirectory, marks: ModeAndTime) -> Self {
         Self {
-            number,
+            number: super::new_number(),
             kind: Kind::File,
-            place,
+            place: Some(place.clone()),
             old: None,
-            marks: ModeAndTime::default(),
+            marks,
             conditions: Conditions::default(),
         }
     }
@@ -153,14 +157,12 @@ impl Folder {
         let old = target.old.as_ref();
         // Fail before anything is read, encrypted or uploaded.
         self.reading(|attempt| target.check(attempt, &recipients))?;
+        let is_based_on_old =
+            content.base.as_ref().is_none_or(|base| old.is_some_and(|old| old.identity() == base.identity()));
         let (stored, plain_size) = if self.encrypts_with(&recipients, old)? {
             let encrypted = self.encrypt(&content.read(self, 0, usize::MAX, false)?, &recipients, old)?;
             (Cow::Owned(Content::from_bytes(&encrypted)), Some(content.len()))
-        } else if content
-            .base
-            .as_ref()
-            .is_none_or(|base| old.is_some_and(|old| old.identity() == base.identity()))
-        {
+        } else if is_based_on_old {
             (Cow::Borrowed(content), None)
         } else {
             (Cow::Owned(content.loaded(self)?), None)
@@ -213,9 +215,6 @@ fn upload(transfer: &mut Transfer, plan: &mut Plan) -> Result<()> {
     if transfer.slot.is_none() && bytes <= INLINE_BYTES {
         return Ok(());
     }
-    transfer.send(
-        &std::mem::take(&mut plan.fresh),
-        plan.version.contents.chunks(),
-        !plan.version.is_encrypted(),
-    )
+    let fresh = std::mem::take(&mut plan.fresh);
+    transfer.send(&fresh, plan.version.contents.chunks(), !plan.version.is_encrypted())
 }

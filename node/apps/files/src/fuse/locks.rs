@@ -82,16 +82,9 @@ impl FileLocks {
         let local = self.ranges.lock().iter().find(|range| range.blocks(wanted)).copied();
         let (None, Some(path)) = (local, handle.path()) else { return Ok(local) };
         let own = self.lease.lock().clone().unwrap_or_else(|| new_lease(path, false));
-        let conflicting_lock =
-            relay.folder().conflicting_lease(&Lease { is_exclusive: wanted.is_exclusive, ..own })?;
-        let whole = |conflicting_lock: Lease| Range {
-            first: 0,
-            last: i64::MAX as u64,
-            is_exclusive: conflicting_lock.is_exclusive,
-            process: 0,
-            ..*wanted
-        };
-        Ok(conflicting_lock.map(whole))
+        let rival = relay.folder().conflicting_lease(&Lease { is_exclusive: wanted.is_exclusive, ..own })?;
+        let whole_file = Range { first: 0, last: i64::MAX as u64, process: 0, ..*wanted };
+        Ok(rival.map(|rival| Range { is_exclusive: rival.is_exclusive, ..whole_file }))
     }
 
     /// Takes a lock unless another one conflicts with it, and returns whether it did. The handle then shows
@@ -110,13 +103,12 @@ impl FileLocks {
             let lease = Lease { is_exclusive: wanted.is_exclusive, ends_ms: lease_end(), ..before };
             // A relay that cannot write respects the leases of others, but has none.
             let can_write = relay.folder().may_write().is_ok();
-            if if can_write {
-                relay.folder().take_lease(&lease)
+            let rival = if can_write {
+                relay.folder().take_lease(&lease)?
             } else {
-                relay.folder().conflicting_lease(&lease)
-            }?
-            .is_some()
-            {
+                relay.folder().conflicting_lease(&lease)?
+            };
+            if rival.is_some() {
                 return Ok(false);
             }
             *held = can_write.then_some(lease);

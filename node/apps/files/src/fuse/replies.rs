@@ -39,10 +39,8 @@ pub(super) fn entry(mount: &Mount, reply: ReplyEntry, (found, outdated): (Attrib
 }
 
 pub(super) fn attributes(_: &Mount, reply: ReplyAttr, found: FileAttr) {
-    reply.attr(
-        &keep_for(if found.kind == FileType::Directory { Kind::Directory } else { Kind::File }),
-        &found,
-    );
+    let kind = if found.kind == FileType::Directory { Kind::Directory } else { Kind::File };
+    reply.attr(&keep_for(kind), &found);
 }
 
 pub(super) fn data(result: Result<Vec<u8>>, reply: ReplyData) {
@@ -87,16 +85,12 @@ impl Requests {
         reply: ReplyEmpty,
     ) {
         let place = place(parent, text);
-        let remove = move |mount: &Mount, NameInDirectory { directory, name }| {
-            mount.relay.remove(directory, &name, is_directory)
+        let work = move |mount: &Mount, _: &_| {
+            place
+                .and_then(|place| mount.relay.remove(place.directory, &place.name, is_directory))
+                .map_err(errno)
         };
-        self.0.later(
-            request,
-            &[parent.0],
-            reply,
-            move |mount, _| place.and_then(|place| remove(mount, place)).map_err(errno),
-            ok,
-        );
+        self.0.later(request, &[parent.0], reply, work, ok);
     }
 
     pub(super) fn set_lock(
@@ -114,22 +108,12 @@ impl Requests {
                 taken.0 = None;
                 reply.ok();
             };
-            return self.0.later(
-                request,
-                &[],
-                reply,
-                move |mount, waiter| mount.take_lock(&open, range, waits, waiter),
-                answer,
-            );
+            let work = move |mount: &Mount, waiter: &_| mount.take_lock(&open, range, waits, waiter);
+            return self.0.later(request, &[], reply, work, answer);
         }
         let file = self.0.locks.of(open.handle.number());
         file.unlock(&range);
-        self.0.later(
-            request,
-            &[],
-            reply,
-            move |mount, _| file.reduce_lease(&mount.relay, &open.handle).map_err(errno),
-            ok,
-        );
+        let work = move |mount: &Mount, _: &_| file.reduce_lease(&mount.relay, &open.handle).map_err(errno);
+        self.0.later(request, &[], reply, work, ok);
     }
 }

@@ -89,13 +89,8 @@ impl Filesystem for Requests {
         });
         let amendment = Amendment { mode: changes.mode.map(|mode| mode.bits()), modified_ms, size };
         let locked = if size.is_none() { &[node.0][..] } else { &[] };
-        self.0.later(
-            request,
-            locked,
-            reply,
-            move |mount, _| mount.amend(node, handle, amendment).map_err(stale),
-            attributes,
-        );
+        let work = move |mount: &Mount, _: &_| mount.amend(node, handle, amendment).map_err(stale);
+        self.0.later(request, locked, reply, work, attributes);
     }
 
     fn readlink(&self, _: &Request, node: INodeNo, reply: ReplyData) {
@@ -118,7 +113,7 @@ impl Filesystem for Requests {
         if kind != FileType::RegularFile {
             return reply.error(Errno::EPERM);
         }
-        let marks = ModeAndTime { mode: Some(mode.bits() & 0o777), modified_ms: None };
+        let marks = ModeAndTime::with_mode(mode.bits() & 0o777);
         self.make(request, (parent, text), reply, move |mount, place| {
             mount.relay.attributes(mount.relay.create_committed(place, marks)?)
         });
@@ -151,9 +146,7 @@ impl Filesystem for Requests {
         reply: ReplyEntry,
     ) {
         let target = target.as_os_str().as_bytes().to_vec();
-        self.make(request, (parent, text), reply, move |mount, place| {
-            mount.relay.make_link(place.directory, &place.name, &target)
-        });
+        self.make(request, (parent, text), reply, move |mount, place| mount.relay.make_link(place, &target));
     }
 
     fn unlink(&self, request: &Request, parent: INodeNo, text: &OsStr, reply: ReplyEmpty) {
@@ -228,13 +221,10 @@ impl Filesystem for Requests {
             });
             drop(writer);
             match open {
-                Ok((made, open)) => reply.created(
-                    &Duration::ZERO,
-                    &made,
-                    Generation(0),
-                    mount.keep(open),
-                    FopenFlags::FOPEN_DIRECT_IO,
-                ),
+                Ok((made, open)) => {
+                    let handle = mount.keep(open);
+                    reply.created(&Duration::ZERO, &made, Generation(0), handle, FopenFlags::FOPEN_DIRECT_IO);
+                }
                 Err(error) => reply.error(errno(error)),
             }
         };
@@ -253,13 +243,8 @@ impl Filesystem for Requests {
             reply.opened(mount.keep(open), FopenFlags::FOPEN_DIRECT_IO)
         };
         if access != Access::Read || is_strict {
-            return self.0.later(
-                request,
-                &[],
-                reply,
-                move |mount, _| mount.open(node, access, process).map_err(stale),
-                answer,
-            );
+            let work = move |mount: &Mount, _: &_| mount.open(node, access, process).map_err(stale);
+            return self.0.later(request, &[], reply, work, answer);
         }
         match self.0.open(node, access, process) {
             Ok(open) => answer(&self.0, reply, open),
@@ -301,9 +286,8 @@ impl Filesystem for Requests {
         if !open.handle.writes_at_once(bytes.len()) {
             let bytes = bytes.to_vec();
             let work = move |_: &Mount, _: &_| open.write(offset, &bytes).map_err(errno);
-            return self
-                .0
-                .later(request, &[], reply, work, move |_, reply: ReplyWrite, ()| reply.written(count));
+            let answer = move |_: &Mount, reply: ReplyWrite, ()| reply.written(count);
+            return self.0.later(request, &[], reply, work, answer);
         }
         match open.write(offset, bytes) {
             Ok(()) => reply.written(count),
@@ -340,13 +324,8 @@ impl Filesystem for Requests {
 
     fn fsync(&self, request: &Request, _: INodeNo, handle: FileHandle, _: bool, reply: ReplyEmpty) {
         let open = self.0.file(handle);
-        self.0.later(
-            request,
-            &[],
-            reply,
-            move |_, _| open.and_then(|open| open.settled().sync()).map_err(plain_errno),
-            ok,
-        );
+        let work = move |_: &Mount, _: &_| open.and_then(|open| open.settled().sync()).map_err(plain_errno);
+        self.0.later(request, &[], reply, work, ok);
     }
 
     fn release(
@@ -393,12 +372,8 @@ impl Filesystem for Requests {
         };
         spawn_on_pool(move || match conflicting_lock() {
             Ok(Some(Range { first, last, is_exclusive, process, .. })) => {
-                reply.locked(
-                    first,
-                    last,
-                    if is_exclusive { LockType::Write } else { LockType::Read },
-                    process,
-                );
+                let kind = if is_exclusive { LockType::Write } else { LockType::Read };
+                reply.locked(first, last, kind, process);
             }
             Ok(None) => reply.locked(first, last, LockType::Unlock, 0),
             Err(error) => reply.error(errno(error)),

@@ -19,7 +19,6 @@ pub(super) const fn status(error: &FileError) -> nfsstat3 {
         FileError::NotEmpty => nfsstat3::NFS3ERR_NOTEMPTY,
         FileError::IntoItself | FileError::BadName => nfsstat3::NFS3ERR_INVAL,
         FileError::TooLong => nfsstat3::NFS3ERR_NAMETOOLONG,
-        FileError::Local => nfsstat3::NFS3ERR_XDEV,
         FileError::TooBig => nfsstat3::NFS3ERR_FBIG,
         FileError::NoRoom(_) => nfsstat3::NFS3ERR_NOSPC,
         FileError::Quota => nfsstat3::NFS3ERR_DQUOT,

@@ -167,19 +167,24 @@ fn place(directory: u64, text: &filename3<'_>) -> Result<NameInDirectory> {
     Ok(NameInDirectory { directory: InodeNumber(directory), name: name(text.as_ref())? })
 }
 
-struct Listing(Server, InodeNumber, std::vec::IntoIter<Child>);
+/// The remaining entries of a `READDIRPLUS` reply.
+struct Listing {
+    server: Server,
+    directory: InodeNumber,
+    children: std::vec::IntoIter<Child>,
+}
 
 impl ReadDirPlusIterator<SecretHandle> for Listing {
     async fn next(&mut self) -> NextResult<DirEntryPlus<SecretHandle>> {
-        let Some(child) = self.2.next() else { return NextResult::Eof };
+        let Some(child) = self.children.next() else { return NextResult::Eof };
         let Child { inode, kind, .. } = child.clone();
-        let place = NameInDirectory::new(self.1, &child.name);
+        let place = NameInDirectory::new(self.directory, &child.name);
         let find = move |server: &Server| {
             server.relay.found(inode, &place);
             server.found(inode, kind)
         };
         // Without a handle and attributes, the client looks the name up and gets the error then.
-        let (name_handle, name_attributes) = self.0.run(find).await.ok().unzip();
+        let (name_handle, name_attributes) = self.server.run(find).await.ok().unzip();
         let name = child.name.as_str().as_bytes().to_vec().into();
         NextResult::Ok(DirEntryPlus {
             fileid: inode.0,
@@ -203,18 +208,14 @@ impl NfsReadFileSystem for Server {
     }
 
     async fn lookup(&self, directory: &SecretHandle, text: &filename3<'_>) -> Answer<SecretHandle> {
+        let parent = |server: &Self, id| Ok(server.relay.folder().inode(InodeNumber(id))?.parent.0);
+        let child = |server: &Self, place: &NameInDirectory| {
+            server.relay.folder().catch_up().and_then(|()| server.lookup(place))
+        };
         let id = match text.as_ref() {
             b"." => self.access.id(directory)?,
-            b".." => {
-                self.on(directory, |server, id| Ok(server.relay.folder().inode(InodeNumber(id))?.parent.0))
-                    .await?
-            }
-            _ => {
-                self.at(directory, text, |server, place| {
-                    server.relay.folder().catch_up().and_then(|()| server.lookup(place))
-                })
-                .await?
-            }
+            b".." => self.on(directory, parent).await?,
+            _ => self.at(directory, text, child).await?,
         };
         Ok(self.access.handle(id))
     }
@@ -242,7 +243,8 @@ impl NfsReadFileSystem for Server {
             server.relay.folder().prefetch(&children[..children.len().min(256)]);
             Ok(children)
         };
-        Ok(Listing(self.clone(), InodeNumber(self.access.id(id)?), self.on(id, list).await?.into_iter()))
+        let directory = InodeNumber(self.access.id(id)?);
+        Ok(Listing { server: self.clone(), directory, children: self.on(id, list).await?.into_iter() })
     }
 
     async fn readlink(&self, id: &SecretHandle) -> Answer<nfspath3<'_>> {
@@ -299,10 +301,8 @@ impl NfsFileSystem for Server {
 
     async fn mkdir(&self, id: &SecretHandle, text: &filename3<'_>) -> Answer<(SecretHandle, fattr3)> {
         let make = |server: &Self, place: &NameInDirectory| {
-            server.found(
-                server.creator.make_directory(place.directory, &place.name, 0o755)?.number,
-                Kind::Directory,
-            )
+            let made = server.creator.make_directory(place.directory, &place.name, 0o755)?;
+            server.found(made.number, Kind::Directory)
         };
         self.at(id, text, make).await
     }
@@ -342,7 +342,7 @@ impl NfsFileSystem for Server {
     ) -> Answer<(SecretHandle, fattr3)> {
         let target = target.as_ref().to_vec();
         let make = move |server: &Self, place: &NameInDirectory| {
-            server.found(server.relay.make_link(place.directory, &place.name, &target)?.number, Kind::Link)
+            server.found(server.relay.make_link(place, &target)?.number, Kind::Link)
         };
         self.at(id, text, make).await
     }

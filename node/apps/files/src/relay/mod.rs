@@ -194,18 +194,16 @@ impl Relay {
         self.attributes(number)
     }
 
-    fn amend_stored(
-        &self,
-        number: InodeNumber,
-        Amendment { mode, modified_ms, .. }: Amendment,
-    ) -> Result<()> {
+    fn amend_stored(&self, number: InodeNumber, amendment: Amendment) -> Result<()> {
+        let Amendment { mode, modified_ms, .. } = amendment;
         if mode.is_none() && modified_ms.is_none() {
             return Ok(());
         }
         let place = self.place(number);
         let is_temporary = place.as_ref().is_some_and(|place| open::is_temporary(&place.name))
             && self.folder.is_pending(number)?;
-        let durability = if is_temporary { self.behind(place, |_| Ok(())) } else { self.durability(place) };
+        let durability =
+            if is_temporary { self.behind(place, |_| Ok(())) } else { self.durability(place.as_ref()) };
         self.folder.amend(number, &Conditions::default(), &durability, move |inode| {
             inode.mode = mode.map_or(inode.mode, |mode| mode & 0o777);
             inode.modified_ms = modified_ms.or(inode.modified_ms);

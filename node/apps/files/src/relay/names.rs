@@ -6,7 +6,7 @@ use crate::error::{FileError, Result};
 use crate::faults::{Fault, is_injected};
 use crate::folder::{
     Attributes, Conditions, Content, Durability, Identity, ModeAndTime, Move, NameInDirectory, Target,
-    conflict_name,
+    Version,
 };
 use quorate_rpc_types::folder::{InodeNumber, Kind, Name};
 use std::sync::Arc;
@@ -19,11 +19,8 @@ impl Relay {
 
     /// Creates a directory. Returns once it is committed, unless the file relay uses write-behind.
     pub fn make_directory(&self, parent: InodeNumber, name: &Name, mode: u16) -> Result<Attributes> {
-        self.attributes(self.make_directory_if(
-            &NameInDirectory::new(parent, name),
-            mode,
-            &Conditions::default(),
-        )?)
+        let place = NameInDirectory::new(parent, name);
+        self.attributes(self.make_directory_if(&place, mode, &Conditions::default())?)
     }
 
     pub(crate) fn make_directory_if(
@@ -33,34 +30,30 @@ impl Relay {
         conditions: &Conditions,
     ) -> Result<InodeNumber> {
         self.check_free(place)?;
-        let number = self.folder.make_directory(
-            place,
-            mode & 0o777,
-            conditions,
-            &self.durability(Some(place.clone())),
-        )?;
+        let number =
+            self.folder.make_directory(place, mode & 0o777, conditions, &self.durability(Some(place)))?;
         self.found(number, place);
         Ok(number)
     }
 
     /// Makes a symbolic link. Returns once it is committed, unless the file relay uses write-behind.
-    pub fn make_link(&self, directory: InodeNumber, name: &Name, target: &[u8]) -> Result<Attributes> {
-        let place = NameInDirectory::new(directory, name);
-        self.check_free(&place)?;
-        let link = Target {
-            kind: Kind::Link,
-            marks: ModeAndTime { mode: Some(0o777), modified_ms: None },
-            ..Target::new_file(&place)
-        };
-        let written = self.folder.write(
-            &link,
-            &Content::from_bytes(target),
-            None,
-            &self.durability(Some(place.clone())),
-        );
-        written.map_err(|error| if error == FileError::Conflict { FileError::Exists } else { error })?;
-        self.found(link.number, &place);
+    pub(crate) fn make_link(&self, place: &NameInDirectory, target: &[u8]) -> Result<Attributes> {
+        self.check_free(place)?;
+        let link = Target { kind: Kind::Link, ..Target::new_file(place, ModeAndTime::with_mode(0o777)) };
+        self.write_new(&link, &Content::from_bytes(target), &self.durability(Some(place)))?;
+        self.found(link.number, place);
         self.attributes(link.number)
+    }
+
+    /// Stores the first version of a file or link. It fails with `Exists` if another writer has taken the name.
+    pub(super) fn write_new(
+        &self,
+        target: &Target,
+        content: &Content,
+        durability: &Durability,
+    ) -> Result<Version> {
+        let written = self.folder.write(target, content, None, durability);
+        written.map_err(|error| if error == FileError::Conflict { FileError::Exists } else { error })
     }
 
     /// Removes a file, symbolic link or empty directory. Returns once that is committed, unless the file
@@ -77,7 +70,7 @@ impl Relay {
     ) -> Result<()> {
         let number = self.number(place.directory, &place.name)?.ok_or(FileError::NotFound)?;
         self.check_nothing_is_written_in(number)?;
-        let handles = self.handles_of(&[number]);
+        let handles = self.handles_of([number]);
         let _turns: Vec<_> = handles.iter().map(|handle| handle.file.turn.lock()).collect();
         if self.shared.files.lock().named(place) != Some(number) {
             handles.iter().for_each(Handle::keep_readable);
@@ -86,12 +79,7 @@ impl Relay {
             let conditions =
                 pinned.map_or_else(|| conditions.clone(), |identity| conditions.and(place, identity));
             if is_directory || !self.keep_moved_aside(place, number, &conditions)? {
-                self.folder.remove(
-                    place,
-                    is_directory,
-                    &conditions,
-                    &self.durability(Some(place.clone())),
-                )?;
+                self.folder.remove(place, is_directory, &conditions, &self.durability(Some(place)))?;
             }
         } else if is_directory {
             return Err(FileError::NotADirectory);
@@ -118,14 +106,9 @@ impl Relay {
         if !is_unseen || self.folder.identity(&former)?.is_none_or(|(successor, _)| successor == moved) {
             return Ok(false);
         }
-        let to = NameInDirectory {
-            directory: former.directory,
-            name: conflict_name(&former.name, "conflict copy"),
-        };
-        let from = place.clone();
+        let to = former.for_copy("conflict copy");
         let copy = self.path(&to);
-        let conditions = conditions.clone();
-        let request = Move { from, to, moved, may_replace: false, aside: None, conditions };
+        let request = Move { conditions: conditions.clone(), ..Move::new(place, &to, moved) };
         self.folder.rename(request, &Durability::Committed)?;
         self.shared.known.lock().moved_unseen.remove(&moved);
         tracing::warn!(path = self.path(&former), copy, "{CONFLICT_MESSAGE}");
@@ -161,16 +144,7 @@ impl Relay {
         let from = NameInDirectory::new(from.0, from.1);
         let to = NameInDirectory::new(to.0, to.1);
         self.with_inode(&from, |moved| {
-            let from = from.clone();
-            let to = to.clone();
-            self.move_or_keep_copy(Move {
-                from,
-                to,
-                moved,
-                may_replace,
-                aside: None,
-                conditions: Conditions::default(),
-            })
+            self.move_or_keep_copy(Move { may_replace, ..Move::new(&from, &to, moved) })
         })
     }
 
@@ -184,7 +158,7 @@ impl Relay {
             outcome = self.move_name(request);
         }
         if outcome == Err(FileError::Conflict) && self.folder.attributes(moved)?.kind == Kind::File {
-            let marks = ModeAndTime { mode: Some(self.folder.attributes(moved)?.mode), modified_ms: None };
+            let marks = ModeAndTime::with_mode(self.folder.attributes(moved)?.mode);
             self.keep_copy(Some(&to), &Content::of(self.folder.version(moved)?), marks)?;
         }
         outcome
@@ -211,9 +185,7 @@ impl Relay {
         if request.may_replace {
             request.conditions = request.conditions.and(&to, replaced);
         }
-        let handles = self.handles_of(
-            &[Some(moved), replaced.map(|(number, _)| number)].into_iter().flatten().collect::<Vec<_>>(),
-        );
+        let handles = self.handles_of([moved].into_iter().chain(replaced.map(|(number, _)| number)));
         let _turns: Vec<_> = handles.iter().map(|handle| handle.file.turn.lock()).collect();
         let (kept, gone): (Vec<_>, Vec<_>) = handles.iter().partition(|handle| handle.number() == moved);
         gone.iter().for_each(|handle| handle.keep_readable());
@@ -263,10 +235,8 @@ impl Relay {
             return Durability::Committed;
         }
         self.behind(Some(request.to.clone()), move |relay| {
-            let to = NameInDirectory {
-                directory: request.from.directory,
-                name: conflict_name(&request.to.name, "conflict copy"),
-            };
+            let to =
+                NameInDirectory { directory: request.from.directory, ..request.to.for_copy("conflict copy") };
             let aside = Move { to: to.clone(), conditions: Conditions::default(), ..request.clone() };
             match relay.folder.rename(aside, &Durability::Committed) {
                 Ok(()) => tracing::warn!(
@@ -282,9 +252,9 @@ impl Relay {
 
     /// Returns a handle on each open version of these inodes, in the order in which their edit locks (`turn`)
     /// must be taken.
-    fn handles_of(&self, numbers: &[InodeNumber]) -> Vec<Handle> {
+    fn handles_of(&self, numbers: impl IntoIterator<Item = InodeNumber>) -> Vec<Handle> {
         let mut files = self.shared.files.lock();
-        let mut open: Vec<_> = numbers.iter().flat_map(|number| files.of(*number)).cloned().collect();
+        let mut open: Vec<_> = numbers.into_iter().flat_map(|number| files.of(number)).cloned().collect();
         open.retain(|file| !file.is_upload.get());
         open.sort_unstable_by_key(Arc::as_ptr);
         open.dedup_by(|one, other| Arc::ptr_eq(one, other));

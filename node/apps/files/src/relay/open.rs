@@ -3,7 +3,7 @@
 use super::Relay;
 use super::files::{Draft, File, Files};
 use crate::error::{FileError, Result};
-use crate::folder::{Attributes, Content, Durability, ModeAndTime, NameInDirectory, Target};
+use crate::folder::{Attributes, Content, Durability, ModeAndTime, NameInDirectory, Target, Transfer};
 use crate::now;
 use crate::relay::Amendment;
 use quorate_rpc_types::folder::{FILE_BYTES_MAX, InodeNumber, Key, Kind, Name};
@@ -31,7 +31,6 @@ pub enum Access {
 pub struct Handle {
     pub(super) relay: Relay,
     pub(super) file: Arc<File>,
-    number: InodeNumber,
     pub(super) writes: bool,
 }
 
@@ -47,7 +46,7 @@ pub(super) fn is_temporary(name: &Name) -> bool {
 impl Relay {
     pub(super) fn handle(&self, files: &mut Files, file: &Arc<File>, writes: bool) -> Handle {
         files.opened(file, writes);
-        Handle { relay: self.clone(), file: Arc::clone(file), number: file.number, writes }
+        Handle { relay: self.clone(), file: Arc::clone(file), writes }
     }
 
     /// Returns the open file that a new `open` of this inode would share.
@@ -59,8 +58,7 @@ impl Relay {
 
     pub(super) fn new_file(&self, place: &NameInDirectory, mode: u16) -> Result<Arc<File>> {
         self.folder.may_write_files()?;
-        let target =
-            Target { marks: ModeAndTime { mode: Some(mode), modified_ms: None }, ..Target::new_file(place) };
+        let target = Target::new_file(place, ModeAndTime::with_mode(mode));
         let number = target.number;
         let time = now();
         let attributes = Attributes {
@@ -128,8 +126,7 @@ impl Relay {
             drop(turn);
             return Ok(handle);
         }
-        let number =
-            self.create_committed(place, ModeAndTime { mode: Some(mode & 0o777), modified_ms: None })?;
+        let number = self.create_committed(place, ModeAndTime::with_mode(mode & 0o777))?;
         self.open_cached(number)?.reopen(true)
     }
 
@@ -147,7 +144,7 @@ impl Relay {
     /// Creates an empty file. Returns once it is committed, unless the file relay uses write-behind.
     pub(crate) fn make_file(&self, place: &NameInDirectory, marks: ModeAndTime) -> Result<InodeNumber> {
         if self.is_write_behind {
-            self.create_empty(place, marks, &self.durability(Some(place.clone())))
+            self.create_empty(place, marks, &self.durability(Some(place)))
         } else {
             self.create_committed(place, marks)
         }
@@ -161,10 +158,8 @@ impl Relay {
     ) -> Result<InodeNumber> {
         self.folder.may_write()?;
         self.check_free(place)?;
-        let target = Target { marks, ..Target::new_file(place) };
-        let version = self.folder.write(&target, &Content::default(), None, durability);
-        let version =
-            version.map_err(|error| if error == FileError::Conflict { FileError::Exists } else { error })?;
+        let target = Target::new_file(place, marks);
+        let version = self.write_new(&target, &Content::default(), durability)?;
         self.found(target.number, place);
         self.shared.known.lock().wrote(place, None, version.contents.generation);
         Ok(target.number)
@@ -216,8 +211,8 @@ impl Relay {
 impl Handle {
     /// Returns the file's inode number.
     #[must_use]
-    pub const fn number(&self) -> InodeNumber {
-        self.number
+    pub fn number(&self) -> InodeNumber {
+        self.file.number
     }
 
     /// Returns another handle on the same version.
@@ -237,12 +232,12 @@ impl Handle {
         if draft.is_removed || draft.is_diverted || draft.merged > 0 || self.file.is_dirty.get() {
             return Ok(!draft.is_removed && !draft.is_diverted && draft.merged == 0);
         }
-        let stored = match self.relay.folder.inode(self.number) {
+        let stored = match self.relay.folder.inode(self.file.number) {
             Err(FileError::NotFound) => return Ok(false),
             inode => inode?.contents.generation,
         };
         let has_same_name =
-            self.relay.place(self.number).is_none_or(|place| Some(place) == draft.target.place);
+            self.relay.place(self.file.number).is_none_or(|place| Some(place) == draft.target.place);
         Ok(draft.generation() == Some(stored) && has_same_name)
     }
 
@@ -258,7 +253,7 @@ impl Handle {
         let is_stored = !self.file.is_dirty.get() && !draft.is_removed && draft.merged == 0;
         let stored = is_stored.then(|| self.relay.folder.attributes(draft.target.number).ok()).flatten();
         let own = stored.filter(|stored| Some(stored.tag) == draft.generation()).unwrap_or(draft.attributes);
-        Ok(Attributes { number: self.number, ..own })
+        Ok(Attributes { number: self.file.number, ..own })
     }
 
     /// Reads `count` bytes at an offset, or fewer at the end of the file.
@@ -293,8 +288,7 @@ impl Handle {
         })?;
         let draft = self.file.draft();
         if draft.content.held_bytes() > STREAMED_FROM && !draft.is_removed && !draft.only_appends {
-            let transfer =
-                streamed.get_or_insert_with(|| crate::folder::Transfer::new(folder, draft.target.number));
+            let transfer = streamed.get_or_insert_with(|| Transfer::new(folder, draft.target.number));
             transfer.stream(&draft.content, end, draft.target.old.as_ref());
         }
         Ok(())
@@ -379,8 +373,8 @@ impl Handle {
         let mut draft = self.file.draft_mut();
         if self.file.is_dirty.get() || draft.is_removed {
             let marks = &mut draft.target.marks;
-            (marks.mode, marks.modified_ms) =
-                (mode.or(marks.mode), amendment.modified_ms.or(marks.modified_ms));
+            marks.mode = mode.or(marks.mode);
+            marks.modified_ms = amendment.modified_ms.or(marks.modified_ms);
             draft.attributes.mode = mode.unwrap_or(draft.attributes.mode);
             draft.attributes.modified_ms = amendment.modified_ms.unwrap_or(draft.attributes.modified_ms);
             drop((draft, turn));
@@ -432,7 +426,7 @@ impl Handle {
         if self.file.is_dirty.get() || self.is_removed() || self.is_latest()? {
             return Ok(());
         }
-        match self.relay.stored_file(self.number) {
+        match self.relay.stored_file(self.file.number) {
             Ok(latest) => {
                 let mut own = self.file.draft_mut();
                 let mut latest = latest.draft_mut();

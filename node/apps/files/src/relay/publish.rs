@@ -6,7 +6,7 @@ use super::{Handle, Relay};
 use crate::error::{FileError, Result};
 use crate::faults::{Fault, is_injected};
 use crate::folder::{
-    ATTEMPTS_MAX, Content, Durability, ModeAndTime, NameInDirectory, Target, Transfer, Version, conflict_name,
+    ATTEMPTS_MAX, Content, Durability, ModeAndTime, NameInDirectory, Target, Transfer, Version,
 };
 use quorate_rpc_types::folder::{InodeNumber, Kind, Name};
 use std::time::Duration;
@@ -65,8 +65,8 @@ impl Relay {
         }
         whole.drop_base();
         let store = |directory| {
-            let copy = NameInDirectory { directory, name: conflict_name(&place.name, &label) };
-            let target = Target { marks, ..Target::new_file(&copy) };
+            let copy = NameInDirectory { directory, ..place.for_copy(&label) };
+            let target = Target::new_file(&copy, marks);
             Ok((copy, self.folder.write(&target, &whole, None, &Durability::Committed)?))
         };
         let (copy, version) = match store(place.directory) {
@@ -74,7 +74,6 @@ impl Relay {
             stored => stored,
         }?;
         self.found(version.number, &copy);
-
         Ok((copy, version))
     }
 }
@@ -159,13 +158,9 @@ impl Handle {
         }
         let has_bytes = self.file.is_dirty.get() && !draft.is_removed && draft.len() > 0;
         if has_bytes && !self.file.is_copied.get() {
-            let marks = ModeAndTime { mode: Some(draft.attributes.mode), modified_ms: None };
-            let (copy, _) = self.relay.store_copy(
-                draft.target.place.as_ref(),
-                &draft.content,
-                marks,
-                "unfinished copy",
-            )?;
+            let marks = ModeAndTime::with_mode(draft.attributes.mode);
+            let place = draft.target.place.as_ref();
+            let (copy, _) = self.relay.store_copy(place, &draft.content, marks, "unfinished copy")?;
             self.file.is_copied.set(true);
             tracing::warn!(
                 copy = self.relay.path(&copy),
@@ -248,7 +243,7 @@ impl Handle {
             return Ok(());
         };
         if draft.custody != Custody::Writer && !is_injected(Fault::Conflicts) {
-            let marks = ModeAndTime { mode: Some(draft.attributes.mode), modified_ms: None };
+            let marks = ModeAndTime::with_mode(draft.attributes.mode);
             match self.relay.keep_copy(Some(place), &Content::of(old.clone()), marks) {
                 // That version has been replaced too, so the overwrite will become a conflict copy.
                 Ok(_) | Err(FileError::Conflict) => {}
@@ -365,11 +360,8 @@ impl Handle {
         }
         let mut whole = draft.content.clone();
         let is_whole = draft.infers_appends && whole.write(folder, whole.len(), &draft.appended).is_ok();
-        self.relay.keep_copy(
-            place,
-            &if is_whole { whole } else { Content::from_bytes(bytes) },
-            ModeAndTime::default(),
-        )?;
+        let content = if is_whole { whole } else { Content::from_bytes(bytes) };
+        self.relay.keep_copy(place, &content, ModeAndTime::default())?;
         Ok(Appended::Elsewhere(Err(FileError::Conflict)))
     }
 
@@ -387,20 +379,17 @@ impl Handle {
     fn append_target(&self, draft: &Draft) -> Result<Option<Target>> {
         let folder = &self.relay.folder;
         let own = &draft.target;
-        let number = match own
-            .place
-            .as_ref()
-            .map(|place| Ok::<_, FileError>((place, folder.child(place.directory, &place.name)?)))
-            .transpose()?
-        {
+        let number = match &own.place {
             None => own.number,
-            Some((_, Some(child))) if child.kind == Kind::File => child.inode,
-            Some((_, Some(_))) => return Ok(None),
-            Some((_, None)) if own.old.is_none() && draft.merged == 0 => return Ok(Some(own.clone())),
-            Some((place, None)) => {
-                let marks = ModeAndTime { mode: Some(draft.attributes.mode), ..own.marks };
-                return Ok(Some(Target { marks, ..Target::new_file(place) }));
-            }
+            Some(place) => match folder.child(place.directory, &place.name)? {
+                Some(child) if child.kind == Kind::File => child.inode,
+                Some(_) => return Ok(None),
+                None if own.old.is_none() && draft.merged == 0 => return Ok(Some(own.clone())),
+                None => {
+                    let marks = ModeAndTime { mode: Some(draft.attributes.mode), ..own.marks };
+                    return Ok(Some(Target::new_file(place, marks)));
+                }
+            },
         };
         let marks = if number == own.number { own.marks } else { ModeAndTime::default() };
         Ok(Some(Target { marks, ..Target::replacing(folder.version(number)?, own.place.clone()) }))

@@ -1,9 +1,9 @@
 //! Write-behind, which covers the changes to a shared folder that are acknowledged before their commit, and
 //! the barriers that wait for them.
 
-use super::Relay;
+use super::{Handle, Relay};
 use crate::error::{FileError, Result};
-use crate::folder::{Durability, NameInDirectory, OnFailure};
+use crate::folder::{Durability, NameInDirectory};
 use crate::threads::spawn_on_pool;
 use parking_lot::{Condvar, Mutex};
 use std::collections::{BTreeSet, VecDeque};
@@ -86,7 +86,7 @@ impl Relay {
         state.uncommitted.push(Arc::downgrade(&place));
         let relay = self.clone();
         let rescue = Arc::new(rescue);
-        Durability::Behind(OnFailure(Arc::new(move |error: FileError| {
+        Durability::Behind(Arc::new(move |error: FileError| {
             let mut state = relay.shared.failures.state.lock();
             let is_reported = relay.is_write_behind;
             if is_reported {
@@ -102,7 +102,7 @@ impl Relay {
                 let relay = relay.clone();
                 spawn_on_pool(move || relay.rescue_all());
             }
-        })))
+        }))
     }
 
     /// Saves the data of the write-behind changes that failed after they were acknowledged. After a timeout,
@@ -140,8 +140,8 @@ impl Relay {
 
     /// Returns the durability mode (write-behind or not) for a change of names or attributes, which has no
     /// data to save if it fails.
-    pub(super) fn durability(&self, place: Option<NameInDirectory>) -> Durability {
-        if self.is_write_behind { self.behind(place, |_| Ok(())) } else { Durability::Committed }
+    pub(super) fn durability(&self, place: Option<&NameInDirectory>) -> Durability {
+        if self.is_write_behind { self.behind(place.cloned(), |_| Ok(())) } else { Durability::Committed }
     }
 
     /// Waits until all changes that were acknowledged early (write-behind) are committed, and reports if one
@@ -171,34 +171,7 @@ impl Relay {
         let dirty: Vec<_> = files.dirty().cloned().collect();
         let handles: Vec<_> = dirty.iter().map(|file| self.handle(&mut files, file, false)).collect();
         drop(files);
-        let save = |handle: &super::Handle| {
-            let failure = loss(handle.save_for_stop().err()?);
-            Some((failure, handle.file.draft().target.place.clone()))
-        };
-        let (mut failures, mut places): (Vec<_>, Vec<_>) = std::thread::scope(|threads| {
-            let saving = handles.chunks(handles.len().div_ceil(64).max(1));
-            let all: Vec<_> = saving
-                .map(|some| {
-                    let work = move || some.iter().filter_map(save).collect::<Vec<_>>();
-                    // If no thread can be started, this one saves the files.
-                    std::thread::Builder::new().spawn_scoped(threads, work).map_err(|_| work())
-                })
-                .collect();
-            let panicked = |_| {
-                vec![(
-                    FileError::Node("the relay had an internal error while it saved a file".to_owned()),
-                    None,
-                )]
-            };
-            let mut failed = Vec::new();
-            for started in all {
-                failed.extend(match started {
-                    Ok(thread) => thread.join().unwrap_or_else(panicked),
-                    Err(own) => own,
-                });
-            }
-            failed.into_iter().unzip()
-        });
+        let (mut failures, mut places): (Vec<_>, Vec<_>) = save_in_parallel(&handles).into_iter().unzip();
         // A conflict has left a copy, so nothing is lost.
         failures.extend(self.settle().err().filter(|error| *error != FileError::Conflict));
         let Some(error) = failures.into_iter().next() else { return Ok(()) };
@@ -214,4 +187,26 @@ impl Relay {
         };
         Err(FileError::Node(format!("some changes may be lost, and the log names their files: {cause}")))
     }
+}
+
+/// Saves open files on up to 64 threads, because each waits for a commit. Returns each failure with the file's name.
+fn save_in_parallel(handles: &[Handle]) -> Vec<(FileError, Option<NameInDirectory>)> {
+    let save = |handle: &Handle| {
+        let failure = loss(handle.save_for_stop().err()?);
+        Some((failure, handle.file.draft().target.place.clone()))
+    };
+    let panicked = FileError::Node("the relay had an internal error while it saved a file".to_owned());
+    std::thread::scope(|threads| {
+        let mut started = Vec::new();
+        for some in handles.chunks(handles.len().div_ceil(64).max(1)) {
+            let work = move || some.iter().filter_map(save).collect::<Vec<_>>();
+            // If no thread can be started, this one saves the files.
+            started.push(std::thread::Builder::new().spawn_scoped(threads, work).map_err(|_| work()));
+        }
+        let failures = started.into_iter().flat_map(|thread| match thread {
+            Ok(thread) => thread.join().unwrap_or_else(|_| vec![(panicked.clone(), None)]),
+            Err(failures) => failures,
+        });
+        failures.collect()
+    })
 }

@@ -11,11 +11,7 @@ fn fsck_names_what_a_writer_has_spoilt_and_it_can_be_removed() {
             let relay = relay(&store);
             put(&relay, ROOT, "f", b"bytes").unwrap();
             let key = store.keys().into_iter().find(is_spoilt).unwrap();
-            store
-                .commit(&mut std::iter::once(vec![
-                    bytes.map_or(Step::Delete(key), |bytes| Step::Put(key, bytes)),
-                ]))
-                .unwrap();
+            store.commit(vec![bytes.map_or(Step::Delete(key), |bytes| Step::Put(key, bytes))]).unwrap();
             assert_eq!(get(&relay, ROOT, "f"), Err(FileError::Damaged(key)));
             let damage = relay.folder().check(|_| ()).unwrap().damage;
             assert!(matches!(&damage[..], [one] if one.starts_with("/f: ")), "{damage:?}");
@@ -48,7 +44,7 @@ fn no_bytes_of_a_writer_make_a_relay_panic_or_give_a_reader_other_contents() {
             }
             Step::Put(*key, value)
         });
-        store.commit(&mut std::iter::once(changed.collect())).unwrap();
+        store.commit(changed.collect()).unwrap();
         let relay = relay(&store);
         noticed += usize::from(!relay.folder().check(|_| ()).unwrap().damage.is_empty());
         assert!(get(&relay, ROOT, "f").map_or(true, |read| read == large), "round {round}");

@@ -38,6 +38,6 @@ fn an_empty_directory_of_more_buckets_than_a_transaction_takes_can_be_removed() 
     let directory = mkdir(&relay(&store), ROOT, "d");
     let bucket = |number| if number < 32 { Bucket::Split } else { Bucket::Names(List::default()) };
     let put = |number| Step::Put(Key::Bucket(directory, number), encode(&bucket(number)));
-    store.commit(&mut std::iter::once((1..64).map(put).collect())).unwrap();
+    store.commit((1..64).map(put).collect()).unwrap();
     assert_sound(&store);
 }

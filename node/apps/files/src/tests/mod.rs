@@ -63,22 +63,17 @@ impl Store for HookedStore {
         self.0.time_of(height)
     }
 
-    fn commit(&self, changes: &mut dyn Iterator<Item = Change>) -> Result<()> {
-        let mut last = Ok(());
-        for change in changes {
-            let value = |step: &Step| if let Step::Put(_, value) = step { value.len() } else { 33 };
-            let bytes: usize = change.iter().map(|step| 74 + encode(&step.key()).len() + value(step)).sum();
-            assert!(
-                change.len() <= INSTRUCTIONS_MAX
-                    && bytes + 64 + WITNESSES_MAX * 97 <= self.transaction_bytes_max()
-            );
-            let (count, hook) = &mut *self.1.lock();
-            hook(*count)?;
-            *count += 1;
-            // As on a chain: one that fails does not keep the next from being executed.
-            last = self.0.commit(&mut std::iter::once(change));
-        }
-        last
+    fn commit(&self, change: Change) -> Result<()> {
+        let value = |step: &Step| if let Step::Put(_, value) = step { value.len() } else { 33 };
+        let bytes: usize = change.iter().map(|step| 74 + encode(&step.key()).len() + value(step)).sum();
+        assert!(
+            change.len() <= INSTRUCTIONS_MAX
+                && bytes + 64 + WITNESSES_MAX * 97 <= self.transaction_bytes_max()
+        );
+        let (count, hook) = &mut *self.1.lock();
+        hook(*count)?;
+        *count += 1;
+        self.0.commit(change)
     }
 
     fn transaction_bytes_max(&self) -> usize {
@@ -96,7 +91,7 @@ impl Store for HookedStore {
 
 pub(crate) fn empty() -> Arc<Plain> {
     let store = Plain::default();
-    store.commit(&mut std::iter::once(Folder::first_change())).unwrap();
+    store.commit(Folder::first_change()).unwrap();
     Arc::new(store)
 }
 

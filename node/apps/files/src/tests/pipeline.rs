@@ -139,8 +139,8 @@ impl Store for Counting {
         self.0.time_of(height)
     }
 
-    fn commit(&self, changes: &mut dyn Iterator<Item = Change>) -> Result<()> {
-        self.0.commit(changes)
+    fn commit(&self, change: Change) -> Result<()> {
+        self.0.commit(change)
     }
 
     fn may_write(&self) -> Result<()> {
