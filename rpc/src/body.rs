@@ -5,10 +5,10 @@ use axum::body::Body;
 use axum::extract::rejection::BytesRejection;
 use axum::http::{HeaderMap, StatusCode, header};
 use futures::StreamExt;
+use parking_lot::Mutex;
 use quorate_types::rejection::Rejection;
 use std::collections::HashMap;
 use std::net::IpAddr;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 
 pub(crate) fn is_json(headers: &HeaderMap) -> bool {
     let declared = headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or("");
@@ -63,10 +63,6 @@ impl LargeBodies {
         Self { total_bytes, address_bytes, used: Mutex::default() }
     }
 
-    fn used(&self) -> MutexGuard<'_, BytesInUse> {
-        self.used.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     /// Reads a body of up to `limit` bytes. The share accounts for the bytes beyond `free`.
     ///
     /// If the memory is used up, the rest of the body is discarded, so that the client receives the error.
@@ -102,7 +98,7 @@ impl BodyShare<'_> {
         let bodies = self.bodies;
         let more = bytes - self.bytes;
         if more > 0 {
-            let mut used = bodies.used();
+            let mut used = bodies.used.lock();
             let of_address = used.by_address.get(&self.address).copied().unwrap_or(0) + more;
             if used.total + more > bodies.total_bytes || of_address > bodies.address_bytes {
                 // Dropping the share takes the lock.
@@ -119,7 +115,7 @@ impl BodyShare<'_> {
 
 impl Drop for BodyShare<'_> {
     fn drop(&mut self) {
-        let mut used = self.bodies.used();
+        let mut used = self.bodies.used.lock();
         used.total -= self.bytes;
         let left = used.by_address.remove(&self.address).unwrap_or(0) - self.bytes;
         if left > 0 {

@@ -4,11 +4,12 @@
 //! a batch that used up a shared one would get its client's next request rejected.
 
 use crate::errors::ApiError;
+use parking_lot::Mutex;
 use std::collections::HashMap;
 use std::net::IpAddr;
 use std::num::NonZeroU32;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 use tokio::sync::Semaphore;
 use tokio::time::{Instant, sleep_until};
@@ -92,7 +93,7 @@ impl CallRate {
     }
 
     fn allowance(&self, client: IpAddr) -> Arc<Allowance> {
-        let mut clients = self.clients.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut clients = self.clients.lock();
         let now = Instant::now();
         if now >= clients.evict_at {
             clients.evict_at = now + EVICT_EVERY;

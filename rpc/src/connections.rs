@@ -9,11 +9,12 @@
 use crate::api_monitor::OpenConnection;
 use crate::errors::ApiError;
 use axum::body::Bytes;
+use parking_lot::Mutex;
 use quorate_access::client_network;
 use quorate_types::rejection::Rejection;
 use std::collections::BTreeMap;
 use std::net::IpAddr;
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore};
 use tokio::time::timeout;
@@ -98,19 +99,15 @@ impl Connections {
         })
     }
 
-    fn table(&self) -> MutexGuard<'_, Table> {
-        self.table.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     /// Waits for a slot for a new connection, and closes idle connections if none is free.
     pub(crate) async fn enter(self: &Arc<Self>, address: IpAddr) -> Option<Arc<Connection>> {
         let place = loop {
             match timeout(LOOK_EVERY, Arc::clone(&self.places).acquire_owned()).await {
                 Ok(place) => break place.ok()?,
-                Err(_) => self.table().make_room(Instant::now()),
+                Err(_) => self.table.lock().make_room(Instant::now()),
             }
         };
-        let mut table = self.table();
+        let mut table = self.table.lock();
         let now = Instant::now();
         let end = Arc::new(Notify::new());
         let number = table.next;
@@ -137,7 +134,7 @@ pub(crate) struct Connection {
 
 impl Connection {
     fn change<T>(&self, change: impl FnOnce(&mut Entry) -> T) -> Option<T> {
-        self.all.table().connections.get_mut(&self.number).map(change)
+        self.all.table.lock().connections.get_mut(&self.number).map(change)
     }
 
     /// Keeps the connection in the metrics for as long as it holds its slot, which includes its time as a WebSocket.
@@ -169,7 +166,7 @@ impl Connection {
 
 impl Drop for Connection {
     fn drop(&mut self) {
-        self.all.table().connections.remove(&self.number);
+        self.all.table.lock().connections.remove(&self.number);
     }
 }
 
@@ -202,7 +199,7 @@ impl ResponseReservation {
         let all = &self.connection.all;
         let number = self.connection.number;
         let now = Instant::now();
-        let mut table = all.table();
+        let mut table = all.table.lock();
         let Some(address) = table.connections.get(&number).map(|entry| entry.address) else {
             return Err(ApiError::Stopping);
         };
@@ -234,7 +231,7 @@ impl ResponseReservation {
 
 impl Drop for ResponseReservation {
     fn drop(&mut self) {
-        let mut table = self.connection.all.table();
+        let mut table = self.connection.all.table.lock();
         table.bytes -= self.bytes;
         if let Some(entry) = table.connections.get_mut(&self.connection.number) {
             entry.bytes -= self.bytes;
@@ -286,13 +283,13 @@ mod tests {
         for last in [1, 2, 2, 2] {
             there.push(all.enter(address(last)).await.unwrap());
         }
-        all.table().make_room(Instant::now());
+        all.table.lock().make_room(Instant::now());
         for connection in &there {
             assert!(!is_ended(connection).await, "it has just come");
         }
         there.iter().zip([9, 5, 7, 8]).for_each(|(one, s)| later(one, Duration::from_secs(s)));
         let asking = there[3].begin_request();
-        all.table().make_room(Instant::now());
+        all.table.lock().make_room(Instant::now());
         let mut ended = Vec::new();
         for connection in &there {
             ended.push(is_ended(connection).await);
@@ -323,6 +320,6 @@ mod tests {
         assert!(other.hold(half).is_ok());
         assert_eq!(&kept[..], b"answer");
         drop(kept);
-        assert_eq!(all.table().bytes, 0);
+        assert_eq!(all.table.lock().bytes, 0);
     }
 }

@@ -136,15 +136,11 @@ impl CallEntry {
 }
 
 /// The table of all API calls, by method name.
+#[derive(derive_more::Debug)]
+#[debug("{:?}", entries.keys())]
 pub struct Calls {
     /// The calls in the order of their names.
     pub entries: BTreeMap<&'static str, Arc<CallEntry>>,
-}
-
-impl std::fmt::Debug for Calls {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_set().entries(self.entries.keys()).finish()
-    }
 }
 
 impl Calls {

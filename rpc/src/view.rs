@@ -11,7 +11,6 @@ use quorate_types::{
     ChainId, Digest, Epoch, Height, PublicKey, TimestampMs, Transaction, ValidatorIndex, View,
 };
 use std::collections::BTreeMap;
-use std::fmt;
 use std::sync::Arc;
 use tokio::sync::{mpsc, oneshot, watch};
 
@@ -70,18 +69,12 @@ impl NodeView {
 }
 
 /// A function that renders additional metrics in the OpenMetrics text format, without the final `# EOF` line.
-#[derive(Clone)]
-pub struct MoreMetrics(pub Arc<dyn Fn() -> String + Send + Sync>);
+#[derive(Clone, derive_more::Debug)]
+pub struct MoreMetrics(#[debug(skip)] pub Arc<dyn Fn() -> String + Send + Sync>);
 
 impl Default for MoreMetrics {
     fn default() -> Self {
         Self(Arc::new(String::new))
-    }
-}
-
-impl fmt::Debug for MoreMetrics {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("MoreMetrics")
     }
 }
 

@@ -251,6 +251,6 @@ mod tests {
         Grant::from_token(&live, Some("Bearer a"), false, now).unwrap();
         assert_eq!(times(), [Some(now)]);
         live.replace(Tokens::only(&[]));
-        assert!(times().is_empty() && live.uses().is_empty());
+        assert!(times().is_empty() && live.uses.lock().is_empty());
     }
 }

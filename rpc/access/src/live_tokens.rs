@@ -1,8 +1,9 @@
 //! Replaces the API tokens of a running server, and records when each was last used.
 
 use crate::tokens::{KnownToken, Tokens};
+use parking_lot::Mutex;
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::SystemTime;
 use tokio::sync::watch;
 
@@ -11,7 +12,7 @@ use tokio::sync::watch;
 pub struct LiveTokens {
     pub(crate) current: watch::Sender<Tokens>,
     /// The time of each token's latest use, by the token's hash.
-    uses: Arc<Mutex<BTreeMap<String, SystemTime>>>,
+    pub(crate) uses: Arc<Mutex<BTreeMap<String, SystemTime>>>,
 }
 
 impl LiveTokens {
@@ -24,7 +25,7 @@ impl LiveTokens {
     /// Replaces the tokens for all later requests. Event streams, downloads and WebSocket connections end if their token
     /// is gone or has other permissions now. Other calls that are under way are completed.
     pub fn replace(&self, tokens: Tokens) {
-        self.uses().retain(|hash, _| tokens.get(hash).is_some());
+        self.uses.lock().retain(|hash, _| tokens.get(hash).is_some());
         self.current.send_replace(tokens);
     }
 
@@ -33,7 +34,7 @@ impl LiveTokens {
     #[must_use]
     pub fn last_uses(&self) -> BTreeMap<String, Option<SystemTime>> {
         let tokens = self.current.borrow().clone();
-        let uses = self.uses();
+        let uses = self.uses.lock();
         tokens.hashes().map(|hash| (hash.clone(), uses.get(hash).copied())).collect()
     }
 
@@ -49,12 +50,8 @@ impl LiveTokens {
         self.current.borrow().suspension
     }
 
-    pub(crate) fn uses(&self) -> MutexGuard<'_, BTreeMap<String, SystemTime>> {
-        self.uses.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     pub(crate) fn note_use(&self, token: &KnownToken, now: SystemTime) {
-        let mut uses = self.uses();
+        let mut uses = self.uses.lock();
         if let Some(used) = uses.get_mut(&token.hash) {
             *used = now;
         } else {

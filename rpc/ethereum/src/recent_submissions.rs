@@ -2,9 +2,9 @@
 //!
 //! Filters and subscriptions of pending transactions follow this record.
 
+use parking_lot::Mutex;
 use quorate_types::Word;
 use std::collections::{HashSet, VecDeque};
-use std::sync::{Mutex, MutexGuard, PoisonError};
 use tokio::sync::watch;
 
 /// Maximum number of remembered transactions. They take about 3 MiB.
@@ -25,12 +25,8 @@ struct Entries {
 }
 
 impl RecentSubmissions {
-    fn entries(&self) -> MutexGuard<'_, Entries> {
-        self.entries.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     pub(crate) fn record(&self, hash: Word) {
-        let mut entries = self.entries();
+        let mut entries = self.entries.lock();
         if !entries.hashes.insert(hash) {
             return;
         }
@@ -45,7 +41,7 @@ impl RecentSubmissions {
     }
 
     pub(crate) fn contains(&self, hash: Word) -> bool {
-        self.entries().hashes.contains(&hash)
+        self.entries.lock().hashes.contains(&hash)
     }
 
     pub(crate) fn count(&self) -> watch::Receiver<u64> {
@@ -55,7 +51,7 @@ impl RecentSubmissions {
     /// Returns up to `limit` hashes from the cursor on, and advances the cursor. Also returns whether hashes after the
     /// cursor had already been forgotten.
     pub(crate) fn since(&self, cursor: &mut u64, limit: usize) -> (Vec<Word>, bool) {
-        let entries = self.entries();
+        let entries = self.entries.lock();
         let has_gap = *cursor < entries.forgotten;
         let start = (*cursor).max(entries.forgotten);
         let skipped = usize::try_from(start - entries.forgotten).unwrap_or(usize::MAX);

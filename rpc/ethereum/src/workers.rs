@@ -3,12 +3,13 @@
 
 use crate::error::{Error, Result};
 use crate::metrics::PoolMetrics;
+use parking_lot::{Condvar, Mutex};
 use quorate_rpc::ApiError;
 use quorate_types::Rejection;
 use std::collections::VecDeque;
 use std::net::IpAddr;
 use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tokio::sync::oneshot;
 
@@ -83,26 +84,19 @@ struct Queue {
 }
 
 impl Queue {
-    fn lock(&self) -> MutexGuard<'_, Waiting> {
-        self.waiting.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     /// Waits for the next job. Returns `None` once the queue is closed and empty.
     fn next(&self) -> Option<Job> {
         let is_idle = |waiting: &mut Waiting| waiting.clients.is_empty() && !waiting.is_closed;
-        self.changed.wait_while(self.lock(), is_idle).unwrap_or_else(PoisonError::into_inner).pop()
-    }
-}
-
-impl std::fmt::Debug for Queue {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str("Queue")
+        let mut waiting = self.waiting.lock();
+        self.changed.wait_while(&mut waiting, is_idle);
+        waiting.pop()
     }
 }
 
 /// A pool of threads with a bounded queue. The threads end when it is dropped.
-#[derive(Debug)]
+#[derive(derive_more::Debug)]
 pub(crate) struct Workers {
+    #[debug(skip)]
     queue: Arc<Queue>,
     time_limit: Duration,
     metrics: PoolMetrics,
@@ -146,7 +140,7 @@ impl Workers {
             }
         };
         self.metrics.jobs.inc();
-        if !self.queue.lock().push(client, Box::new(job)) {
+        if !self.queue.waiting.lock().push(client, Box::new(job)) {
             self.metrics.jobs.dec();
             self.metrics.refused.inc();
             return Err(Error::limit(
@@ -161,7 +155,7 @@ impl Workers {
 
 impl Drop for Workers {
     fn drop(&mut self) {
-        self.queue.lock().is_closed = true;
+        self.queue.waiting.lock().is_closed = true;
         self.queue.changed.notify_all();
     }
 }

@@ -52,7 +52,6 @@ pub use query::{PastState, Query};
 
 use quorate_ledger::GenesisState;
 use quorate_types::Height;
-use std::fmt;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -110,13 +109,6 @@ impl Options {
             directory,
             genesis: Box::new(genesis),
         }
-    }
-}
-
-impl fmt::Debug for Options {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mut options = f.debug_struct("Options");
-        options.field("directory", &self.directory).field("history", &self.history).finish_non_exhaustive()
     }
 }
 

@@ -4,12 +4,12 @@
 use super::blocks::find_block;
 use super::{Api, now, stopped};
 use crate::view::NodeStatus;
+use parking_lot::Mutex;
 use quorate_ledger::CommittedBlock;
 use quorate_rpc_types::At;
 use quorate_rpc_types::node::EnteredView;
 use quorate_types::{Epoch, Height, TimestampMs, ValidatorIndex};
 use std::collections::VecDeque;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 
 /// The number of recent blocks whose signers are kept.
 pub(crate) const BLOCKS_MAX: usize = 1_000;
@@ -87,27 +87,23 @@ struct Samples {
 pub struct RecentActivity(Mutex<Samples>);
 
 impl RecentActivity {
-    fn samples(&self) -> MutexGuard<'_, Samples> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     /// Returns the signers of up to `most` recent blocks of one epoch, newest first. Other epochs are
     /// excluded because their indices may refer to other validators.
     #[must_use]
     pub fn blocks(&self, epoch: Epoch, most: usize) -> Vec<BlockSigners> {
-        self.samples().blocks.iter().rev().filter(|block| block.epoch == epoch).take(most).copied().collect()
+        self.0.lock().blocks.iter().rev().filter(|block| block.epoch == epoch).take(most).copied().collect()
     }
 
     /// Returns the signers of the recent blocks of all epochs, newest first.
     #[must_use]
     pub fn all_blocks(&self) -> Vec<BlockSigners> {
-        self.samples().blocks.iter().rev().copied().collect()
+        self.0.lock().blocks.iter().rev().copied().collect()
     }
 
     /// Returns the statistics of the recent complete seconds before `now`, oldest first.
     #[must_use]
     pub fn seconds(&self, now: TimestampMs) -> Vec<SecondStats> {
-        let samples = self.samples();
+        let samples = self.0.lock();
         let end = now.0 / 1_000;
         let second = |at| samples.seconds.iter().find(|second| second.at == at).copied();
         let first = end.saturating_sub(SECONDS_MAX as u64);
@@ -117,12 +113,12 @@ impl RecentActivity {
     /// Returns the recent commit rate in blocks per second.
     pub(crate) fn blocks_per_s(&self, tip: Height, now: TimestampMs) -> u64 {
         let ago = |(at, height): &(TimestampMs, Height)| (now.0.saturating_sub(at.0), *height);
-        let first = self.samples().heights.iter().map(ago).find(|(ms, _)| *ms <= 1_000 * RATE_SECONDS as u64);
+        let first = self.0.lock().heights.iter().map(ago).find(|(ms, _)| *ms <= 1_000 * RATE_SECONDS as u64);
         first.map_or(0, |(ms, height)| 1_000 * tip.0.saturating_sub(height.0) / ms.max(1_000))
     }
 
     fn note_height(&self, height: Height, now: TimestampMs) {
-        let heights = &mut self.samples().heights;
+        let heights = &mut self.0.lock().heights;
         if heights.back().is_none_or(|(at, _)| at.0 / 1_000 != now.0 / 1_000) {
             push(heights, (now, height), RATE_SECONDS);
         }
@@ -130,13 +126,13 @@ impl RecentActivity {
 
     /// Returns the consensus views that the node has recently entered, newest first.
     pub(crate) fn views(&self) -> Vec<EnteredView> {
-        self.samples().views.iter().rev().copied().collect()
+        self.0.lock().views.iter().rev().copied().collect()
     }
 
     /// Records a committed block. `seen` is the time of its commit on this node, or `None` for an old block
     /// that must not count towards throughput and latency.
     fn note_block(&self, block: &CommittedBlock, seen: Option<TimestampMs>) {
-        let mut samples = self.samples();
+        let mut samples = self.0.lock();
         push(&mut samples.blocks, BlockSigners::of(block), BLOCKS_MAX);
         let Some(seen) = seen else { return };
         let header = &block.block.header;
@@ -152,7 +148,7 @@ impl RecentActivity {
     }
 
     fn note_view(&self, node: &NodeStatus) {
-        let mut samples = self.samples();
+        let mut samples = self.0.lock();
         if samples.views.back().is_none_or(|last| (last.epoch, last.view) != (node.epoch, node.view)) {
             let NodeStatus { epoch, view, primary, .. } = *node;
             push(&mut samples.views, EnteredView { since_ms: now(), epoch, view, primary }, VIEWS_MAX);
@@ -235,7 +231,7 @@ mod tests {
             let epoch = Epoch(0);
             let proposer = ValidatorIndex(0);
             let signers = BlockSigners { height: Height(height), epoch, proposer, signers: 1 };
-            push(&mut recent.samples().blocks, signers, BLOCKS_MAX);
+            push(&mut recent.0.lock().blocks, signers, BLOCKS_MAX);
         }
         let blocks = recent.blocks(Epoch(0), usize::MAX);
         assert_eq!((blocks.len(), blocks[0].height), (BLOCKS_MAX, Height(BLOCKS_MAX as u64 + 4)));
@@ -247,7 +243,7 @@ mod tests {
     fn a_second_without_blocks_has_no_latency() {
         let recent = RecentActivity::default();
         let second = SecondStats { at: 99, transactions: 8, blocks: 2, latency_ms: 10 };
-        recent.samples().seconds.push_back(second);
+        recent.0.lock().seconds.push_back(second);
         let seconds = recent.seconds(TimestampMs(100_500));
         assert_eq!((seconds.len(), seconds[SECONDS_MAX - 1]), (SECONDS_MAX, second));
         assert_eq!((second.latency_ms(), seconds[0].latency_ms()), (Some(5), None));

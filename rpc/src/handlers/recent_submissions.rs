@@ -2,10 +2,10 @@
 //! signature changes a transaction's id, and this cache lets a client still find the committed transaction by
 //! the id that it submitted.
 
+use hashlink::LinkedHashMap;
+use parking_lot::Mutex;
 use quorate_ledger::{LedgerError, Reader, TransactionRecord};
 use quorate_types::{Transaction, TransactionId};
-use std::collections::{HashMap, VecDeque};
-use std::sync::{Mutex, PoisonError};
 
 /// The maximum memory used by remembered transactions, in bytes.
 const REMEMBERED_BYTES_MAX: usize = 8 * 1024 * 1024;
@@ -39,8 +39,8 @@ pub(crate) struct RecentSubmissions(Mutex<Entries>);
 
 #[derive(Debug, Default)]
 struct Entries {
-    transactions: HashMap<TransactionId, Transaction>,
-    order: VecDeque<TransactionId>,
+    /// The transactions, oldest first.
+    transactions: LinkedHashMap<TransactionId, Transaction>,
     bytes: usize,
 }
 
@@ -54,22 +54,20 @@ impl RecentSubmissions {
         if !can_be_cut(transaction) {
             return;
         }
-        let mut kept = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        if kept.transactions.insert(transaction.id(), transaction.clone()).is_some() {
+        let mut kept = self.0.lock();
+        if kept.transactions.replace(transaction.id(), transaction.clone()).is_some() {
             return;
         }
-        kept.order.push_back(transaction.id());
         kept.bytes += footprint(transaction);
         while kept.bytes > REMEMBERED_BYTES_MAX
-            && let Some(oldest) = kept.order.pop_front()
+            && let Some((_, oldest)) = kept.transactions.pop_front()
         {
-            let gone = kept.transactions.remove(&oldest);
-            kept.bytes -= gone.as_ref().map_or(0, footprint);
+            kept.bytes -= footprint(&oldest);
         }
     }
 
     pub(crate) fn get(&self, id: TransactionId) -> Option<Transaction> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).transactions.get(&id).cloned()
+        self.0.lock().transactions.get(&id).cloned()
     }
 }
 

@@ -63,13 +63,13 @@ impl AuditLog {
     /// Returns whether the last attempt to write has failed.
     #[must_use]
     pub fn is_failing(&self) -> bool {
-        self.0.as_ref().is_some_and(|shared| shared.queues().failing.is_some())
+        self.0.as_ref().is_some_and(|shared| shared.queues.lock().failing.is_some())
     }
 
     /// Returns a note for the health report if the log cannot be written, or will soon lack the space.
     #[must_use]
     pub fn warning(&self) -> Option<String> {
-        let queues = self.0.as_ref()?.queues();
+        let queues = self.0.as_ref()?.queues.lock();
         if let Some(series) = queues.failing {
             let effect = series.failure_effect();
             return Some(format!(
@@ -84,7 +84,7 @@ impl AuditLog {
     /// Returns whether damage that a power loss does not explain has been found since the start.
     #[must_use]
     pub fn is_damaged(&self) -> bool {
-        self.0.as_ref().is_some_and(|shared| shared.queues().is_damaged)
+        self.0.as_ref().is_some_and(|shared| shared.queues.lock().is_damaged)
     }
 
     /// Records something that has happened, without waiting. While the disk fails, the event waits in memory.
@@ -108,7 +108,7 @@ impl AuditLog {
     /// Records a refusal without waiting, or only counts it if there have been too many in this minute.
     pub fn note_refusal(&self, actor: &Actor, event: impl FnOnce() -> Event) {
         let Some(shared) = &self.0 else { return };
-        let is_admitted = shared.queues().admit_refusal(actor.address());
+        let is_admitted = shared.queues.lock().admit_refusal(actor.address());
         if is_admitted {
             let event = event().by(actor);
             shared.change(|queues| queues.of(Series::Refusals).push(event, None));

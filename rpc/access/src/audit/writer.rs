@@ -5,10 +5,11 @@ use super::format::{Head, Series};
 use super::heads;
 use super::queue::Queues;
 use super::space::Space;
+use parking_lot::{Condvar, Mutex};
 use quorate_journal::{Disk, DiskLock, ResourceShortage};
 use std::io;
 use std::path::PathBuf;
-use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 /// The target of this file's log lines. Operators name its prefix `quorate_rpc::audit` in their log filters.
@@ -25,7 +26,7 @@ const MINUTE: Duration = Duration::from_secs(60);
 pub(super) struct Shared {
     directory: PathBuf,
     space: Space,
-    queues: Mutex<Queues>,
+    pub(super) queues: Mutex<Queues>,
     news: Condvar,
 }
 
@@ -34,13 +35,9 @@ impl Shared {
         Self { directory, space, queues: Mutex::default(), news: Condvar::new() }
     }
 
-    pub(super) fn queues(&self) -> MutexGuard<'_, Queues> {
-        self.queues.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     /// Changes the queues and wakes the thread, unless the log is closed.
     pub(super) fn change(&self, change: impl FnOnce(&mut Queues)) {
-        let mut queues = self.queues();
+        let mut queues = self.queues.lock();
         if !queues.is_closed {
             change(&mut queues);
             queues.has_news = true;
@@ -50,8 +47,8 @@ impl Shared {
 
     /// Waits for work or the next tick. Returns whether the log is closed.
     fn wait(&self) -> bool {
-        let woken = self.news.wait_timeout_while(self.queues(), TICK, |queues| !queues.has_news);
-        let (mut queues, _) = woken.unwrap_or_else(PoisonError::into_inner);
+        let mut queues = self.queues.lock();
+        self.news.wait_while_for(&mut queues, |queues| !queues.has_news, TICK);
         queues.has_news = false;
         queues.is_closed
     }
@@ -90,10 +87,10 @@ impl Writer {
         while !self.shared.wait() {
             if minute.elapsed() >= MINUTE {
                 minute = Instant::now();
-                self.shared.queues().end_minute();
+                self.shared.queues.lock().end_minute();
             }
             if self.round() {
-                self.shared.queues().has_news = true;
+                self.shared.queues.lock().has_news = true;
             }
             if anchored.elapsed() >= ANCHOR_EVERY {
                 anchored = Instant::now();
@@ -101,7 +98,7 @@ impl Writer {
                 self.check_space();
             }
         }
-        self.shared.queues().end_minute();
+        self.shared.queues.lock().end_minute();
         while self.round() {}
         self.anchor();
     }
@@ -112,12 +109,13 @@ impl Writer {
         for index in 0..self.outputs.len() {
             let Output { chain, is_failing, .. } = &self.outputs[index];
             let series = chain.series();
-            if self.shared.queues().of(series).is_empty() && !is_failing && !chain.has_unrecorded_entry() {
+            if self.shared.queues.lock().of(series).is_empty() && !is_failing && !chain.has_unrecorded_entry()
+            {
                 continue;
             }
             let written = self.write_batch(index);
             self.report(index, written.as_ref().err());
-            let mut queues = self.shared.queues();
+            let mut queues = self.shared.queues.lock();
             if written.is_err() {
                 queues.of(series).fail_waiting();
             }
@@ -155,7 +153,7 @@ impl Writer {
         }
         let chain = &mut self.outputs[index].chain;
         chain.prepare()?;
-        let batch = self.shared.queues().of(chain.series()).take_batch();
+        let batch = self.shared.queues.lock().of(chain.series()).take_batch();
         chain.append(batch.iter().map(|job| &job.event))?;
         self.save_heads()?;
         for written in batch.into_iter().filter_map(|job| job.written) {
@@ -182,7 +180,7 @@ impl Writer {
             }
             _ => {}
         }
-        let mut queues = self.shared.queues();
+        let mut queues = self.shared.queues.lock();
         queues.failing =
             self.outputs.iter().find(|output| output.is_failing).map(|output| output.chain.series());
         queues.is_damaged = self.outputs.iter().any(|output| output.chain.is_damaged());
@@ -191,7 +189,7 @@ impl Writer {
     /// Publishes whether a series is short of space. A directory that cannot be read is reported by the next write.
     fn check_space(&self) {
         let is_short = self.outputs.iter().any(|output| output.chain.is_short_of_space().unwrap_or(false));
-        self.shared.queues().is_short_of_space = is_short;
+        self.shared.queues.lock().is_short_of_space = is_short;
     }
 
     /// Copies new heads to the ordinary log, which an intruder cannot rewrite once it has left the machine.

@@ -12,7 +12,6 @@ use crate::sso::waiting::Waiting;
 use base64::prelude::{BASE64_STANDARD, Engine};
 use http::{HeaderMap, Method};
 use quorate_input::FileKind;
-use std::fmt;
 use std::fs::File;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -22,14 +21,9 @@ use url::form_urlencoded::byte_serialize;
 /// Single sign-on with one OpenID Connect provider. A clone is another handle to the same keys and sessions.
 ///
 /// Give it to each server in [`ServerConfig::sso`](crate::ServerConfig::sso), and spawn [`Sso::run`] once.
-#[derive(Clone)]
+#[derive(Clone, derive_more::Debug)]
+#[debug("Sso({:?})", _0.settings.issuer)]
 pub struct Sso(pub(super) Arc<Shared>);
-
-impl fmt::Debug for Sso {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Sso").field("issuer", &self.0.settings.issuer).finish_non_exhaustive()
-    }
-}
 
 pub(super) struct Shared {
     pub(super) settings: SsoSettings,

@@ -1,8 +1,8 @@
 //! The sessions of the explorer's visitors. They live in memory, so a restart ends them.
 
 use crate::sso::identity::Identity;
+use parking_lot::Mutex;
 use std::collections::BTreeMap;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::SystemTime;
 use tokio::sync::watch;
 
@@ -39,7 +39,7 @@ impl Sessions {
         logout_hint: Option<String>,
         now: SystemTime,
     ) {
-        let mut all = self.lock();
+        let mut all = self.0.lock();
         all.retain(|_, session| !session.identity.rights.is_expired(now));
         make_room(&mut all, USER_SESSIONS_MAX, |other| other.subject == identity.subject);
         make_room(&mut all, SESSIONS_MAX, |_| true);
@@ -49,17 +49,13 @@ impl Sessions {
     }
 
     pub(super) fn get(&self, secret: &str, now: SystemTime) -> Option<Identity> {
-        let identity = self.lock().get(&id(secret))?.identity.clone();
+        let identity = self.0.lock().get(&id(secret))?.identity.clone();
         (!identity.rights.is_expired(now)).then_some(identity)
     }
 
     /// Removes a session. Its streams end when it is dropped.
     pub(super) fn end(&self, secret: &str) -> Option<Session> {
-        self.lock().remove(&id(secret))
-    }
-
-    fn lock(&self) -> MutexGuard<'_, BTreeMap<Id, Session>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock().remove(&id(secret))
     }
 }
 
@@ -108,11 +104,11 @@ mod tests {
                 logout_hint: None,
                 _alive: watch::Sender::new(()),
             };
-            sessions.lock().insert(id(&number.to_string()), session);
+            sessions.0.lock().insert(id(&number.to_string()), session);
         }
         assert!(stream.has_changed().is_ok());
         sessions.start("dave", identity("dave", 100), None, UNIX_EPOCH);
         assert!(is_open("dave") && !is_open("bob") && stream.has_changed().is_err());
-        assert_eq!(sessions.lock().len(), SESSIONS_MAX);
+        assert_eq!(sessions.0.lock().len(), SESSIONS_MAX);
     }
 }

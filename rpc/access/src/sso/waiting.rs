@@ -1,8 +1,9 @@
 //! Limits the logins that wait for the provider, because anybody can start one.
 
 use crate::client_network::client_network;
+use parking_lot::Mutex;
 use std::net::IpAddr;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 /// The maximum number of logins that wait for the provider. One address may have half of them.
 const WAITING_MAX: usize = 32;
@@ -21,7 +22,7 @@ impl Waiting {
     /// Returns a place for a login from `address`, or `None` if there is no room.
     pub(super) fn enter(&self, address: Option<IpAddr>) -> Option<Place> {
         let address = address.map(client_network);
-        let mut all = self.lock();
+        let mut all = self.0.lock();
         let own = all.iter().filter(|other| **other == address).count();
         if all.len() >= WAITING_MAX || own >= WAITING_MAX / 2 {
             return None;
@@ -29,15 +30,11 @@ impl Waiting {
         all.push(address);
         Some(Place { all: self.clone(), address })
     }
-
-    fn lock(&self) -> MutexGuard<'_, Vec<Option<IpAddr>>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
-    }
 }
 
 impl Drop for Place {
     fn drop(&mut self) {
-        let mut all = self.all.lock();
+        let mut all = self.all.0.lock();
         if let Some(index) = all.iter().position(|other| *other == self.address) {
             all.swap_remove(index);
         }

@@ -7,12 +7,13 @@ use super::{Chain, Head};
 use crate::encoding::{Data, Json, Quantity, json};
 use crate::error::Result;
 use alloy_rlp::Encodable;
+use parking_lot::Mutex;
 use quorate_ledger::CommittedBlock;
 use quorate_types::contracts::{BLOCK_GAS_MAX, GAS_PER_WORK};
 use quorate_types::state::StateReader;
 use quorate_types::{Address, Height, Word};
 use serde::Serialize;
-use std::sync::{Arc, LazyLock, Mutex, PoisonError};
+use std::sync::{Arc, LazyLock};
 
 static EMPTY_LIST_HASH: LazyLock<Word> = LazyLock::new(|| Word::keccak(&[0xc0]));
 static EMPTY_TRIE_ROOT: LazyLock<Word> = LazyLock::new(|| Word::keccak(&[0x80]));
@@ -45,7 +46,7 @@ impl Summaries {
         let height = block.block.header.height;
         // The lock is held while hashing, so that many subscribers compute a summary only once.
         let slot = &self.0[(height.0 % SUMMARY_SLOTS as u64) as usize];
-        let mut slot = slot.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut slot = slot.lock();
         slot.take_if(|summary| summary.height != height);
         Arc::clone(slot.get_or_insert_with(|| {
             let hashes = shown(block).map(|one| hash_of(one.transaction)).collect();

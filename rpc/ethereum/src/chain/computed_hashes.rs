@@ -5,8 +5,8 @@
 //! headers that it returns. An entry never becomes wrong, because blocks are final.
 
 use hashlink::LruCache;
+use parking_lot::Mutex;
 use quorate_types::{Height, Word};
-use std::sync::{Mutex, MutexGuard, PoisonError};
 
 /// Maximum number of remembered hashes. They take about 3 MiB.
 const COMPUTED_HASHES_MAX: usize = 32_768;
@@ -22,16 +22,12 @@ impl Default for ComputedHashes {
 }
 
 impl ComputedHashes {
-    fn heights(&self) -> MutexGuard<'_, LruCache<Word, Height>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     pub(super) fn remember(&self, hash: Word, height: Height) {
-        self.heights().insert(hash, height);
+        self.0.lock().insert(hash, height);
     }
 
     pub(super) fn height_of(&self, hash: Word) -> Option<Height> {
-        self.heights().get(&hash).copied()
+        self.0.lock().get(&hash).copied()
     }
 }
 

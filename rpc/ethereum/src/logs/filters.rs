@@ -6,10 +6,11 @@ use crate::context::Context;
 use crate::encoding::{BigQuantity, Json, json};
 use crate::error::{Error, Result};
 use crate::workers::Deadline;
+use parking_lot::Mutex;
 use quorate_types::{Height, Word};
 use std::collections::HashMap;
 use std::net::IpAddr;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::Instant;
 
@@ -58,16 +59,12 @@ struct InstalledFilter {
 pub(crate) struct Filters(Mutex<HashMap<Word, InstalledFilter>>);
 
 impl Filters {
-    fn table(&self) -> MutexGuard<'_, HashMap<Word, InstalledFilter>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     pub(crate) fn install(&self, client: IpAddr, filter: Filter) -> Result<BigQuantity> {
         let mut id = Word::ZERO;
         getrandom::fill(&mut id.0[16..]).map_err(Error::internal)?;
         // Some libraries treat an id as bytes and others as a number, so it must not start with a zero.
         id.0[16] |= 0x80;
-        let mut table = self.table();
+        let mut table = self.0.lock();
         let now = Instant::now();
         table.retain(|_, installed| installed.expiry > now);
         let own = table.values().filter(|installed| installed.client == client).count();
@@ -84,12 +81,12 @@ impl Filters {
     }
 
     pub(crate) fn uninstall(&self, id: BigQuantity) -> bool {
-        self.table().remove(&id.0).is_some_and(|installed| installed.expiry > Instant::now())
+        self.0.lock().remove(&id.0).is_some_and(|installed| installed.expiry > Instant::now())
     }
 
     /// Returns a filter and extends its lifetime.
     fn get(&self, id: BigQuantity) -> Result<SharedFilter> {
-        let mut table = self.table();
+        let mut table = self.0.lock();
         let now = Instant::now();
         let installed =
             table.get_mut(&id.0).filter(|installed| installed.expiry > now).ok_or_else(not_found)?;
@@ -162,7 +159,7 @@ mod tests {
         let fill = |client| std::iter::from_fn(|| install(client).ok()).take(FILTERS_MAX).collect::<Vec<_>>();
         let ids = fill(1);
         assert_eq!([ids.len(), fill(2).len(), fill(3).len()], [FILTERS_MAX / 2, FILTERS_MAX / 2, 0]);
-        filters.table().get_mut(&ids[0].0).unwrap().expiry = Instant::now();
+        filters.0.lock().get_mut(&ids[0].0).unwrap().expiry = Instant::now();
         assert_eq!(filters.get(ids[0]).unwrap_err(), not_found());
         assert!(install(3).is_ok() && filters.get(ids[1]).is_ok());
     }

@@ -22,12 +22,6 @@ pub struct LogBlocks<'a> {
     last: Height,
 }
 
-impl std::fmt::Debug for LogBlocks<'_> {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("LogBlocks").field("last", &self.last).finish_non_exhaustive()
-    }
-}
-
 impl Query<'_> {
     /// Starts a search up to the height of this query, for logs that have one of `addresses` and one of `topics` as their
     /// first topic. An empty list matches everything.

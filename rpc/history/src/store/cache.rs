@@ -1,9 +1,8 @@
 //! [`Cache`], a map with a memory limit that threads share.
 
-use super::{read, write};
+use parking_lot::RwLock;
 use std::collections::HashMap;
 use std::hash::Hash;
-use std::sync::RwLock;
 
 /// The memory that an entry takes in addition to the size that its owner states.
 const ENTRY_OVERHEAD_BYTES: usize = 128;
@@ -27,17 +26,17 @@ impl<K: Eq + Hash, V: Clone> Cache<K, V> {
     }
 
     pub(super) fn bytes(&self) -> usize {
-        read(&self.content).bytes
+        self.content.read().bytes
     }
 
     pub(super) fn get(&self, key: &K) -> Option<V> {
-        read(&self.content).entries.get(key).cloned()
+        self.content.read().entries.get(key).cloned()
     }
 
     /// Adds an entry whose value refers to `bytes` of memory.
     pub(super) fn insert(&self, key: K, value: V, bytes: usize) {
         let bytes = bytes + ENTRY_OVERHEAD_BYTES;
-        let mut content = write(&self.content);
+        let mut content = self.content.write();
         if content.bytes + bytes > self.limit_bytes {
             *content = Content { entries: HashMap::new(), bytes: 0 };
         }

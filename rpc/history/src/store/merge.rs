@@ -3,7 +3,7 @@
 
 use super::run::Run;
 use super::run_writer::RunWriter;
-use super::{RUNS_MAX, Store, read};
+use super::{RUNS_MAX, Store};
 use crate::error::Result;
 use crate::keys::Pruner;
 use quorate_ledger::sorted_runs::{ForwardCursor, Listing, Merged};
@@ -64,7 +64,7 @@ impl Store {
     /// Merges one group of runs if that is due, and drops the history below `floor` from them. Returns whether it did.
     /// Only one thread may call this.
     pub(crate) fn merge(&self, floor: Height, is_stopping: &dyn Fn() -> bool) -> Result<bool> {
-        let (coverage, runs) = read(&self.committed).clone();
+        let (coverage, runs) = self.committed.read().clone();
         let durable = coverage.durable.unwrap_or_default();
         // A run may hold the newest version of an entry only if the floor is not above the indexed blocks.
         let floor = floor.min(durable);

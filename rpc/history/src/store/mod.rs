@@ -26,6 +26,7 @@ use crate::error::{HistoryError, Result};
 use crate::memory::MemoryLimit;
 use directory::SectionCache;
 use memtable::Memtable;
+use parking_lot::{Mutex, RwLock};
 use quorate_ledger::journal::{Disk, FsDisk};
 use quorate_ledger::sorted_runs::{Cursor, ForwardCursor, Merged, ReverseCursor};
 use quorate_types::{BlockHash, Height};
@@ -33,7 +34,7 @@ use run::Run;
 use run_writer::RunWriter;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex, OnceLock, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
+use std::sync::{Arc, OnceLock};
 
 /// Indexing pauses at this number of runs (sorted files on disk) until a merge has finished.
 const RUNS_MAX: usize = 64;
@@ -59,14 +60,6 @@ pub(crate) struct Store {
     damage: OnceLock<String>,
     sections: Arc<SectionCache>,
     newest: values::NewestVersions,
-}
-
-fn read<T>(lock: &RwLock<T>) -> RwLockReadGuard<'_, T> {
-    lock.read().unwrap_or_else(PoisonError::into_inner)
-}
-
-fn write<T>(lock: &RwLock<T>) -> RwLockWriteGuard<'_, T> {
-    lock.write().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// Returns the free space that an index of `size` bytes needs in order to write `bytes` more. The node stops voting at
@@ -96,11 +89,11 @@ impl Store {
     }
 
     pub(crate) fn coverage(&self) -> Coverage {
-        read(&self.committed).0
+        self.committed.read().0
     }
 
     fn runs(&self) -> Arc<[Arc<Run>]> {
-        Arc::clone(&read(&self.committed).1)
+        Arc::clone(&self.committed.read().1)
     }
 
     /// Returns whether flushes must wait for a merge.
@@ -114,7 +107,7 @@ impl Store {
 
     /// Returns an estimate of the memory that the whole index uses, in bytes.
     pub(crate) fn memory_bytes(&self) -> usize {
-        self.bytes_beside_memtable() + read(&self.memtable).resident_bytes()
+        self.bytes_beside_memtable() + self.memtable.read().resident_bytes()
     }
 
     fn bytes_beside_memtable(&self) -> usize {
@@ -133,7 +126,7 @@ impl Store {
     /// Returns whether the memtable must be flushed to keep the memory limit.
     pub(crate) fn is_full(&self) -> bool {
         let limit = self.memtable_limit();
-        let memtable = read(&self.memtable);
+        let memtable = self.memtable.read();
         // A flush also releases the memory that earlier entries took and the current ones have left unused.
         memtable.bytes() >= limit / 8 * 7 || memtable.resident_bytes() >= limit
     }
@@ -154,13 +147,13 @@ impl Store {
     /// Makes the entries of the block at `height` visible to readers, all at once, and empties the batch.
     pub(crate) fn write(&self, height: Height, batch: &mut Batch) {
         batch.sort();
-        write(&self.memtable).add(height, batch);
+        self.memtable.write().add(height, batch);
         batch.clear();
     }
 
     /// Writes the memtable as a run, and records that the store is complete up to `height` and `block`.
     pub(crate) fn flush(&self, height: Option<Height>, block: Option<BlockHash>) -> Result<()> {
-        let memtable = read(&self.memtable);
+        let memtable = self.memtable.read();
         let mut run = None;
         if !memtable.is_empty() {
             if !self.has_room(memtable.bytes() as u64)? {
@@ -181,13 +174,13 @@ impl Store {
             runs.extend(run);
         })?;
         let limit = self.memtable_limit();
-        write(&self.memtable).clear(limit);
+        self.memtable.write().clear(limit);
         Ok(())
     }
 
     /// Writes the manifest's files again if one is missing or damaged. After a failure, the next call tries again.
     pub(crate) fn repair_manifest(&self) {
-        let committing = self.committing.lock().unwrap_or_else(PoisonError::into_inner);
+        let committing = self.committing.lock();
         let is_due = manifest::needs_repair(self.disk.as_ref(), &self.directory);
         drop(committing);
         if is_due && self.commit(|_, _| ()).is_ok() {
@@ -196,13 +189,13 @@ impl Store {
     }
 
     fn commit(&self, change: impl FnOnce(&mut Coverage, &mut Vec<Arc<Run>>)) -> Result<()> {
-        let _committing = self.committing.lock().unwrap_or_else(PoisonError::into_inner);
+        let _committing = self.committing.lock();
         let mut coverage = self.coverage();
         let mut runs = self.runs().to_vec();
         change(&mut coverage, &mut runs);
         let ids: Vec<_> = runs.iter().map(|run| run.id).collect();
         manifest::write(self.disk.as_ref(), &self.directory, coverage, &ids)?;
-        *write(&self.committed) = (coverage, runs.into());
+        *self.committed.write() = (coverage, runs.into());
         Ok(())
     }
 
@@ -232,7 +225,7 @@ impl Store {
         convert: impl FnOnce(&[u8], &[u8]) -> T,
     ) -> Result<Option<T>> {
         let matches = |found: &&[u8]| found.starts_with(&key[..shared]);
-        let memtable = read(&self.memtable);
+        let memtable = self.memtable.read();
         for cursor in memtable.seek(key, false, height).rev() {
             if let Some(found) = cursor.key().filter(matches) {
                 return Ok(cursor.value().map(|value| convert(found, value)));
@@ -256,7 +249,7 @@ impl Store {
             return Ok(Vec::new());
         }
         let scan = Scan { low, high, reverse, limit };
-        let memtable = read(&self.memtable);
+        let memtable = self.memtable.read();
         let start = if reverse { high } else { low };
         let mut entries = scan.collect(memtable.seek(start, reverse, Height(u64::MAX)).map(Ok))?;
         let runs = self.runs();

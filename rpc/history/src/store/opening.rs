@@ -3,15 +3,16 @@
 use super::cache::Cache;
 use super::memtable::Memtable;
 use super::run::Run;
-use super::{Coverage, Store, manifest, read};
+use super::{Coverage, Store, manifest};
 use crate::error::{HistoryError, Result};
 use crate::memory::MemoryLimit;
+use parking_lot::{Mutex, RwLock};
 use quorate_ledger::journal::{Disk, FsDisk};
 use quorate_types::Height;
 use std::io::{self, ErrorKind};
 use std::path::Path;
 use std::sync::atomic::{AtomicU64, AtomicUsize};
-use std::sync::{Arc, Mutex, OnceLock, RwLock};
+use std::sync::{Arc, OnceLock};
 
 impl Store {
     /// Opens an existing store, and removes the files that an interrupted flush or merge has left. If a run is
@@ -90,7 +91,7 @@ impl Store {
     /// Removes the oldest run in which a read has met damage, if indexing can continue from the runs before it with
     /// the blocks from `first_block` on. Returns whether it did. The next opening then ends the store before that run.
     pub(crate) fn remove_damaged_run(&self, first_block: Height) -> bool {
-        let (coverage, runs) = read(&self.committed).clone();
+        let (coverage, runs) = self.committed.read().clone();
         let Some(run) = runs.iter().find(|run| run.is_damaged()) else { return false };
         coverage.before(run.id, first_block).is_some() && self.remove_file(run).is_ok()
     }

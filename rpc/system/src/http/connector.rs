@@ -2,7 +2,6 @@
 
 use rustls::pki_types::ServerName;
 use rustls::{ClientConfig, ClientConnection, StreamOwned};
-use std::fmt;
 use std::io::{self, Read, Write};
 use std::sync::Arc;
 use ureq::Error;
@@ -47,6 +46,8 @@ fn remaining(timeout: NextTimeout, began: Instant, now: Instant) -> NextTimeout 
 }
 
 /// An encrypted connection to a server.
+#[derive(derive_more::Debug)]
+#[debug("TlsTransport")]
 pub(super) struct TlsTransport {
     stream: StreamOwned<ClientConnection, TransportAdapter>,
     buffers: LazyBuffers,
@@ -76,12 +77,6 @@ impl Transport for TlsTransport {
 
     fn is_tls(&self) -> bool {
         true
-    }
-}
-
-impl fmt::Debug for TlsTransport {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("TlsTransport").finish_non_exhaustive()
     }
 }
 
