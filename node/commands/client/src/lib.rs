@@ -60,6 +60,7 @@ use contract::ContractCommand;
 use events::EventsCommand;
 use files::FilesCommand;
 use index::IndexArgs;
+use options::shared::WithOptions;
 use pay::PayArgs;
 use proof::ProofCommand;
 use query::QueryCommand;
@@ -84,7 +85,7 @@ pub enum Command {
     Service(ServiceCommand),
     /// Query a node for blocks, accounts and its status.
     #[command(subcommand)]
-    Query(QueryCommand),
+    Query(WithOptions<QueryCommand, NodeAddress>),
     Statement(StatementArgs),
     Index(IndexArgs),
     /// Subscribe to committed transactions and blocks.
@@ -106,7 +107,7 @@ impl Command {
             Self::Pay(args) => pay::run(&args, output),
             Self::Contract(command) => contract::run(&command, output),
             Self::Service(command) => service::run(command, output),
-            Self::Query(command) => query::run(&command, output),
+            Self::Query(WithOptions { command, options }) => query::run(&command, &options, output),
             Self::Statement(args) => statement::run(&args, output),
             Self::Index(args) => index::run(&args, output),
             Self::Events(command) => events::run(&command, output),

@@ -1,8 +1,8 @@
 //! The options that select the period and the pages of a list.
 
-use super::node::NodeAddress;
 use crate::error::Error;
 use crate::reads::{bad_response, check_current, explain_pruned, fetch, stale_note};
+use crate::session::Session;
 use crate::terminal::Terminal;
 use clap::Args;
 use quorate_platform::output::{Output, exit_when_stdout_closes, quoted};
@@ -37,20 +37,18 @@ pub struct Paging {
     /// Print all pages. With --json, each page is one line.
     #[arg(long)]
     all: bool,
-    #[command(flatten)]
-    pub(crate) node: NodeAddress,
 }
 
 impl Paging {
     /// Prints one page or all pages. `heading` precedes the first item, and `line` formats each item.
     pub(crate) fn print<T: DeserializeOwned, C: Call<Answer = Page<T>>>(
         &self,
+        session: &Session,
         call: &C,
         heading: &str,
         line: impl Fn(&T) -> String,
         output: Output,
     ) -> Result<(), Error> {
-        let session = self.node.checked_session()?;
         let client = &session.node;
         let mut params = json!(call);
         params["order"] = json!(self.order.as_deref().map(str::to_ascii_lowercase));
@@ -65,7 +63,7 @@ impl Paging {
                 fetch(client, C::METHOD, &params).map_err(|error| explain_pruned(error, client))?;
             let page: Page<T> = serde::Deserialize::deserialize(&json).map_err(bad_response)?;
             if session.trust.is_some() {
-                check_current(&session, ReadOptions::default().check_current(page.stale))?;
+                check_current(session, ReadOptions::default().check_current(page.stale))?;
             }
             if output.is_json() {
                 output.answer("", &json)?;

@@ -21,6 +21,8 @@ mod vault_descriptor;
 mod vaults;
 
 use crate::error::Error;
+use crate::options::node::NodeAddress;
+use crate::options::shared::WithOptions;
 use clap::Subcommand;
 use collection::CollectionCommand;
 use disclose::DiscloseArgs;
@@ -39,10 +41,10 @@ use vaults::VaultsCommand;
 pub enum PrivateCommand {
     /// Publish and show the vaults of an organisation.
     #[command(subcommand)]
-    Vaults(VaultsCommand),
+    Vaults(WithOptions<VaultsCommand, NodeAddress>),
     /// Create, change and show collections of private records.
     #[command(subcommand)]
-    Collection(CollectionCommand),
+    Collection(WithOptions<CollectionCommand, NodeAddress>),
     Put(PutArgs),
     Get(GetArgs),
     List(ListArgs),
@@ -57,8 +59,8 @@ impl PrivateCommand {
     /// Runs the subcommand and prints its result.
     pub fn run(&self, output: Output) -> Result<(), Error> {
         match self {
-            Self::Vaults(command) => vaults::run(command, output),
-            Self::Collection(command) => collection::run(command, output),
+            Self::Vaults(shared) => vaults::run(&shared.command, &shared.options, output),
+            Self::Collection(shared) => collection::run(&shared.command, &shared.options, output),
             Self::Put(args) => put::put(args, output),
             Self::Get(args) => get::get(args, output),
             Self::List(args) => get::list(args, output),

@@ -41,15 +41,11 @@ pub enum VaultsCommand {
         file: PathBuf,
         #[command(flatten)]
         sender: SenderArgs,
-        #[command(flatten)]
-        node: NodeAddress,
     },
     /// Show the keys and addresses of an organisation's vaults.
     Show {
         /// The organisation's id.
         organisation: OrganisationId,
-        #[command(flatten)]
-        node: NodeAddress,
     },
 }
 
@@ -91,18 +87,16 @@ pub struct SetArgs {
     chain_id: Option<ChainId>,
     #[command(flatten)]
     sender: SenderArgs,
-    #[command(flatten)]
-    node: NodeAddress,
 }
 
-pub(super) fn run(command: &VaultsCommand, output: Output) -> Result<(), Error> {
+pub(super) fn run(command: &VaultsCommand, node: &NodeAddress, output: Output) -> Result<(), Error> {
     match command {
-        VaultsCommand::Set(args) => set(args, output),
-        VaultsCommand::Submit { file, sender, node } => {
+        VaultsCommand::Set(args) => set(args, node, output),
+        VaultsCommand::Submit { file, sender } => {
             let session = node.session()?.reporting(Terminal::new(output));
             publish(DescriptorFile::read(&session, file)?, sender, session, Terminal::new(output))
         }
-        VaultsCommand::Show { organisation, node } => {
+        VaultsCommand::Show { organisation } => {
             let session = node.session()?;
             let text =
                 |view: &VaultsView| Ok(described(&view.descriptor, label(&session.node, *organisation)));
@@ -111,13 +105,13 @@ pub(super) fn run(command: &VaultsCommand, output: Output) -> Result<(), Error> 
     }
 }
 
-fn set(args: &SetArgs, output: Output) -> Result<(), Error> {
+fn set(args: &SetArgs, node: &NodeAddress, output: Output) -> Result<(), Error> {
     args.out.as_deref().map_or(Ok(()), |path| check_output_path(path, |_| false))?;
     let identity = identity_key(&args.identity, &args.sender.unlocking)?;
     let (chain_id, current) = match args.chain_id.filter(|_| args.offline) {
         Some(chain_id) => (chain_id, None),
         None => {
-            let session = args.node.session()?;
+            let session = node.session()?;
             let chain_id = session.chain_id(args.chain_id, "--chain-id")?;
             (chain_id, own_vaults(&session, chain_id, identity.public())?)
         }
@@ -145,7 +139,7 @@ fn set(args: &SetArgs, output: Output) -> Result<(), Error> {
     let signature = identity.sign(&signed_bytes(Domain::Vaults, chain_id, &descriptor))?;
     let file = DescriptorFile { chain_id, descriptor, signature };
     let Some(path) = &args.out else {
-        return publish(file, &args.sender, args.node.session()?, terminal);
+        return publish(file, &args.sender, node.session()?, terminal);
     };
     write_output(path, format!("{:#}\n", json!(file)).as_bytes(), |_| false)?;
     let text = described(&file.descriptor, file.descriptor.organisation.to_string());

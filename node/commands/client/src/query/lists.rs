@@ -5,6 +5,7 @@ use crate::amounts::{AssetArg, Units};
 use crate::error::Error;
 use crate::links::{ADDRESS_COLUMNS, issuer_name, name};
 use crate::options::paging::{Paging, Period};
+use crate::session::Session;
 use clap::{Args, Subcommand};
 use quorate_platform::output::Output;
 use quorate_rpc_client::types::amount::Unit;
@@ -22,47 +23,31 @@ use quorate_types::{AccountId, Digest, OrganisationId, Word};
 #[derive(Debug, Subcommand)]
 pub enum ListCommand {
     /// List the blocks of a period, newest first.
-    Blocks {
-        #[command(flatten)]
-        period: Period,
-        #[command(flatten)]
-        paging: Paging,
-    },
+    Blocks(Period),
     /// List transactions with their amounts and memos, newest first.
     ///
     /// A transaction is listed if it matches all the options that you give.
     #[command(visible_alias = "txs")]
-    Transactions {
-        #[command(flatten)]
-        filter: Box<Filter>,
-        #[command(flatten)]
-        paging: Paging,
-    },
+    Transactions(Box<Filter>),
     /// List the assets with their issuers and supplies.
     Assets {
         /// List only the assets with this symbol, in any case.
         #[arg(long)]
         symbol: Option<String>,
-        #[command(flatten)]
-        paging: Paging,
     },
     /// List the accounts that hold an asset, with their balances.
     Holders {
         /// The asset's id, its ERC-20 address, or its symbol if no other asset has it.
         asset: AssetArg,
-        #[command(flatten)]
-        paging: Paging,
     },
     /// List the organisations.
     #[command(alias = "organizations")]
-    Organisations(Paging),
+    Organisations,
     /// List all accounts, or those of one organisation.
     Accounts {
         /// List only the accounts of the organisation with this id.
         #[arg(long, alias = "organization", value_name = "ID")]
         organisation: Option<OrganisationId>,
-        #[command(flatten)]
-        paging: Paging,
     },
     /// List the data entries in an account's namespace.
     Entries {
@@ -71,8 +56,6 @@ pub enum ListCommand {
         /// List only the entries whose keys start with this text.
         #[arg(long, value_name = "TEXT")]
         prefix: Option<String>,
-        #[command(flatten)]
-        paging: Paging,
     },
 }
 
@@ -109,25 +92,30 @@ pub struct Filter {
     period: Period,
 }
 
-pub(super) fn run(command: &ListCommand, output: Output) -> Result<(), Error> {
+pub(super) fn run(
+    command: &ListCommand,
+    paging: &Paging,
+    session: &Session,
+    output: Output,
+) -> Result<(), Error> {
     match command {
-        ListCommand::Blocks { period, paging } => {
+        ListCommand::Blocks(period) => {
             let mut call = ListBlocks::default();
             (call.from, call.to) = (period.from, period.to);
             let heading = format!("{:>9}  {:27}  transactions  block", "height", "time");
-            paging.print(&call, &heading, block, output)
+            paging.print(session, &call, &heading, block, output)
         }
-        ListCommand::Transactions { filter, paging } => transactions(filter, paging, output),
-        ListCommand::Assets { symbol, paging } => {
+        ListCommand::Transactions(filter) => transactions(filter, paging, session, output),
+        ListCommand::Assets { symbol } => {
             let mut call = ListAssets::default();
             call.symbol.clone_from(symbol);
             let heading = format!("{:64}  {:ADDRESS_COLUMNS$}  supply", "asset", "issuer");
-            paging.print(&call, &heading, asset, output)
+            paging.print(session, &call, &heading, asset, output)
         }
-        ListCommand::Holders { asset, paging } => {
-            let units = Units::of(&paging.node.checked_session()?)?;
+        ListCommand::Holders { asset } => {
+            let units = Units::of(session)?;
             let mut call = ListHolders::default();
-            call.id = asset.find(&paging.node.client()?)?;
+            call.id = asset.find(&session.node)?;
             let line = |row: &HolderRow| {
                 let amount = match units.unit(call.id) {
                     Ok(Some(unit)) => unit.count(row.amount),
@@ -136,45 +124,51 @@ pub(super) fn run(command: &ListCommand, output: Output) -> Result<(), Error> {
                 let frozen = if row.frozen { ", frozen" } else { "" };
                 format!("{:ADDRESS_COLUMNS$}  {:>24}{frozen}", name(row.address), shown(&amount))
             };
-            paging.print(&call, &format!("{:ADDRESS_COLUMNS$}  {:>24}", "holder", "balance"), line, output)
+            paging.print(
+                session,
+                &call,
+                &format!("{:ADDRESS_COLUMNS$}  {:>24}", "holder", "balance"),
+                line,
+                output,
+            )
         }
-        ListCommand::Organisations(paging) => {
+        ListCommand::Organisations => {
             let line =
                 |row: &OrganisationView| format!("{}  {:6}  {}", row.id, word(&row.status), shown(&row.name));
             let heading = format!("{:64}  status  name", "organisation");
-            paging.print(&ListOrganisations::default(), &heading, line, output)
+            paging.print(session, &ListOrganisations::default(), &heading, line, output)
         }
-        ListCommand::Accounts { organisation, paging } => {
+        ListCommand::Accounts { organisation } => {
             let mut call = ListAccounts::default();
             call.organisation = *organisation;
             let heading = format!("{:ADDRESS_COLUMNS$}  status  {:>20}  roles", "account", "balance");
-            paging.print(&call, &heading, account, output)
+            paging.print(session, &call, &heading, account, output)
         }
-        ListCommand::Entries { namespace, prefix, paging } => {
+        ListCommand::Entries { namespace, prefix } => {
             let mut call = ListData::default();
             call.namespace = *namespace;
             let prefix = prefix.clone().map(|prefix| Bytes::new(prefix.into_bytes())).transpose();
             call.prefix = prefix.map_err(|error| Error::Usage(format!("invalid --prefix: {error}")))?;
             let heading = format!("{:ADDRESS_COLUMNS$}    written    bytes  key", "owner");
-            paging.print(&call, &heading, entry, output)
+            paging.print(session, &call, &heading, entry, output)
         }
     }
 }
 
-fn transactions(filter: &Filter, paging: &Paging, output: Output) -> Result<(), Error> {
+fn transactions(filter: &Filter, paging: &Paging, session: &Session, output: Output) -> Result<(), Error> {
     let mut call = ListTransactions::default();
     call.account = filter.account;
     call.sender = filter.sender;
     call.receiver = filter.receiver;
-    call.asset = filter.asset.as_ref().map(|asset| asset.find(&paging.node.client()?)).transpose()?;
+    call.asset = filter.asset.as_ref().map(|asset| asset.find(&session.node)).transpose()?;
     call.memo.clone_from(&filter.memo);
     call.reference.clone_from(&filter.reference);
     call.digest = filter.digest;
     call.action = filter.action;
     call.hold = filter.hold;
     (call.from, call.to) = (filter.period.from, filter.period.to);
-    let units = Units::of(&paging.node.checked_session()?)?;
-    paging.print(&call, "", |row| transaction(row, &units), output)
+    let units = Units::of(session)?;
+    paging.print(session, &call, "", |row| transaction(row, &units), output)
 }
 
 fn block(row: &BlockRow) -> String {

@@ -11,6 +11,8 @@ use crate::error::Error;
 use crate::links::AccountArg;
 use crate::options::block::BlockChoice;
 use crate::options::node::NodeAddress;
+use crate::options::paging::Paging;
+use crate::options::shared::WithOptions;
 use crate::reads::address_at;
 use crate::sdk;
 use crate::session::Session;
@@ -38,26 +40,22 @@ use system_state::SystemQuery;
 #[derive(Debug, Subcommand)]
 pub enum QueryCommand {
     /// Check that the node responds, without needing an API token.
-    Live(NodeAddress),
+    Live,
     /// Show the node's height, epoch and view, and whether it votes.
-    Status(NodeAddress),
+    Status,
     /// Show the stored blocks, state snapshots and catch-up progress.
     #[command(visible_alias = "snapshots")]
-    Sync(NodeAddress),
+    Sync,
     /// Show a block and the validators that signed it.
     Block {
         /// The block's height [default: the latest].
         height: Option<u64>,
-        #[command(flatten)]
-        node: NodeAddress,
     },
     /// Show a committed transaction and its receipt.
     Tx {
         /// The transaction's id, or the 0x hash of an Ethereum transaction.
         #[arg(value_parser = parse_id_or_hash)]
         id: TransactionId,
-        #[command(flatten)]
-        node: NodeAddress,
     },
     /// Show an account's balances, name, keys, roles and quota.
     ///
@@ -68,8 +66,6 @@ pub enum QueryCommand {
         address: AccountArg,
         #[command(flatten)]
         block: BlockChoice,
-        #[command(flatten)]
-        node: NodeAddress,
     },
     /// Show an account's Ethereum address, or the owner of one.
     ///
@@ -79,17 +75,13 @@ pub enum QueryCommand {
         address: AnyAddress,
         #[command(flatten)]
         block: BlockChoice,
-        #[command(flatten)]
-        node: NodeAddress,
     },
     /// Show the contract mode and the EVM chain id.
-    ContractSettings(NodeAddress),
+    ContractSettings,
     /// Show an account's pending nonce and any stuck nonces.
     Nonce {
         /// The account's address.
         address: AccountId,
-        #[command(flatten)]
-        node: NodeAddress,
     },
     /// Show an asset's symbol, issuer, supply, rules, controls and address.
     Asset {
@@ -97,8 +89,6 @@ pub enum QueryCommand {
         asset: AssetArg,
         #[command(flatten)]
         block: BlockChoice,
-        #[command(flatten)]
-        node: NodeAddress,
     },
     /// Show a data entry, which is a key and value that an account stores.
     #[command(visible_alias = "get")]
@@ -109,15 +99,13 @@ pub enum QueryCommand {
         key: String,
         #[command(flatten)]
         block: BlockChoice,
-        #[command(flatten)]
-        node: NodeAddress,
     },
     #[command(flatten)]
-    System(SystemQuery),
+    System(WithOptions<SystemQuery, BlockChoice>),
     #[command(flatten)]
-    List(ListCommand),
+    List(WithOptions<ListCommand, Paging>),
     /// Show the current validator set.
-    Validators(NodeAddress),
+    Validators,
     /// List validator set changes and key rotations, newest first.
     Epochs {
         /// List only the epochs before this one.
@@ -126,18 +114,16 @@ pub enum QueryCommand {
         /// The maximum number of results, up to 100.
         #[arg(long, default_value_t = 30, value_name = "COUNT")]
         limit: u32,
-        #[command(flatten)]
-        node: NodeAddress,
     },
     /// Show the current chain parameters.
     #[command(visible_alias = "consensus-params")]
-    Params(NodeAddress),
+    Params,
     /// List the node's connected peers.
     #[command(visible_alias = "net-info")]
-    Peers(NodeAddress),
+    Peers,
     /// List pending transactions in the node's mempool.
     #[command(visible_alias = "txpool")]
-    Mempool(NodeAddress),
+    Mempool,
     /// Search committed transactions, newest first.
     #[command(visible_alias = "tx-search")]
     Search {
@@ -151,8 +137,6 @@ pub enum QueryCommand {
         /// The maximum number of results, up to 100.
         #[arg(long, default_value_t = 30, value_name = "COUNT")]
         limit: u32,
-        #[command(flatten)]
-        node: NodeAddress,
     },
     /// Call any API method and print the response as JSON.
     Call {
@@ -161,65 +145,67 @@ pub enum QueryCommand {
         /// The method's parameters, as a JSON object.
         #[arg(default_value = "{}", value_parser = parameters)]
         params: Value,
-        #[command(flatten)]
-        node: NodeAddress,
     },
 }
 
-pub(crate) fn run(command: &QueryCommand, output: Output) -> Result<(), Error> {
+pub(crate) fn run(command: &QueryCommand, node: &NodeAddress, output: Output) -> Result<(), Error> {
     match command {
-        QueryCommand::Live(node) => {
+        QueryCommand::Live => {
             node.client()?.live()?;
             Ok(output.answer("the node is responding", &json!({ "live": true }))?)
         }
-        QueryCommand::Status(node) => ask(node, &StatusOf {}, text_output::status, output),
-        QueryCommand::Sync(node) => ask(node, &SyncOf {}, text_output::sync, output),
-        QueryCommand::Block { height, node } => {
+        QueryCommand::Status => ask(node, &StatusOf {}, text_output::status, output),
+        QueryCommand::Sync => ask(node, &SyncOf {}, text_output::sync, output),
+        QueryCommand::Block { height } => {
             let text = |view: &BlockView, session: &Session| {
                 let names = validator_names(session, view.block.header.epoch);
                 Ok((view.block.header.timestamp_ms, text_output::block(view, names.as_deref())))
             };
             show_block(node, Block { height: height.map(Height).into(), prove: false }, text, output)
         }
-        QueryCommand::Tx { id, node } => transaction(*id, node, output),
-        QueryCommand::Nonce { address, node } => {
+        QueryCommand::Tx { id } => transaction(*id, node, output),
+        QueryCommand::Nonce { address } => {
             ask(node, &PendingNonce { address: *address }, text_output::nonces, output)
         }
-        QueryCommand::Account { address, block, node } => account(*address, block, node, output),
-        QueryCommand::Address { address, block, node } => {
+        QueryCommand::Account { address, block } => account(*address, block, node, output),
+        QueryCommand::Address { address, block } => {
             let found = block.read(&node.session()?, |height| address_at(*address, height))?;
             node.show(&found, |view| Ok(text_output::address(view)), output)
         }
-        QueryCommand::ContractSettings(node) => {
+        QueryCommand::ContractSettings => {
             let found = BlockChoice::default().read(&node.session()?, |_| ContractSettingsOf::new())?;
             node.show(&found, |view| Ok(text_output::settings(view)), output)
         }
-        QueryCommand::Asset { asset, block, node } => show_asset(asset, block, node, output),
-        QueryCommand::Data { namespace, key, block, node } => {
+        QueryCommand::Asset { asset, block } => show_asset(asset, block, node, output),
+        QueryCommand::Data { namespace, key, block } => {
             let key = Bytes::<DATA_KEY_BYTES_MAX>::new(key.clone().into_bytes());
             let key = key.map_err(|error| Error::Usage(format!("invalid data entry key: {error}")))?;
             let call = |height| Data { height, ..Data::new(*namespace, key) };
             node.show(&block.read(&node.session()?, call)?, |view| Ok(text_output::data(view)), output)
         }
-        QueryCommand::System(query) => system_state::run(query, output),
-        QueryCommand::List(command) => lists::run(command, output),
-        QueryCommand::Validators(node) => {
+        QueryCommand::System(WithOptions { command, options }) => {
+            system_state::run(command, options, node, output)
+        }
+        QueryCommand::List(WithOptions { command, options }) => {
+            lists::run(command, options, &node.checked_session()?, output)
+        }
+        QueryCommand::Validators => {
             node.show(&validators(&node.session()?)?, |set| Ok(text_output::validators(set)), output)
         }
-        QueryCommand::Epochs { before, limit, node } => {
+        QueryCommand::Epochs { before, limit } => {
             ask(node, &Epochs { before: before.map(Epoch), per_page: *limit }, text_output::epochs, output)
         }
-        QueryCommand::Params(node) => {
+        QueryCommand::Params => {
             let found = BlockChoice::default().read(&node.session()?, |_| ConsensusParams::new())?;
             node.show(&found, |view| Ok(text_output::parameters(view)), output)
         }
-        QueryCommand::Peers(node) => ask(node, &NetInfo {}, text_output::peers, output),
-        QueryCommand::Mempool(node) => mempool(node, output),
-        QueryCommand::Search { query, before, limit, node } => {
+        QueryCommand::Peers => ask(node, &NetInfo {}, text_output::peers, output),
+        QueryCommand::Mempool => mempool(node, output),
+        QueryCommand::Search { query, before, limit } => {
             let call = TxSearch { query: query.clone(), page: 1, per_page: *limit, before: *before };
             ask(node, &Search(call), text_output::found, output)
         }
-        QueryCommand::Call { method, params, node } => {
+        QueryCommand::Call { method, params } => {
             let answer: Value = node.client()?.call(method, params)?;
             Terminal::new(output).note_unverified();
             Ok(output.answer(&serde_json::to_string_pretty(&answer).unwrap_or_default(), &answer)?)

@@ -20,19 +20,11 @@ pub enum SystemQuery {
         /// Also show whether this account is an approved holder.
         #[arg(long, value_name = "ADDRESS")]
         holder: Option<AccountArg>,
-        #[command(flatten)]
-        block: BlockChoice,
-        #[command(flatten)]
-        node: NodeAddress,
     },
     /// Show a hold's terms and state, and its preimage once it is claimed.
     Hold {
         /// The hold's id.
         id: Word,
-        #[command(flatten)]
-        block: BlockChoice,
-        #[command(flatten)]
-        node: NodeAddress,
     },
     /// List the unpaid holds that an account has funded or that may pay it.
     Holds {
@@ -41,35 +33,27 @@ pub enum SystemQuery {
         /// The number of holds to skip. A page has up to 50. Their order changes, so read all pages at one --height.
         #[arg(long, value_name = "COUNT", default_value_t = 0)]
         offset: u64,
-        #[command(flatten)]
-        block: BlockChoice,
-        #[command(flatten)]
-        node: NodeAddress,
     },
     /// Show the settings of protocol version 4, such as explicit consent.
-    Settings {
-        #[command(flatten)]
-        block: BlockChoice,
-        #[command(flatten)]
-        node: NodeAddress,
-    },
+    Settings,
 }
 
-pub(super) fn run(query: &SystemQuery, output: Output) -> Result<(), Error> {
-    let (SystemQuery::Controls { block, node, .. }
-    | SystemQuery::Hold { block, node, .. }
-    | SystemQuery::Holds { block, node, .. }
-    | SystemQuery::Settings { block, node }) = query;
+pub(super) fn run(
+    query: &SystemQuery,
+    block: &BlockChoice,
+    node: &NodeAddress,
+    output: Output,
+) -> Result<(), Error> {
     let session = node.session()?;
     let units = Units::of(&session)?;
     match query {
-        SystemQuery::Controls { asset, holder, .. } => {
+        SystemQuery::Controls { asset, holder } => {
             let asset = asset.find_verified(&session)?;
             let holder = holder.map(|holder| holder.find(&session.node)).transpose()?;
             let read = block.read(&session, |height| controls_at(asset, holder, height))?;
             node.show(&read, |controls| Ok(controls_text(controls, &units)), output)
         }
-        SystemQuery::Hold { id, .. } => {
+        SystemQuery::Hold { id } => {
             let read = block.read(&session, |height| {
                 let mut call = HoldOf::new(*id);
                 call.height = height;
@@ -77,7 +61,7 @@ pub(super) fn run(query: &SystemQuery, output: Output) -> Result<(), Error> {
             })?;
             node.show(&read, |hold| Ok(hold_text(hold, read.found.timestamp_ms, &units)), output)
         }
-        SystemQuery::Holds { address, offset, .. } => {
+        SystemQuery::Holds { address, offset } => {
             let account = address.find(&session.node)?;
             let read = block.read(&session, |height| holds_at(account, *offset, height))?;
             let text = |page: &HoldsView| {
@@ -85,7 +69,7 @@ pub(super) fn run(query: &SystemQuery, output: Output) -> Result<(), Error> {
             };
             node.show(&read, text, output)
         }
-        SystemQuery::Settings { .. } => {
+        SystemQuery::Settings => {
             let read = block.read(&session, |height| {
                 let mut call = RegistrySettings::new();
                 call.height = height;

@@ -1,9 +1,8 @@
 //! The subcommands of `quorate tx` that call and deploy contracts.
 
-use super::arguments::SigningArgs;
-use super::builder::link_account;
+use super::builder::{StepBuilder, link_account};
 use super::bytecode::{Hex, read_hex};
-use crate::amounts::{AssetArg, Units};
+use crate::amounts::AssetArg;
 use crate::error::{Error, invalid_value, reject};
 use crate::links::name;
 use crate::options::values::{account_id, parse_salt};
@@ -34,8 +33,6 @@ pub enum ContractCommand {
         input_file: Option<PathBuf>,
         #[command(flatten)]
         call: ContractCallArgs,
-        #[command(flatten)]
-        signing: SigningArgs,
     },
     /// Deploy a contract through the CREATE2 factory, and print its address.
     ///
@@ -52,8 +49,6 @@ pub enum ContractCommand {
         salt: Word,
         #[command(flatten)]
         call: ContractCallArgs,
-        #[command(flatten)]
-        signing: SigningArgs,
     },
     /// Link an account or an asset to its reserved Ethereum address.
     ///
@@ -66,8 +61,6 @@ pub enum ContractCommand {
         /// The id or symbol of an asset to link instead, which makes it an ERC-20 token. The sender must be its issuer.
         #[arg(long, value_name = "ASSET", conflicts_with = "address")]
         asset: Option<AssetArg>,
-        #[command(flatten)]
-        signing: SigningArgs,
     },
 }
 
@@ -93,17 +86,10 @@ impl ContractCallArgs {
 }
 
 impl ContractCommand {
-    pub(super) const fn signing(&self) -> &SigningArgs {
+    pub(super) fn instruction(&self, builder: &StepBuilder) -> Result<Instruction, Error> {
+        let StepBuilder { sender, units, .. } = *builder;
         match self {
-            Self::Call { signing, .. } | Self::Deploy { signing, .. } | Self::LinkAddress { signing, .. } => {
-                signing
-            }
-        }
-    }
-
-    pub(super) fn instruction(&self, sender: AccountId, units: &Units) -> Result<Instruction, Error> {
-        match self {
-            Self::Call { to, input, input_file, call, .. } => {
+            Self::Call { to, input, input_file, call } => {
                 let input = match input_file {
                     Some(path) => read_hex(path, &[])?,
                     None => input.clone().unwrap_or_default().0,
@@ -115,7 +101,7 @@ impl ContractCommand {
                     input: Bytes::new(input).map_err(invalid_value("--input"))?,
                 })
             }
-            Self::Deploy { file, arguments, salt, call, .. } => {
+            Self::Deploy { file, arguments, salt, call } => {
                 let Hex(arguments) = arguments.clone().unwrap_or_default();
                 let mut code = read_hex(file, &arguments)?;
                 if code.is_empty() {

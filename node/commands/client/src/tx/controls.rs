@@ -1,6 +1,5 @@
 //! The subcommands of `quorate tx` that add and use an issuer's controls.
 
-use super::arguments::SigningArgs;
 use super::builder::StepBuilder;
 use crate::amounts::AssetArg;
 use crate::error::{Error, reject};
@@ -26,8 +25,6 @@ pub enum ControlCommand {
         /// transfers), mint and freeze. Omitting mint or freeze gives it up for ever.
         #[arg(long, value_name = "POWERS", value_delimiter = ',', required = true)]
         powers: Vec<Power>,
-        #[command(flatten)]
-        target: Target,
     },
     /// Allow an account to receive a controlled asset, or revoke that.
     ApproveHolder {
@@ -37,13 +34,11 @@ pub enum ControlCommand {
         /// Revoke the approval. The holder keeps its balance, and can still transfer it.
         #[arg(long)]
         revoke: bool,
-        #[command(flatten)]
-        target: Target,
     },
     /// Stop all movements of a controlled asset except forced transfers.
-    Pause(Target),
+    Pause,
     /// End the pause of a controlled asset.
-    Unpause(Target),
+    Unpause,
     /// Move a controlled asset without its holder's signature.
     ///
     /// This works during a pause and for a frozen holder. The receiver must be able to receive the asset.
@@ -63,8 +58,6 @@ pub enum ControlCommand {
         /// The reason, such as the number of a court order, of at most 256 bytes. It is public for ever.
         #[arg(long, value_name = "TEXT", value_parser = reason)]
         reason: Text<REASON_BYTES_MAX>,
-        #[command(flatten)]
-        target: Target,
     },
     /// Grant powers over a controlled asset to an account or a contract.
     ///
@@ -82,8 +75,6 @@ pub enum ControlCommand {
         /// Remove the delegate.
         #[arg(long, conflicts_with_all = ["powers", "mint_limit"])]
         revoke: bool,
-        #[command(flatten)]
-        target: Target,
     },
     /// Give up powers over a controlled asset for ever.
     ///
@@ -92,8 +83,6 @@ pub enum ControlCommand {
         /// The powers to give up, separated by commas: approve, pause, force, mint or freeze.
         #[arg(long, value_name = "POWERS", value_delimiter = ',', required = true)]
         powers: Vec<Power>,
-        #[command(flatten)]
-        target: Target,
     },
     /// Offer the office of a controlled asset to another issuer.
     ///
@@ -105,23 +94,19 @@ pub enum ControlCommand {
         /// Withdraw the offer.
         #[arg(long, conflicts_with = "to")]
         withdraw: bool,
-        #[command(flatten)]
-        target: Target,
     },
     /// Take the office of a controlled asset that was offered to the sender.
     ///
     /// The sender needs the role issuer. The previous office and all delegates lose their powers.
-    AcceptOffice(Target),
+    AcceptOffice,
 }
 
 #[derive(Debug, Args)]
-pub struct Target {
+pub struct TargetAsset {
     /// The asset's id, its ERC-20 address or its symbol. A symbol selects only an asset that the sender has issued, so
     /// a delegate or a successor must give the id or the address.
     #[arg(long, value_name = "ASSET")]
     asset: AssetArg,
-    #[command(flatten)]
-    pub(super) signing: SigningArgs,
 }
 
 fn reason(text: &str) -> Result<Text<REASON_BYTES_MAX>, String> {
@@ -132,33 +117,20 @@ fn reason(text: &str) -> Result<Text<REASON_BYTES_MAX>, String> {
 }
 
 impl ControlCommand {
-    pub(super) const fn target(&self) -> &Target {
-        let (Self::ControlAsset { target, .. }
-        | Self::ApproveHolder { target, .. }
-        | Self::Pause(target)
-        | Self::Unpause(target)
-        | Self::ForceTransfer { target, .. }
-        | Self::Delegate { target, .. }
-        | Self::Renounce { target, .. }
-        | Self::OfferOffice { target, .. }
-        | Self::AcceptOffice(target)) = self;
-        target
-    }
-
-    pub(super) fn steps(&self, builder: &StepBuilder) -> Result<Vec<Step>, Error> {
+    pub(super) fn steps(&self, target: &TargetAsset, builder: &StepBuilder) -> Result<Vec<Step>, Error> {
         let StepBuilder { sender, units, .. } = *builder;
-        let asset = self.target().asset.managed_by(sender, units)?;
+        let asset = target.asset.managed_by(sender, units)?;
         let read = |written| units.read(written, Some(asset), sender).map(|(_, amount)| amount);
         builder.steps(match *self {
-            Self::ControlAsset { ref powers, .. } => {
+            Self::ControlAsset { ref powers } => {
                 Operation::ControlAsset { asset, powers: powers.clone().into() }
             }
-            Self::ApproveHolder { holder, revoke, .. } => {
+            Self::ApproveHolder { holder, revoke } => {
                 Operation::ApproveHolder { asset, holder, approved: !revoke }
             }
-            Self::Pause(_) => Operation::PauseAsset { asset, paused: true },
-            Self::Unpause(_) => Operation::PauseAsset { asset, paused: false },
-            Self::ForceTransfer { from, hold, to, ref amount, ref reason, .. } => {
+            Self::Pause => Operation::PauseAsset { asset, paused: true },
+            Self::Unpause => Operation::PauseAsset { asset, paused: false },
+            Self::ForceTransfer { from, hold, to, ref amount, ref reason } => {
                 let amount = read(amount)?;
                 let to = builder.session.payee(to)?;
                 let reason = reason.clone();
@@ -175,11 +147,11 @@ impl ControlCommand {
                 let mint_limit = mint_limit.as_ref().map(read).transpose()?.unwrap_or_default();
                 Operation::SetDelegate { asset, delegate: to, powers: powers.clone().into(), mint_limit }
             }
-            Self::Renounce { ref powers, .. } => {
+            Self::Renounce { ref powers } => {
                 Operation::RenouncePowers { asset, powers: powers.clone().into() }
             }
             Self::OfferOffice { to, .. } => Operation::OfferOffice { asset, to },
-            Self::AcceptOffice(_) => Operation::AcceptOffice { asset },
+            Self::AcceptOffice => Operation::AcceptOffice { asset },
         })
     }
 }

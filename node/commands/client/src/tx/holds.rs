@@ -1,6 +1,6 @@
 //! The subcommands of `quorate tx` that create, decide and pay holds.
 
-use super::arguments::{ClaimRisks, ShortDeadline, SigningArgs};
+use super::arguments::{ClaimRisks, ShortDeadline};
 use super::builder::StepBuilder;
 use crate::amounts::AssetArg;
 use crate::error::{Error, reject};
@@ -36,12 +36,7 @@ pub enum HoldCommand {
     ///
     /// The chain needs protocol version 4 with contracts enabled.
     #[command(name = "create-hold")]
-    Create {
-        #[command(flatten)]
-        terms: Box<Terms>,
-        #[command(flatten)]
-        signing: SigningArgs,
-    },
+    Create(Box<Terms>),
     /// Decide a hold for its beneficiary by publishing the preimage.
     ///
     /// Any account can claim. Even a failed claim publishes the preimage, so the command checks the hold first, and
@@ -82,8 +77,6 @@ pub enum HoldCommand {
 pub struct Target {
     /// The hold's id.
     hold: Word,
-    #[command(flatten)]
-    signing: SigningArgs,
 }
 
 #[derive(Debug, Args)]
@@ -155,20 +148,9 @@ impl Terms {
 }
 
 impl HoldCommand {
-    pub(super) const fn signing(&self) -> &SigningArgs {
-        match self {
-            Self::Create { signing, .. } => signing,
-            Self::Claim { target, .. }
-            | Self::Release(target)
-            | Self::Refund(target)
-            | Self::Pay(target)
-            | Self::Forget(target) => &target.signing,
-        }
-    }
-
     pub(super) fn accepted_risks(&self) -> AcceptedRisks {
         match self {
-            Self::Create { terms, .. } => terms.short_deadline.accepted(),
+            Self::Create(terms) => terms.short_deadline.accepted(),
             Self::Claim { risks, .. } => risks.accepted(),
             _ => AcceptedRisks::default(),
         }
@@ -176,7 +158,7 @@ impl HoldCommand {
 
     pub(super) fn steps(&self, builder: &StepBuilder) -> Result<Vec<Step>, Error> {
         match self {
-            Self::Create { terms, .. } => terms.steps(builder),
+            Self::Create(terms) => terms.steps(builder),
             Self::Claim { preimage_file, target, .. } => {
                 builder.steps(Secret::read(preimage_file)?.claim(target.hold))
             }

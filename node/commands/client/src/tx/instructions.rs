@@ -1,6 +1,6 @@
 //! The subcommands of `quorate tx` that each build one instruction.
 
-use super::arguments::{SigningArgs, WeakerKeys};
+use super::arguments::WeakerKeys;
 use super::builder::StepBuilder;
 use crate::amounts::AssetArg;
 use crate::error::{Error, invalid_value, reject};
@@ -41,8 +41,6 @@ pub enum InstructionCommand {
         /// A public note for the receiver, of at most 256 bytes.
         #[arg(long, value_name = "TEXT")]
         memo: Option<String>,
-        #[command(flatten)]
-        signing: SigningArgs,
     },
     /// Register an organisation (chain admins only).
     ///
@@ -54,8 +52,6 @@ pub enum InstructionCommand {
         /// The display name of the organisation.
         #[arg(long, value_name = "TEXT")]
         name: String,
-        #[command(flatten)]
-        signing: SigningArgs,
     },
     /// Freeze, close or reactivate an organisation (chain admins only).
     SetOrganisationStatus {
@@ -65,8 +61,6 @@ pub enum InstructionCommand {
         /// The new status.
         #[arg(long)]
         status: Status,
-        #[command(flatten)]
-        signing: SigningArgs,
     },
     /// Register a new account with its roles.
     RegisterAccount {
@@ -79,8 +73,6 @@ pub enum InstructionCommand {
         /// The account's roles, separated by commas: admin, issuer, member, auditor or deployer.
         #[arg(long = "role", value_name = "ROLE", value_delimiter = ',', default_value = "member", value_parser = role)]
         roles: Vec<Roles>,
-        #[command(flatten)]
-        signing: SigningArgs,
     },
     /// Replace an account's keys, for multisig or key rotation.
     ///
@@ -99,8 +91,6 @@ pub enum InstructionCommand {
         threshold: Option<u16>,
         #[command(flatten)]
         weaker: WeakerKeys,
-        #[command(flatten)]
-        signing: SigningArgs,
     },
     /// Replace an account's roles.
     SetRoles {
@@ -111,8 +101,6 @@ pub enum InstructionCommand {
         /// role, the account cannot send transactions.
         #[arg(long = "role", value_name = "ROLE", value_delimiter = ',', value_parser = role)]
         roles: Vec<Roles>,
-        #[command(flatten)]
-        signing: SigningArgs,
     },
     /// Assign an account to its first organisation.
     ///
@@ -125,8 +113,6 @@ pub enum InstructionCommand {
         /// The organisation's id, which is its public identity key.
         #[arg(long, value_name = "KEY")]
         organisation: OrganisationId,
-        #[command(flatten)]
-        signing: SigningArgs,
     },
     /// Freeze, unfreeze or close an account.
     ///
@@ -139,8 +125,6 @@ pub enum InstructionCommand {
         /// The new status.
         #[arg(long)]
         status: Status,
-        #[command(flatten)]
-        signing: SigningArgs,
     },
     /// Create an asset and print its id.
     ///
@@ -167,8 +151,6 @@ pub enum InstructionCommand {
         /// Allow the issuer to freeze individual holders.
         #[arg(long)]
         freezable: bool,
-        #[command(flatten)]
-        signing: SigningArgs,
     },
     /// Mint more of an asset, as its issuer or with the power mint.
     Mint {
@@ -182,8 +164,6 @@ pub enum InstructionCommand {
         /// The amount, such as "5.25 EUR" or "525 units".
         #[arg(long, value_name = "AMOUNT")]
         amount: WrittenAmount,
-        #[command(flatten)]
-        signing: SigningArgs,
     },
     /// Burn an amount of an asset that the sending account holds.
     Burn {
@@ -193,8 +173,6 @@ pub enum InstructionCommand {
         /// The amount, such as "5.25 EUR" or "525 units".
         #[arg(long, value_name = "AMOUNT")]
         amount: WrittenAmount,
-        #[command(flatten)]
-        signing: SigningArgs,
     },
     /// Block or unblock an account's transfers of one asset.
     FreezeHolder {
@@ -208,8 +186,6 @@ pub enum InstructionCommand {
         /// Unfreeze the holder, so that it can send and receive the asset again.
         #[arg(long)]
         thaw: bool,
-        #[command(flatten)]
-        signing: SigningArgs,
     },
     /// Write a data entry (a key and value stored on the ledger).
     Put {
@@ -225,8 +201,6 @@ pub enum InstructionCommand {
         /// The address of the account whose namespace contains the entry [default: the sending account].
         #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
         namespace: Option<AccountId>,
-        #[command(flatten)]
-        signing: SigningArgs,
     },
     /// Delete a data entry.
     Delete {
@@ -236,8 +210,6 @@ pub enum InstructionCommand {
         /// The address of the account whose namespace contains the entry [default: the sending account].
         #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
         namespace: Option<AccountId>,
-        #[command(flatten)]
-        signing: SigningArgs,
     },
     /// Transfer the ownership of a data entry to another account.
     Give {
@@ -250,8 +222,6 @@ pub enum InstructionCommand {
         /// The address of the account whose namespace contains the entry [default: the sending account].
         #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
         namespace: Option<AccountId>,
-        #[command(flatten)]
-        signing: SigningArgs,
     },
     /// Timestamp a document by recording its hash on the ledger.
     ///
@@ -263,8 +233,6 @@ pub enum InstructionCommand {
         /// Public text to store with the hash, of at most 1 KiB [default: the file's name].
         #[arg(long, value_name = "TEXT")]
         metadata: Option<String>,
-        #[command(flatten)]
-        signing: SigningArgs,
     },
 }
 
@@ -333,26 +301,6 @@ fn single_key_threshold(session: &Session, account: AccountId, new_keys: usize) 
 }
 
 impl InstructionCommand {
-    pub(super) const fn signing(&self) -> &SigningArgs {
-        let (Self::Transfer { signing, .. }
-        | Self::RegisterOrganisation { signing, .. }
-        | Self::SetOrganisationStatus { signing, .. }
-        | Self::RegisterAccount { signing, .. }
-        | Self::SetKeys { signing, .. }
-        | Self::SetRoles { signing, .. }
-        | Self::SetOrganisation { signing, .. }
-        | Self::SetStatus { signing, .. }
-        | Self::CreateAsset { signing, .. }
-        | Self::Mint { signing, .. }
-        | Self::Burn { signing, .. }
-        | Self::FreezeHolder { signing, .. }
-        | Self::Put { signing, .. }
-        | Self::Delete { signing, .. }
-        | Self::Give { signing, .. }
-        | Self::Anchor { signing, .. }) = self;
-        signing
-    }
-
     pub(super) fn accepted_risks(&self) -> AcceptedRisks {
         match self {
             Self::SetKeys { weaker, .. } => weaker.accepted(),
@@ -360,18 +308,18 @@ impl InstructionCommand {
         }
     }
 
-    #[allow(clippy::too_many_lines, reason = "one arm an instruction")]
+    #[allow(clippy::too_many_lines, reason = "one short arm for each instruction")]
     pub(super) fn instruction(&self, builder: &StepBuilder) -> Result<Instruction, Error> {
         let StepBuilder { session, units, sender, .. } = *builder;
         let key = |text: &str| Bytes::new(text.as_bytes().to_vec()).map_err(invalid_value("--data-key"));
         Ok(match *self {
-            Self::Transfer { to, ref amount, ref asset, ref memo, .. } => {
+            Self::Transfer { to, ref amount, ref asset, ref memo } => {
                 let memo = Bytes::new(memo.clone().unwrap_or_default().into_bytes())
                     .map_err(invalid_value("--memo"))?;
                 let (asset, amount) = units.read_payment(amount, asset.as_ref(), sender)?;
                 Instruction::Transfer { to: session.payee(to)?, asset, amount, memo }
             }
-            Self::RegisterOrganisation { organisation, ref name, .. } => {
+            Self::RegisterOrganisation { organisation, ref name } => {
                 if check_registrable(PublicKey(organisation.0)).is_err() {
                     return reject(
                         "--organisation is not a valid Ed25519 public key. Use the identity key of the organisation's \
@@ -381,10 +329,10 @@ impl InstructionCommand {
                 let name = Text::new(name.as_str()).map_err(invalid_value("--name"))?;
                 Instruction::RegisterOrganisation { organisation, name }
             }
-            Self::SetOrganisationStatus { organisation, status, .. } => {
+            Self::SetOrganisationStatus { organisation, status } => {
                 Instruction::SetOrganisationStatus { organisation, status: status.into() }
             }
-            Self::RegisterAccount { address, organisation, ref roles, .. } => {
+            Self::RegisterAccount { address, organisation, ref roles } => {
                 Instruction::RegisterAccount { account: address, organisation, roles: all(roles) }
             }
             Self::SetKeys { address, ref with, threshold, .. } => {
@@ -396,13 +344,13 @@ impl InstructionCommand {
                     threshold.map_or_else(|| single_key_threshold(session, account, keys.len()), Ok)?;
                 Instruction::SetAccountKeys { account, keys, threshold }
             }
-            Self::SetRoles { address, ref roles, .. } => {
+            Self::SetRoles { address, ref roles } => {
                 Instruction::SetAccountRoles { account: address, roles: all(roles) }
             }
-            Self::SetOrganisation { address, organisation, .. } => {
+            Self::SetOrganisation { address, organisation } => {
                 Instruction::SetAccountOrganisation { account: address, organisation }
             }
-            Self::SetStatus { address, status, .. } => {
+            Self::SetStatus { address, status } => {
                 Instruction::SetAccountStatus { account: address.unwrap_or(sender), status: status.into() }
             }
             Self::CreateAsset {
@@ -413,7 +361,6 @@ impl InstructionCommand {
                 mintable,
                 burnable,
                 freezable,
-                ..
             } => {
                 let rules = AssetRules { mint: mintable, burn: burnable, freeze: freezable };
                 let unit = Unit::new(symbol, decimals);
@@ -426,7 +373,7 @@ impl InstructionCommand {
                     .map_err(Error::Usage)?;
                 Instruction::CreateAsset { symbol, decimals, rules, supply_max, supply }
             }
-            Self::Mint { ref asset, to, ref amount, .. } => {
+            Self::Mint { ref asset, to, ref amount } => {
                 let asset = asset.managed_by(sender, units)?;
                 Instruction::Mint {
                     asset,
@@ -434,15 +381,15 @@ impl InstructionCommand {
                     amount: units.read(amount, Some(asset), sender)?.1,
                 }
             }
-            Self::Burn { ref asset, ref amount, .. } => {
+            Self::Burn { ref asset, ref amount } => {
                 let (asset, amount) = units.read_payment(amount, Some(asset), sender)?;
                 Instruction::Burn { asset, amount }
             }
-            Self::FreezeHolder { ref asset, holder, thaw, .. } => {
+            Self::FreezeHolder { ref asset, holder, thaw } => {
                 let asset = asset.managed_by(sender, units)?;
                 Instruction::FreezeHolder { asset, holder, frozen: !thaw }
             }
-            Self::Put { ref data_key, ref value, ref file, namespace, .. } => {
+            Self::Put { ref data_key, ref value, ref file, namespace } => {
                 let value = match file {
                     Some(path) => read_bytes(path, FileKind::DATA_VALUE)?,
                     None => value.clone().unwrap_or_default().into_bytes(),
@@ -451,13 +398,13 @@ impl InstructionCommand {
                 let value = Bytes::new(value).map_err(invalid_value("the data entry"))?;
                 Instruction::PutData { namespace: namespace.unwrap_or(sender), key, value }
             }
-            Self::Delete { ref data_key, namespace, .. } => {
+            Self::Delete { ref data_key, namespace } => {
                 Instruction::DeleteData { namespace: namespace.unwrap_or(sender), key: key(data_key)? }
             }
-            Self::Give { ref data_key, to, namespace, .. } => {
+            Self::Give { ref data_key, to, namespace } => {
                 Instruction::TransferData { namespace: namespace.unwrap_or(sender), key: key(data_key)?, to }
             }
-            Self::Anchor { ref file, ref metadata, .. } => anchor(file, metadata.clone())?,
+            Self::Anchor { ref file, ref metadata } => anchor(file, metadata.clone())?,
         })
     }
 }

@@ -1,6 +1,5 @@
 //! The subcommands of `quorate tx` that change an account's relation to its organisation.
 
-use super::arguments::SigningArgs;
 use super::builder::StepBuilder;
 use crate::account_keys::is_key_of;
 use crate::error::{Error, reject};
@@ -24,8 +23,6 @@ pub enum MembershipCommand {
         /// The wallet's Ethereum address.
         #[arg(long, value_name = "ADDRESS")]
         address: Address,
-        #[command(flatten)]
-        signing: SigningArgs,
     },
     /// Let the sending account's organisation manage the account.
     ///
@@ -35,8 +32,6 @@ pub enum MembershipCommand {
         /// The id of the organisation that you trust. The command fails if the account belongs to another.
         #[arg(long, value_name = "ID")]
         organisation: OrganisationId,
-        #[command(flatten)]
-        signing: SigningArgs,
     },
     /// Move an account to another organisation, or to none.
     ///
@@ -59,8 +54,6 @@ pub enum MembershipCommand {
         /// and the accounts of --key, except the sponsor].
         #[arg(long = "admin", value_name = "ADDRESS", value_parser = account_id)]
         admins: Vec<AccountId>,
-        #[command(flatten)]
-        signing: SigningArgs,
     },
     /// Remove an account that has not consented from its organisation.
     ///
@@ -70,8 +63,6 @@ pub enum MembershipCommand {
         /// The address of the account to remove.
         #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
         address: AccountId,
-        #[command(flatten)]
-        signing: SigningArgs,
     },
     /// Give an account a public display name, or remove it.
     ///
@@ -88,31 +79,18 @@ pub enum MembershipCommand {
         /// Remove the name. The admin that gave it and the account can each do this alone.
         #[arg(long, conflicts_with = "name")]
         remove: bool,
-        #[command(flatten)]
-        signing: SigningArgs,
     },
 }
 
 impl MembershipCommand {
-    pub(super) const fn signing(&self) -> &SigningArgs {
-        let (Self::AdmitWallet { signing, .. }
-        | Self::Consent { signing, .. }
-        | Self::MoveAccount { signing, .. }
-        | Self::DismissAccount { signing, .. }
-        | Self::NameAccount { signing, .. }) = self;
-        signing
-    }
-
     pub(super) fn steps(&self, builder: &StepBuilder) -> Result<Vec<Step>, Error> {
         match *self {
-            Self::AdmitWallet { address, .. } => builder.steps(Operation::AdmitWallet { wallet: address }),
-            Self::Consent { organisation, .. } => builder.steps(Operation::Consent { organisation }),
+            Self::AdmitWallet { address } => builder.steps(Operation::AdmitWallet { wallet: address }),
+            Self::Consent { organisation } => builder.steps(Operation::Consent { organisation }),
             Self::MoveAccount { address, organisation, ref admins, .. } => {
                 builder.move_account(address.unwrap_or(builder.sender), organisation, admins)
             }
-            Self::DismissAccount { address, .. } => {
-                builder.steps(Operation::DismissAccount { account: address })
-            }
+            Self::DismissAccount { address } => builder.steps(Operation::DismissAccount { account: address }),
             Self::NameAccount { address, ref name, .. } => {
                 let account = address.unwrap_or(builder.sender);
                 name.as_ref()

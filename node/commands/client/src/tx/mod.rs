@@ -35,26 +35,30 @@ mod tests;
 
 use crate::error::Error;
 use crate::options::abi_files::AbiFiles;
-use crate::terminal::Terminal;
+use crate::options::shared::WithOptions;
+use crate::sdk::AcceptedRisks;
 use arguments::{ClaimRisks, SendingArgs, SigningArgs, UncheckedPayees, WeakerKeys};
+use builder::StepBuilder;
 use cancel::{CancelArgs, SkipArgs, cancel};
 use clap::Subcommand;
 use contracts::ContractCommand;
-use controls::ControlCommand;
+use controls::{ControlCommand, TargetAsset};
 use holds::HoldCommand;
 use instructions::InstructionCommand;
 use membership::MembershipCommand;
 use quorate_abi::Abi;
 use quorate_platform::output::Output;
+use quorate_types::Step;
 use report::print_outcome;
-use send::{sign_and_send, sign_and_send_accepting};
+use send::sign_and_send;
 use sender::submit;
 use sign::FileCommand;
 use status::StatusArgs;
 use std::path::PathBuf;
 
+/// The subcommands that build the steps of a new transaction.
 #[derive(Debug, Subcommand)]
-pub enum TxCommand {
+pub enum StepCommand {
     #[command(flatten)]
     Instruction(InstructionCommand),
     #[command(flatten)]
@@ -62,7 +66,7 @@ pub enum TxCommand {
     #[command(flatten)]
     Membership(MembershipCommand),
     #[command(flatten)]
-    Control(ControlCommand),
+    Control(WithOptions<ControlCommand, TargetAsset>),
     #[command(flatten)]
     Hold(HoldCommand),
     /// Submit several instructions from a JSON file as one transaction.
@@ -86,9 +90,38 @@ pub enum TxCommand {
         risks: ClaimRisks,
         #[command(flatten)]
         keys: WeakerKeys,
-        #[command(flatten)]
-        signing: SigningArgs,
     },
+}
+
+impl StepCommand {
+    fn accepted_risks(&self) -> AcceptedRisks {
+        match self {
+            Self::Instruction(command) => command.accepted_risks(),
+            Self::Hold(command) => command.accepted_risks(),
+            Self::Steps { risks, keys, .. } => risks.accepted().and(keys.accepted()),
+            _ => AcceptedRisks::default(),
+        }
+    }
+
+    fn steps(&self, builder: &StepBuilder) -> Result<Vec<Step>, Error> {
+        match self {
+            Self::Instruction(command) => Ok(vec![command.instruction(builder)?.into()]),
+            Self::Contract(command) => Ok(vec![command.instruction(builder)?.into()]),
+            Self::Membership(command) => command.steps(builder),
+            Self::Control(WithOptions { command, options }) => command.steps(options, builder),
+            Self::Hold(command) => command.steps(builder),
+            Self::Steps { files, .. } => {
+                let lists = files.iter().map(|file| steps::read(file, &*builder.session.user));
+                builder.units.read_steps(&lists.collect::<Result<Vec<_>, _>>()?.concat(), builder.sender)
+            }
+        }
+    }
+}
+
+#[derive(Debug, Subcommand)]
+pub enum TxCommand {
+    #[command(flatten)]
+    New(Box<WithOptions<StepCommand, SigningArgs>>),
     #[command(flatten)]
     File(FileCommand),
     /// Submit a signed transaction from a file.
@@ -127,41 +160,19 @@ pub enum TxCommand {
 }
 
 pub(crate) fn run(command: TxCommand, output: Output) -> Result<(), Error> {
-    // With any ABI, the JSON output has the decoded logs of the system contracts.
-    let built_in = Some(&Abi::default());
     match command {
-        TxCommand::Instruction(command) => {
-            sign_and_send_accepting(command.accepted_risks(), command.signing(), None, output, |builder| {
-                Ok(vec![command.instruction(builder)?.into()])
+        TxCommand::New(new) => {
+            let WithOptions { command, options } = *new;
+            // These call system contracts. With any ABI, even an empty one, the JSON output has their decoded logs.
+            let abi = matches!(
+                command,
+                StepCommand::Membership(_) | StepCommand::Control(_) | StepCommand::Hold(_)
+            )
+            .then(Abi::default);
+            sign_and_send(&options, command.accepted_risks(), abi.as_ref(), output, |builder| {
+                command.steps(builder)
             })
         }
-        TxCommand::Contract(command) => sign_and_send(command.signing(), None, output, |builder| {
-            Ok(vec![command.instruction(builder.sender, builder.units)?.into()])
-        }),
-        TxCommand::Membership(command) => {
-            sign_and_send(command.signing(), built_in, output, |builder| command.steps(builder))
-        }
-        TxCommand::Control(command) => {
-            sign_and_send(&command.target().signing, built_in, output, |builder| command.steps(builder))
-        }
-        TxCommand::Hold(command) => sign_and_send_accepting(
-            command.accepted_risks(),
-            command.signing(),
-            built_in,
-            output,
-            |builder| command.steps(builder),
-        ),
-        TxCommand::Steps { files, risks, keys, signing } => sign_and_send_accepting(
-            risks.accepted().and(keys.accepted()),
-            &signing,
-            None,
-            output,
-            |builder| {
-                let lists = files.iter().map(|file| steps::read(file, &Terminal::new(output)));
-                let written = lists.collect::<Result<Vec<_>, _>>()?.concat();
-                builder.units.read_steps(&written, builder.sender)
-            },
-        ),
         TxCommand::File(command) => sign::run(&command, output),
         TxCommand::Submit { file, risks, payees, keys, sending, abis } => {
             let accepted = risks.accepted().and(payees.accepted()).and(keys.accepted());
@@ -173,13 +184,8 @@ pub(crate) fn run(command: TxCommand, output: Output) -> Result<(), Error> {
             // The logs and results of linked assets and system contracts are decoded without --abi.
             let calls = file.body.instructions.iter().any(|step| step.instruction.gas_limit().is_some());
             let abi = (calls || abis.is_given()).then(|| abis.read()).transpose()?;
-            print_outcome(
-                submit(&session, &file, !sending.no_wait),
-                &session,
-                &file.body,
-                abi.as_ref(),
-                output,
-            )
+            let sent = submit(&session, &file, !sending.no_wait);
+            print_outcome(sent, &session, &file.body, abi.as_ref(), output)
         }
         TxCommand::Status(args) => status::show(&args, output),
         TxCommand::Cancel(args) => cancel(&args, output),

@@ -18,20 +18,10 @@ use quorate_platform::output::Output;
 use quorate_types::transaction::replacement_marker;
 use quorate_types::{AccountId, Height, Instruction, Nonce, Step};
 
-/// Builds and signs a transaction, then sends it or writes it to a file.
+/// Builds and signs a transaction, then sends it or writes it to a file. `risks` are those that the command's own options accept.
 pub(super) fn sign_and_send(
     args: &SigningArgs,
-    abi: Option<&Abi>,
-    output: Output,
-    steps: impl FnOnce(&StepBuilder) -> Result<Vec<Step>, Error>,
-) -> Result<(), Error> {
-    sign_and_send_accepting(AcceptedRisks::default(), args, abi, output, steps)
-}
-
-/// Runs [`sign_and_send`] for a command whose own options can accept risks.
-pub(super) fn sign_and_send_accepting(
     risks: AcceptedRisks,
-    args: &SigningArgs,
     abi: Option<&Abi>,
     output: Output,
     steps: impl FnOnce(&StepBuilder) -> Result<Vec<Step>, Error>,
@@ -71,13 +61,14 @@ pub(crate) fn send_with_abi(
     abi: &Abi,
     output: Output,
 ) -> Result<(), Error> {
-    sign_and_send(args, Some(abi), output, |builder| Ok(vec![builder.typed_call(call, arguments)?]))
+    let steps = |builder: &StepBuilder| Ok(vec![builder.typed_call(call, arguments)?]);
+    sign_and_send(args, AcceptedRisks::default(), Some(abi), output, steps)
 }
 
 /// Signs one step, and writes it to a file or else waits for its receipt.
 pub(crate) fn send_and_wait(mut args: SigningArgs, step: Step, output: Output) -> Result<(), Error> {
     args.sending.no_wait = false;
-    sign_and_send(&args, None, output, |_| Ok(vec![step]))
+    sign_and_send(&args, AcceptedRisks::default(), None, output, |_| Ok(vec![step]))
 }
 
 /// Sends one instruction by itself, and prints its receipt.

@@ -3,7 +3,6 @@
 use super::*;
 use crate::amounts::Units;
 use crate::session::Session;
-use builder::StepBuilder;
 use clap::{Command, FromArgMatches};
 use quorate_rpc_client::Client;
 use quorate_rpc_client::types::description::AssetLabel;
@@ -15,12 +14,8 @@ use std::net::TcpListener;
 fn instruction(parser: &mut Command, words: &[&str], builder: &StepBuilder) -> Result<Value, String> {
     let words = ["tx"].iter().chain(words).chain(&["--key", "unused.json"]);
     let matches = parser.try_get_matches_from_mut(words).map_err(|error| error.to_string())?;
-    let built = match TxCommand::from_arg_matches(&matches).unwrap() {
-        TxCommand::Instruction(command) => command.instruction(builder),
-        TxCommand::Contract(command) => command.instruction(builder.sender, builder.units),
-        other => panic!("{other:?}"),
-    };
-    built.map(|instruction| json!(instruction)).map_err(|error| error.to_string())
+    let TxCommand::New(new) = TxCommand::from_arg_matches(&matches).unwrap() else { panic!("{matches:?}") };
+    new.command.steps(builder).map(|steps| json!(steps[0].instruction)).map_err(|error| error.to_string())
 }
 
 #[test]

@@ -34,16 +34,12 @@ pub enum CollectionCommand {
         files: Vec<PathBuf>,
         #[command(flatten)]
         sender: SenderArgs,
-        #[command(flatten)]
-        node: NodeAddress,
     },
     /// Show a collection's current terms and its number of records.
     Show {
         /// The collection's id. `quorate private status` shows the ids of your collections.
         #[arg(value_name = "ID")]
         collection: CollectionId,
-        #[command(flatten)]
-        node: NodeAddress,
     },
     /// List the collections on the chain.
     ///
@@ -57,12 +53,12 @@ pub enum CollectionCommand {
     },
 }
 
-pub(super) fn run(command: &CollectionCommand, output: Output) -> Result<(), Error> {
+pub(super) fn run(command: &CollectionCommand, node: &NodeAddress, output: Output) -> Result<(), Error> {
     match command {
-        CollectionCommand::Propose(args) => propose(args, output),
-        CollectionCommand::Sign(args) => sign(args, output),
-        CollectionCommand::Submit { files, sender, node } => submit(files, sender, node, output),
-        CollectionCommand::Show { collection, node } => show(*collection, node, output),
+        CollectionCommand::Propose(args) => propose(args, node, output),
+        CollectionCommand::Sign(args) => sign(args, node, output),
+        CollectionCommand::Submit { files, sender } => submit(files, sender, node, output),
+        CollectionCommand::Show { collection } => show(*collection, node, output),
         CollectionCommand::List { member, paging } => {
             let mut call = ListCollections::default();
             call.member = *member;
@@ -72,7 +68,7 @@ pub(super) fn run(command: &CollectionCommand, output: Output) -> Result<(), Err
                 format!("{id}  {version:>7}  {members:>7}  {records:>9}  {}", quote(&terms.name))
             };
             let heading = format!("{:64}  version  members    records  name", "collection");
-            paging.print(&call, &heading, line, output)
+            paging.print(&node.checked_session()?, &call, &heading, line, output)
         }
     }
 }

@@ -69,13 +69,11 @@ pub struct ProposeArgs {
     /// The latest time at which the terms can be adopted [default: in seven days].
     #[arg(long, value_name = "TIME")]
     until: Option<Time>,
-    #[command(flatten)]
-    node: NodeAddress,
 }
 
-pub(super) fn propose(args: &ProposeArgs, output: Output) -> Result<(), Error> {
+pub(super) fn propose(args: &ProposeArgs, node: &NodeAddress, output: Output) -> Result<(), Error> {
     let lifetime = args.lifetime.as_deref().map(lifetime_ms).transpose()?;
-    let session = args.node.session()?;
+    let session = node.session()?;
     let (chain_id, chains) = chains_of(&session)?;
     let mut previous = None;
     let mut previous_signatures = Vec::new();

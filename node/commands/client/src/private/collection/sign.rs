@@ -41,13 +41,11 @@ pub struct SignArgs {
     offline: bool,
     #[command(flatten)]
     unlocking: UnlockArgs,
-    #[command(flatten)]
-    node: NodeAddress,
 }
 
-pub(super) fn sign(args: &SignArgs, output: Output) -> Result<(), Error> {
+pub(super) fn sign(args: &SignArgs, node: &NodeAddress, output: Output) -> Result<(), Error> {
     let mut file = TermsFile::read(&args.file, &args.merge)?;
-    let session = (!args.offline).then(|| args.node.session()).transpose()?;
+    let session = (!args.offline).then(|| node.session()).transpose()?;
     if let Some(session) = &session {
         check_against_chain(&file, &args.file, session).map_err(|error| match error {
             Error::Client(cause) if cause.is_transient() => {
@@ -58,7 +56,7 @@ pub(super) fn sign(args: &SignArgs, output: Output) -> Result<(), Error> {
     }
     let client = session.as_ref().map(|session| &session.node);
     let identity = args.identity.as_ref().map(|path| identity_key(path, &args.unlocking)).transpose()?;
-    let chains = lineage(file.chain_id, args.node.trust.genesis(), client)?;
+    let chains = lineage(file.chain_id, node.trust.genesis(), client)?;
     let review = if let Some(identity) = identity {
         let organisation = OrganisationId(identity.public().0);
         if !file.may_sign(organisation) {
