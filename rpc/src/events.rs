@@ -45,7 +45,7 @@ pub(crate) struct Follower {
     api: Api,
     filter: Filter,
     /// The position of the last block or transaction that was processed.
-    at: Cursor,
+    pub(crate) at: Cursor,
     committed: watch::Receiver<Height>,
     stopping: watch::Receiver<bool>,
     _place: Arc<OwnedSemaphorePermit>,
@@ -66,10 +66,6 @@ impl Follower {
         let committed = api.view.committed.clone();
         let stopping = api.stopping.clone();
         Ok(Self { api, filter, at, committed, stopping, _place: place })
-    }
-
-    pub(crate) const fn cursor(&self) -> Cursor {
-        self.at
     }
 
     /// Waits for the next notifications, and returns `None` if the node stops. The list is empty if nothing
@@ -217,7 +213,7 @@ pub(crate) fn unbuffered(stream: impl IntoResponse) -> Response {
 
 fn events(follower: Follower) -> impl Stream<Item = Result<Event, Infallible>> {
     // The first event tells the client the starting cursor.
-    let at = follower.cursor();
+    let at = follower.at;
     let height = follower.api.height();
     let beyond = if at.height > height {
         format!("; the cursor is beyond this node's latest block, {height}")
@@ -230,7 +226,7 @@ fn events(follower: Follower) -> impl Stream<Item = Result<Event, Infallible>> {
         while waiting.is_empty() {
             match follower.as_mut()?.next().await {
                 Ok(Some(notices)) if notices.is_empty() => {
-                    let at = follower.as_ref()?.cursor();
+                    let at = follower.as_ref()?.at;
                     waiting.push_back(Event::default().id(at.to_string()).comment("quiet"));
                 }
                 Ok(Some(notices)) => waiting.extend(notices.iter().map(event)),

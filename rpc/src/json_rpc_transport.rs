@@ -16,7 +16,6 @@ use axum::extract::rejection::BytesRejection;
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use futures::future::join_all;
-use jsonrpsee_types::ErrorObjectOwned;
 use quorate_access::{Allowed, Grant, Scope, ServerConfig};
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Deserializer};
@@ -27,7 +26,7 @@ use std::collections::BTreeMap;
 use std::net::IpAddr;
 use std::num::NonZeroU32;
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 /// Maximum number of submissions of one batch that are in progress together.
 const PIPELINED_MAX: usize = 256;
@@ -48,7 +47,10 @@ pub(crate) struct JsonRpc {
     pub(crate) api: Api,
     pub(crate) methods: Methods,
     pub(crate) rate: Option<Arc<CallRate>>,
-    body_bytes_max: usize,
+    pub(crate) body_bytes_max: usize,
+    /// The time limit for a WebSocket client to read a message, which is also the ping interval. A client that is
+    /// silent for three intervals is disconnected.
+    pub(crate) write_timeout: Duration,
     batch_max: usize,
     response_bytes_max: usize,
 }
@@ -98,55 +100,32 @@ impl<'a> Request<'a> {
     }
 
     /// Builds the response for a call's result, or returns `None` if the request is a notification.
-    pub(crate) fn reply(&self, done: Result<Box<RawValue>, ApiError>) -> Option<Reply> {
-        let id = self.id?.get();
-        Some(match done {
-            Ok(result) => Reply { json: object(id, "result", result.get()), read: true },
-            Err(error) => Reply::error(id, &error),
-        })
-    }
-
-    /// Returns the response for the result of an added JSON-RPC service, such as Ethereum's, or `None` if the
-    /// request is a notification.
-    pub(crate) fn reply_with(&self, result: ServiceResult) -> Option<Reply> {
-        let id = self.id?.get();
-        let json = match result {
-            Ok(result) => object(id, "result", result.get()),
-            Err(error) => object(id, "error", &json!(error).to_string()),
-        };
-        Some(Reply { json, read: true })
+    pub(crate) fn reply(&self, result: &ServiceResult) -> Option<Reply> {
+        Some(Reply { json: response(self.id?.get(), result), status: StatusCode::OK })
     }
 }
 
-/// A JSON-RPC response. `read` is false if the request could not be parsed.
+/// A JSON-RPC response.
 pub(crate) struct Reply {
     pub(crate) json: String,
-    read: bool,
+    /// The HTTP status if the response is not part of a batch. It is 200 unless the request could not be parsed.
+    status: StatusCode,
 }
 
-impl Reply {
-    /// Builds an error response with the id `null`, for input that has no usable request id.
-    pub(crate) fn refusal(error: &ApiError) -> Self {
-        Self::error(NO_ID, error)
-    }
-
-    fn error(id: &str, error: &ApiError) -> Self {
-        let read = !matches!(error, ApiError::Parse | ApiError::InvalidRequest);
-        let error: ErrorObjectOwned = error.object();
-        Self { json: object(id, "error", &json!(error).to_string()), read }
-    }
+/// Builds an error response with the id `null`, for input that has no usable request id.
+pub(crate) fn error_without_id(error: &ApiError) -> String {
+    response(NO_ID, &Err(error.object()))
 }
 
-fn object(id: &str, name: &str, value: &str) -> String {
-    format!(r#"{{"jsonrpc":"2.0","id":{id},"{name}":{value}}}"#)
+fn response(id: &str, result: &ServiceResult) -> String {
+    match result {
+        Ok(result) => format!(r#"{{"jsonrpc":"2.0","id":{id},"result":{}}}"#, result.get()),
+        Err(error) => format!(r#"{{"jsonrpc":"2.0","id":{id},"error":{}}}"#, json!(error)),
+    }
 }
 
 impl JsonRpc {
-    pub(crate) fn new(config: &ServerConfig, api: Api, calls: Arc<Calls>, documents: Arc<Documents>) -> Self {
-        Self::with_methods(config, api, Methods::Native(calls, documents))
-    }
-
-    pub(crate) fn with_methods(config: &ServerConfig, api: Api, methods: Methods) -> Self {
+    pub(crate) fn new(config: &ServerConfig, api: Api, methods: Methods) -> Self {
         let rate = NonZeroU32::new(config.requests_per_second)
             .map(|rate| Arc::new(CallRate::new(rate, Arc::clone(&api.delayed_calls))));
         Self {
@@ -154,6 +133,7 @@ impl JsonRpc {
             methods,
             rate,
             body_bytes_max: config.body_bytes_max,
+            write_timeout: config.write_timeout,
             batch_max: config.batch_max,
             response_bytes_max: config.response_bytes_max,
         }
@@ -164,28 +144,33 @@ impl JsonRpc {
         let started = Instant::now();
         let Some(request) = Request::read(text) else {
             let (id, error) = unreadable(text);
-            self.record(None, started, Some(error.kind().code()));
-            return Some(Reply::error(id, &error));
+            let result = Err(error.object());
+            self.record(None, started, &result);
+            return Some(Reply { json: response(id, &result), status: StatusCode::BAD_REQUEST });
         };
+        let mut result = match &self.methods {
+            Methods::Native(calls, documents) => self.call(calls, documents, &request, allowed, client).await,
+            Methods::Service(service) => self.call_service(service.as_ref(), &request, allowed, client).await,
+        };
+        if result.as_ref().is_ok_and(|answer| answer.get().len() > self.response_bytes_max) {
+            result = Err(ApiError::ResponseTooLarge(self.response_bytes_max).object());
+        }
+        self.record(self.method_label(&request.method), started, &result);
+        request.reply(&result)
+    }
+
+    /// Returns the label of a method in the metrics, or `None` if the port has no such method.
+    fn method_label(&self, method: &str) -> Option<&'static str> {
         match &self.methods {
-            Methods::Native(calls, documents) => {
-                let result = self.call(calls, documents, &request, allowed, client).await;
-                let method = calls.entries.get(&*request.method).map(|entry| entry.method);
-                let method = method.or((request.method == DISCOVER).then_some(DISCOVER));
-                self.record(method, started, result.as_ref().err().map(|error| error.kind().code()));
-                request.reply(result)
-            }
-            Methods::Service(service) => {
-                let result = self.call_service(service.as_ref(), &request, allowed, client).await;
-                let method = service.method_name(&request.method);
-                self.record(method, started, result.as_ref().err().map(|error| error.code()));
-                request.reply_with(result)
-            }
+            Methods::Native(..) if method == DISCOVER => Some(DISCOVER),
+            Methods::Native(calls, _) => calls.entries.get(method).map(|entry| entry.method),
+            Methods::Service(service) => service.method_name(method),
         }
     }
 
     /// Reports a finished call to the metrics and the audit log. `method` is `None` if the port has no such method.
-    pub(crate) fn record(&self, method: Option<&'static str>, started: Instant, error_code: Option<i32>) {
+    pub(crate) fn record(&self, method: Option<&'static str>, started: Instant, result: &ServiceResult) {
+        let error_code = result.as_ref().err().map(|error| error.code());
         self.api.monitor.call(method, started, error_code, &self.api.actor);
     }
 
@@ -197,15 +182,8 @@ impl JsonRpc {
         client: IpAddr,
     ) -> ServiceResult {
         let scope = if service.is_submission(&request.method) { Scope::Submit } else { Scope::Read };
-        self.api.authorise(allowed, scope).map_err(|error| error.object())?;
-        let result = match self.api.limit.as_deref() {
-            Some(limit) => service.call_limited(limit, client, &request.method, request.params()).await?,
-            None => service.call(client, &request.method, request.params()).await?,
-        };
-        if result.get().len() > self.response_bytes_max {
-            return Err(ApiError::ResponseTooLarge(self.response_bytes_max).object());
-        }
-        Ok(result)
+        self.api.authorise(allowed, scope)?;
+        service.call(self.api.limit.as_deref(), client, &request.method, request.params()).await
     }
 
     /// Returns how many of the first calls of a batch may run together. That is one, unless they are
@@ -225,27 +203,22 @@ impl JsonRpc {
         request: &Request<'_>,
         allowed: Allowed,
         client: IpAddr,
-    ) -> Result<Box<RawValue>, ApiError> {
-        let answer = if request.method == DISCOVER {
-            allowed.check_narrowed(Scope::Read)?;
-            documents.open_rpc.clone()
-        } else {
-            let Some(entry) = calls.entries.get(&*request.method) else {
-                let method: String = request.method.chars().take(64).collect();
-                let there = if subscription_method(&method).is_some() {
-                    " on this endpoint. Subscriptions need a WebSocket connection to /websocket"
-                } else {
-                    ""
-                };
-                return Err(ApiError::UnknownMethod(format!("method {method:?}{there}")));
-            };
-            entry.authorise(&self.api, allowed)?;
-            entry.run(self.api.for_client(client), Params::Text(request.params())).await?
-        };
-        if answer.get().len() > self.response_bytes_max {
-            return Err(ApiError::ResponseTooLarge(self.response_bytes_max));
+    ) -> ServiceResult {
+        if request.method == DISCOVER {
+            allowed.check_narrowed(Scope::Read).map_err(ApiError::from)?;
+            return Ok(documents.open_rpc.clone());
         }
-        Ok(answer)
+        let Some(entry) = calls.entries.get(&*request.method) else {
+            let method: String = request.method.chars().take(64).collect();
+            let there = if subscription_method(&method).is_some() {
+                " on this endpoint. Subscriptions need a WebSocket connection to /websocket"
+            } else {
+                ""
+            };
+            return Err(ApiError::UnknownMethod(format!("method {method:?}{there}")).into());
+        };
+        entry.authorise(&self.api, allowed)?;
+        Ok(entry.run(self.api.for_client(client), Params::Text(request.params())).await?)
     }
 
     /// Splits a batch into its request objects. Fails if it is malformed, empty or too large.
@@ -374,14 +347,14 @@ pub(crate) async fn handle(
         };
     }
     match json_rpc.one(text, allowed, connection.address).await {
-        Some(reply) => answer(if reply.read { StatusCode::OK } else { StatusCode::BAD_REQUEST }, reply.json),
+        Some(reply) => answer(reply.status, reply.json),
         None => StatusCode::NO_CONTENT.into_response(),
     }
 }
 
 /// Rejects a whole HTTP request with a single JSON-RPC error.
 pub(crate) fn refuse(error: &ApiError) -> Response {
-    error.answer(([(header::CONTENT_TYPE, "application/json")], Reply::refusal(error).json))
+    error.answer(([(header::CONTENT_TYPE, "application/json")], error_without_id(error)))
 }
 
 fn answer(status: StatusCode, json: String) -> Response {

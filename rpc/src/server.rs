@@ -1,12 +1,10 @@
 //! Assembles the routes of the API servers, and runs them.
 
 use crate::api_monitor::ApiMonitor;
-use crate::api_requests;
 use crate::authentication::Port;
 use crate::errors::ApiError;
 use crate::explorer_pages::ExplorerPages;
-use crate::handlers::Api;
-use crate::handlers::recent_activity;
+use crate::handlers::{Api, recent_activity};
 use crate::json_rpc_transport::{JsonRpc, Methods};
 use crate::listener::{Listener, ServeError};
 use crate::middleware::{self, Guard};
@@ -15,12 +13,13 @@ use crate::route_table::Calls;
 use crate::service::JsonRpcService;
 use crate::sources::Sources;
 use crate::view::NodeView;
-use crate::websocket::{self, WebSocketEndpoint};
-use crate::{admin_server, json_rpc_transport, login_routes, metrics, probes, rest_transport};
+use crate::{
+    admin_server, api_requests, json_rpc_transport, login_routes, metrics, probes, rest_transport, websocket,
+};
 use axum::Router;
 use axum::http::Uri;
 use axum::response::Redirect;
-use axum::routing::get;
+use axum::routing::{get, post};
 use quorate_access::{LiveTokens, ServerConfig};
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -193,12 +192,13 @@ fn routes(
 ) -> Result<Router<Api>, serde_json::Error> {
     let calls = Arc::new(Calls::new());
     let documents = Arc::new(Documents::new(&calls, api.view.version)?);
-    let json_rpc = JsonRpc::new(config, api.clone(), Arc::clone(&calls), Arc::clone(&documents));
+    let methods = Methods::Native(Arc::clone(&calls), Arc::clone(&documents));
+    let json_rpc = JsonRpc::new(config, api.clone(), methods);
     let root = get(|| async { Redirect::to("/explorer") })
-        .merge(axum::routing::post(json_rpc_transport::handle).with_state(json_rpc.clone()));
+        .merge(post(json_rpc_transport::handle).with_state(json_rpc.clone()));
     Ok(Router::new()
         .route("/", root)
-        .route("/websocket", get(websocket::upgrade).with_state(WebSocketEndpoint::new(config, json_rpc)))
+        .route("/websocket", get(websocket::upgrade).with_state(json_rpc))
         .nest("/v1", rest_transport::routes(&calls, documents, config.body_bytes_max))
         .route("/explorer/", get(|| async { Redirect::to("/explorer") }))
         .nest("/explorer", explorer.routes(api.clone(), calls, config))
@@ -211,8 +211,7 @@ fn routes(
 
 /// Serves JSON-RPC on every path except those of the probes, because the path may be an API token.
 fn service_routes(config: &ServerConfig, api: &Api, service: Arc<dyn JsonRpcService>) -> Router<Api> {
-    let json_rpc = JsonRpc::with_methods(config, api.clone(), Methods::Service(service));
-    let http = axum::routing::post(json_rpc_transport::handle).with_state(json_rpc.clone());
-    let both = http.merge(get(websocket::upgrade).with_state(WebSocketEndpoint::new(config, json_rpc)));
+    let json_rpc = JsonRpc::new(config, api.clone(), Methods::Service(service));
+    let both = post(json_rpc_transport::handle).get(websocket::upgrade).with_state(json_rpc);
     probes::service_routes().route("/", both.clone()).route("/{*token}", both)
 }

@@ -1,6 +1,5 @@
 //! The interface for another set of JSON-RPC methods on a port of its own, such as Ethereum's.
 
-use crate::errors::ApiError;
 use futures::future::BoxFuture;
 use futures::stream::BoxStream;
 use jsonrpsee_types::ErrorObjectOwned;
@@ -19,7 +18,9 @@ pub type Notifications = BoxStream<'static, Box<RawValue>>;
 /// A set of JSON-RPC methods that [`Server::bind_service`](crate::Server::bind_service) serves over HTTP and
 /// WebSocket. The server handles batches, tokens, TLS and all limits on connections and requests.
 ///
-/// `params` is always valid JSON, and is `{}` if the request has no parameters.
+/// `params` is always valid JSON, and is `{}` if the request has no parameters. `limit` is set if the client's
+/// credential is limited to some accounts. The service must then refuse or filter everything that reveals other
+/// accounts.
 pub trait JsonRpcService: Debug + Send + Sync {
     /// Returns the prefix of the subscription methods. With `eth`, clients call `eth_subscribe` and
     /// `eth_unsubscribe`, and receive `eth_subscription`.
@@ -31,40 +32,24 @@ pub trait JsonRpcService: Debug + Send + Sync {
 
     /// Runs a method. The server drops the future if the client disconnects or the request times out.
     /// `client` is the client's IPv4 address or IPv6 network, by which the service can share its resources fairly.
-    fn call<'a>(&'a self, client: IpAddr, method: &'a str, params: &'a str) -> BoxFuture<'a, ServiceResult>;
+    fn call<'a>(
+        &'a self,
+        limit: Option<&'a AccountLimit>,
+        client: IpAddr,
+        method: &'a str,
+        params: &'a str,
+    ) -> BoxFuture<'a, ServiceResult>;
 
     /// Starts a subscription. The server polls the stream only as fast as the client reads.
     ///
     /// # Errors
-    /// Fails if the parameters are invalid.
-    fn subscribe(&self, params: &str) -> Result<Notifications, ErrorObjectOwned>;
-
-    /// Runs a method for a credential that is limited to some accounts. The default refuses every method.
-    fn call_limited<'a>(
-        &'a self,
-        _limit: &'a AccountLimit,
-        _client: IpAddr,
-        _method: &'a str,
-        _params: &'a str,
-    ) -> BoxFuture<'a, ServiceResult> {
-        Box::pin(async { Err(ApiError::Forbidden.object()) })
-    }
-
-    /// Starts a subscription for a credential that is limited to some accounts.
-    ///
-    /// # Errors
-    /// Fails if the parameters are invalid, or if the notifications could reveal other accounts. The default always fails.
-    fn subscribe_limited(
+    /// Fails if the parameters are invalid, or if the notifications could reveal accounts outside `limit`.
+    fn subscribe(
         &self,
-        _limit: &AccountLimit,
-        _params: &str,
-    ) -> Result<Notifications, ErrorObjectOwned> {
-        Err(ApiError::Forbidden.object())
-    }
+        limit: Option<&AccountLimit>,
+        params: &str,
+    ) -> Result<Notifications, ErrorObjectOwned>;
 
-    /// Returns the label of a method in the metrics, or `None` if the service has no such method. The default counts all
-    /// methods as unknown.
-    fn method_name(&self, _method: &str) -> Option<&'static str> {
-        None
-    }
+    /// Returns the label of a method in the metrics, or `None` if the service has no such method.
+    fn method_name(&self, method: &str) -> Option<&'static str>;
 }

@@ -12,19 +12,21 @@ use crate::connections::{Connection, ResponseReservation};
 use crate::errors::ApiError;
 use crate::events::Follower;
 use crate::handlers::stopped;
-use crate::json_rpc_transport::{JsonRpc, Methods, Reply, Request, is_batch, refuse, subscription_method};
+use crate::json_rpc_transport::{
+    JsonRpc, Methods, Reply, Request, error_without_id, is_batch, refuse, subscription_method,
+};
 use crate::route_table::bad_parameters;
 use axum::Extension;
 use axum::extract::State;
 use axum::extract::ws::rejection::WebSocketUpgradeRejection;
 use axum::extract::ws::{CloseFrame, Message, Utf8Bytes, WebSocket, WebSocketUpgrade, close_code};
 use axum::response::Response;
-use quorate_access::{Allowed, Grant, Scope, ServerConfig};
+use quorate_access::{Allowed, Grant, Scope};
 use quorate_rpc_types::search::Cursor;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
-use serde_json::json;
 use serde_json::value::to_raw_value;
+use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
@@ -60,35 +62,20 @@ struct Unsubscribe {
 #[serde(deny_unknown_fields)]
 struct NoParameters {}
 
-/// The JSON-RPC dispatcher and the limits that every WebSocket connection starts with.
-#[derive(Clone, Debug)]
-pub(crate) struct WebSocketEndpoint {
-    pub(crate) json_rpc: JsonRpc,
-    /// The time limit for a client to read a message, which is also the ping interval. A client that is
-    /// silent for three intervals is disconnected.
-    pub(crate) write_timeout: Duration,
-    pub(crate) message_bytes_max: usize,
-}
-
-impl WebSocketEndpoint {
-    pub(crate) const fn new(config: &ServerConfig, json_rpc: JsonRpc) -> Self {
-        Self { json_rpc, write_timeout: config.write_timeout, message_bytes_max: config.body_bytes_max }
-    }
-}
-
 /// Upgrades `GET /websocket` to a WebSocket connection.
 pub(crate) async fn upgrade(
-    State(mut endpoint): State<WebSocketEndpoint>,
+    State(mut json_rpc): State<JsonRpc>,
     Extension(grant): Extension<Grant>,
     Extension(connection): Extension<Arc<Connection>>,
     upgrade: Result<WebSocketUpgrade, WebSocketUpgradeRejection>,
 ) -> Response {
-    endpoint.json_rpc.api = endpoint.json_rpc.api.granted(&grant);
+    json_rpc.api = json_rpc.api.granted(&grant);
+    let message_bytes_max = json_rpc.body_bytes_max;
     match upgrade {
         Ok(upgrade) => upgrade
-            .max_message_size(endpoint.message_bytes_max)
-            .max_frame_size(endpoint.message_bytes_max)
-            .on_upgrade(move |socket| Session::new(endpoint, grant.allowed, connection).run(socket, grant)),
+            .max_message_size(message_bytes_max)
+            .max_frame_size(message_bytes_max)
+            .on_upgrade(move |socket| Session::new(json_rpc, grant.allowed, connection).run(socket, grant)),
         Err(error) => refuse(&ApiError::BadParameters(format!(
             "this is not a WebSocket handshake: {}. Connect with a WebSocket client, or send JSON-RPC \
              requests to this port with POST",
@@ -99,7 +86,7 @@ pub(crate) async fn upgrade(
 
 /// The state of one WebSocket connection.
 struct Session {
-    endpoint: WebSocketEndpoint,
+    json_rpc: JsonRpc,
     allowed: Allowed,
     /// The connection's slot, through which unsent messages count towards the memory budget.
     connection: Arc<Connection>,
@@ -108,7 +95,10 @@ struct Session {
     /// The tasks of the calls in progress and of the subscriptions.
     tasks: JoinSet<()>,
     subscriptions: BTreeMap<u64, AbortHandle>,
+    /// The number of the next subscription.
     next: u64,
+    /// The start signals of the subscriptions that the current message has created.
+    unstarted: Vec<StartSignal>,
     outgoing: mpsc::Sender<Outgoing>,
     queue: mpsc::Receiver<Outgoing>,
     /// Notified when a subscription of an added JSON-RPC service, such as Ethereum's, cannot continue.
@@ -121,10 +111,10 @@ type Outgoing = (String, Option<ResponseReservation>);
 /// The signal that starts a subscription after the response with its id has been queued.
 type StartSignal = oneshot::Sender<()>;
 
-fn start_subscriptions(begin: Vec<StartSignal>) {
-    for begin in begin {
+fn start_subscriptions(signals: Vec<StartSignal>) {
+    for signal in signals {
         // The subscription may have been cancelled in the meantime.
-        let _ = begin.send(());
+        let _ = signal.send(());
     }
 }
 
@@ -134,17 +124,18 @@ fn is_too_long(error: &axum::Error) -> bool {
 }
 
 impl Session {
-    fn new(endpoint: WebSocketEndpoint, allowed: Allowed, connection: Arc<Connection>) -> Self {
+    fn new(json_rpc: JsonRpc, allowed: Allowed, connection: Arc<Connection>) -> Self {
         let (outgoing, queue) = mpsc::channel(OUTGOING_MAX);
         let tasks = JoinSet::new();
         Self {
-            endpoint,
+            json_rpc,
             allowed,
             connection,
             delayed: JoinSet::new(),
             tasks,
             subscriptions: BTreeMap::new(),
             next: 1,
+            unstarted: Vec::new(),
             outgoing,
             queue,
             interrupted: Arc::default(),
@@ -153,12 +144,12 @@ impl Session {
 
     async fn run(mut self, mut socket: WebSocket, grant: Grant) {
         let mut withdrawn = std::pin::pin!(grant.withdrawn());
-        let mut stopping = self.endpoint.json_rpc.api.stopping.clone();
+        let mut stopping = self.json_rpc.api.stopping.clone();
         let mut last_received = Instant::now();
         // A plain interval would ping at once, which is pointless for a client that has just connected.
         let mut ping = tokio::time::interval_at(
-            last_received + self.endpoint.write_timeout,
-            self.endpoint.write_timeout,
+            last_received + self.json_rpc.write_timeout,
+            self.json_rpc.write_timeout,
         );
         let reason = loop {
             let busy = !self.delayed.is_empty() || self.tasks.len() >= CALLS_MAX + self.subscriptions.len();
@@ -200,7 +191,7 @@ impl Session {
                     Some(Err(_)) | None => return,
                 },
                 _ = ping.tick() => {
-                    if self.delayed.is_empty() && last_received.elapsed() > 3 * self.endpoint.write_timeout {
+                    if self.delayed.is_empty() && last_received.elapsed() > 3 * self.json_rpc.write_timeout {
                         break (close_code::AGAIN, "the client did not respond to pings. Reconnect and \
                             subscribe from your last cursor");
                     }
@@ -221,7 +212,7 @@ impl Session {
     }
 
     async fn send(&self, socket: &mut WebSocket, message: Message) -> Result<(), (u16, &'static str)> {
-        match timeout(self.endpoint.write_timeout, socket.send(message)).await {
+        match timeout(self.json_rpc.write_timeout, socket.send(message)).await {
             Ok(Ok(())) => Ok(()),
             Ok(Err(_)) => Err((close_code::ERROR, "sending to the client failed")),
             Err(_) => Err((
@@ -233,7 +224,7 @@ impl Session {
 
     /// Holds back an incoming request or batch until the rate limit allows its calls.
     fn delay(&mut self, text: Utf8Bytes) {
-        let json_rpc = self.endpoint.json_rpc.clone();
+        let json_rpc = self.json_rpc.clone();
         let client = self.connection.address;
         self.delayed.spawn(async move {
             if let Some(rate) = &json_rpc.rate {
@@ -246,14 +237,14 @@ impl Session {
     /// Handles one incoming request or batch. Subscription changes take effect at once, together with their
     /// response, while other calls run concurrently.
     fn take(&mut self, text: &str) -> Option<String> {
-        let mut begin = Vec::new();
-        if let Some(reply) = self.subscription(text, &mut begin) {
+        if let Some(reply) = self.subscription(text) {
             // The response is sent at once, so the notifications come after it.
-            start_subscriptions(begin);
+            start_subscriptions(std::mem::take(&mut self.unstarted));
             return reply.map(|reply| reply.json);
         }
-        let answered = self.subscriptions_of(text, &mut begin);
-        let json_rpc = self.endpoint.json_rpc.clone();
+        let answered = self.subscriptions_of(text);
+        let unstarted = std::mem::take(&mut self.unstarted);
+        let json_rpc = self.json_rpc.clone();
         let allowed = self.allowed;
         let outgoing = self.outgoing.clone();
         let text = text.to_owned();
@@ -262,100 +253,100 @@ impl Session {
             let answer = if is_batch(&text) {
                 match json_rpc.batch(&text, allowed, &connection, answered).await {
                     Ok(answers) => answers.map(|(answers, held)| (answers, Some(held))),
-                    Err(error) => Some((Reply::refusal(&error).json, None)),
+                    Err(error) => Some((error_without_id(&error), None)),
                 }
             } else {
                 let reply = json_rpc.one(&text, allowed, connection.address).await;
                 reply.map(|reply| match connection.hold(reply.json.len()) {
                     Ok(held) => (reply.json, Some(held)),
-                    Err(error) => (Reply::refusal(&error).json, None),
+                    Err(error) => (error_without_id(&error), None),
                 })
             };
             if let Some(answer) = answer {
                 let _ = outgoing.send(answer).await;
             }
-            start_subscriptions(begin);
+            start_subscriptions(unstarted);
         });
         None
     }
 
     /// Executes the subscription requests in a batch, and returns their responses by position in the batch.
-    fn subscriptions_of(
-        &mut self,
-        text: &str,
-        begin: &mut Vec<StartSignal>,
-    ) -> BTreeMap<usize, Option<Reply>> {
-        let json_rpc = self.endpoint.json_rpc.clone();
+    fn subscriptions_of(&mut self, text: &str) -> BTreeMap<usize, Option<Reply>> {
+        let json_rpc = self.json_rpc.clone();
         let calls = if is_batch(text) { json_rpc.calls(text).unwrap_or_default() } else { Vec::new() };
         let calls = calls.into_iter().enumerate();
-        calls.filter_map(|(index, call)| Some((index, self.subscription(call.get(), begin)?))).collect()
+        calls.filter_map(|(index, call)| Some((index, self.subscription(call.get())?))).collect()
     }
 
     /// Executes a request that starts or ends subscriptions. Returns `None` for any other request.
-    fn subscription(&mut self, text: &str, begin: &mut Vec<StartSignal>) -> Option<Option<Reply>> {
+    fn subscription(&mut self, text: &str) -> Option<Option<Reply>> {
         let request = Request::read(text)?;
-        if let Methods::Service(service) = &self.endpoint.json_rpc.methods {
-            return self.service_subscription(Arc::clone(service).as_ref(), &request, begin);
-        }
-        let method = subscription_method(&request.method)?;
-        let params = request.params();
         let started = std::time::Instant::now();
-        let done = match method {
-            "subscribe" => self.subscribe(params, begin),
-            "unsubscribe" => parse(params).and_then(|Unsubscribe { subscription }| {
-                let task = self.subscriptions.remove(&subscription);
-                let task = task.ok_or_else(|| {
-                    ApiError::BadParameters(format!(
-                        "this connection has no subscription with the number {subscription}"
-                    ))
-                })?;
-                task.abort();
-                Ok(json!({ "ended": 1 }))
-            }),
-            _ => parse(params).map(|NoParameters {}| {
-                let ended = std::mem::take(&mut self.subscriptions);
-                ended.values().for_each(AbortHandle::abort);
-                json!({ "ended": ended.len() })
-            }),
+        let (method, result) = if let Methods::Service(service) = &self.json_rpc.methods {
+            let service = Arc::clone(service);
+            let result = self.service_subscription(service.as_ref(), &request)?;
+            (service.method_name(&request.method), result)
+        } else {
+            let method = subscription_method(&request.method)?;
+            (Some(method), self.native_subscription(method, request.params()).map_err(Into::into))
         };
-        let done = done.and_then(|answer| to_raw_value(&answer).map_err(|_| ApiError::Internal));
-        self.endpoint.json_rpc.record(
-            Some(method),
-            started,
-            done.as_ref().err().map(|error| error.kind().code()),
-        );
-        Some(request.reply(done))
+        let result = result.and_then(|answer| to_raw_value(&answer).map_err(|_| ApiError::Internal.object()));
+        self.json_rpc.record(method, started, &result);
+        Some(request.reply(&result))
     }
 
-    fn subscribe(
-        &mut self,
-        params: &str,
-        begin: &mut Vec<StartSignal>,
-    ) -> Result<serde_json::Value, ApiError> {
-        self.endpoint.json_rpc.api.authorise(self.allowed, Scope::Read)?;
+    fn native_subscription(&mut self, method: &str, params: &str) -> Result<Value, ApiError> {
+        match method {
+            "subscribe" => self.subscribe(params),
+            "unsubscribe" => {
+                let Unsubscribe { subscription } = parse(params)?;
+                let missing = format!("this connection has no subscription with the number {subscription}");
+                self.subscriptions.remove(&subscription).ok_or(ApiError::BadParameters(missing))?.abort();
+                Ok(json!({ "ended": 1 }))
+            }
+            _ => {
+                let NoParameters {} = parse(params)?;
+                let ended = std::mem::take(&mut self.subscriptions);
+                ended.values().for_each(AbortHandle::abort);
+                Ok(json!({ "ended": ended.len() }))
+            }
+        }
+    }
+
+    fn subscribe(&mut self, params: &str) -> Result<Value, ApiError> {
+        self.json_rpc.api.authorise(self.allowed, Scope::Read)?;
         let Subscribe { query, since } = parse(params)?;
         if self.subscriptions.len() >= SUBSCRIPTIONS_PER_CONNECTION_MAX {
             return Err(ApiError::TooManySubscriptions(SUBSCRIPTIONS_PER_CONNECTION_MAX));
         }
-        let follower = Follower::new(self.endpoint.json_rpc.api.clone(), query.parse()?, since)?;
-        let number = self.next;
-        let since = follower.cursor();
-        self.next += 1;
-        let (answered, is_answered) = oneshot::channel();
-        let outgoing = self.outgoing.clone();
-        let task = self.tasks.spawn(async move {
-            if is_answered.await.is_ok() {
-                follow(follower, number, outgoing).await;
-            }
-        });
-        self.subscriptions.insert(number, task);
-        begin.push(answered);
-        let height = self.endpoint.json_rpc.api.height();
+        let follower = Follower::new(self.json_rpc.api.clone(), query.parse()?, since)?;
+        let since = follower.at;
+        let number = self.spawn_subscription(|number, outgoing| follow(follower, number, outgoing));
+        let height = self.json_rpc.api.height();
         let mut answer = json!({ "subscription": number, "since": since });
         if since.height > height {
             answer["beyond_tip"] = json!(height);
         }
         Ok(answer)
+    }
+
+    /// Registers a subscription and returns its number. The future from `notify` runs once its [`StartSignal`] is sent.
+    fn spawn_subscription<F>(&mut self, notify: impl FnOnce(u64, mpsc::Sender<Outgoing>) -> F) -> u64
+    where
+        F: Future<Output = ()> + Send + 'static,
+    {
+        let number = self.next;
+        self.next += 1;
+        let (signal, started) = oneshot::channel();
+        let notify = notify(number, self.outgoing.clone());
+        let task = self.tasks.spawn(async move {
+            if started.await.is_ok() {
+                notify.await;
+            }
+        });
+        self.subscriptions.insert(number, task);
+        self.unstarted.push(signal);
+        number
     }
 }
 
@@ -378,7 +369,7 @@ async fn follow(mut follower: Follower, number: u64, outgoing: mpsc::Sender<Outg
     }
 }
 
-fn notification(number: u64, name: &str, value: &serde_json::Value) -> String {
+fn notification(number: u64, name: &str, value: &Value) -> String {
     let params = json!({ "subscription": number, name: value });
     json!({ "jsonrpc": "2.0", "method": "subscription", "params": params }).to_string()
 }
@@ -400,12 +391,9 @@ mod tests {
         let mut chain = TestChain::new();
         let calls = Arc::new(Calls::new());
         let documents = Arc::new(Documents::new(&calls, "0.0.0").unwrap());
-        let endpoint = WebSocketEndpoint::new(
-            &chain.config,
-            JsonRpc::new(&chain.config, chain.api.clone(), calls, documents),
-        );
+        let json_rpc = JsonRpc::new(&chain.config, chain.api.clone(), Methods::Native(calls, documents));
         let connection = Connections::new(1, 0).enter([127, 0, 0, 1].into()).await.unwrap();
-        let mut session = Session::new(endpoint, Allowed { read: true, ..Allowed::default() }, connection);
+        let mut session = Session::new(json_rpc, Allowed { read: true, ..Allowed::default() }, connection);
         let reply = session.take(r#"{"jsonrpc":"2.0","id":1,"method":"subscribe","params":{}}"#).unwrap();
         assert!(reply.contains("\"subscription\":1"), "{reply}");
 
@@ -416,7 +404,7 @@ mod tests {
             tokio::time::sleep(Duration::from_millis(1)).await;
             assert_eq!(session.queue.len(), OUTGOING_MAX.min(total - index));
             let (text, _) = session.queue.try_recv().unwrap();
-            let message: serde_json::Value = serde_json::from_str(&text).unwrap();
+            let message: Value = serde_json::from_str(&text).unwrap();
             let cursor =
                 Cursor { height: quorate_types::Height(1), index: Some(u32::try_from(index).unwrap()) };
             assert_eq!(message["params"]["result"]["cursor"], json!(cursor));

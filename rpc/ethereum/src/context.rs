@@ -4,10 +4,11 @@ use crate::chain::Chain;
 use crate::error::{Error, Result};
 use crate::metrics::Metrics;
 use crate::recent_submissions::RecentSubmissions;
-use crate::workers::{Workers, thread_count};
+use crate::workers::{Deadline, Workers, thread_count};
 use quorate_evm::EvmExecutor;
 use quorate_rpc::{MempoolAccess, MempoolAnswer, NodeView};
 use quorate_types::{AccountId, Address, Transaction};
+use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::Semaphore;
@@ -30,7 +31,7 @@ pub(crate) struct Context {
     /// The gas of a call that is no estimate, or `None` if it has that of a transaction.
     pub(crate) call_gas: Option<u64>,
     pub(crate) calls: Workers,
-    pub(crate) log_queries: Workers,
+    log_queries: Workers,
     pub(crate) submissions: RecentSubmissions,
     pub(crate) metrics: Metrics,
     mempool: Box<dyn MempoolAccess>,
@@ -73,6 +74,16 @@ impl Context {
         });
         task.await
             .map_err(|error| if error.is_panic() { Error::internal(error) } else { Error::stopping() })?
+    }
+
+    /// Runs a read of many blocks on the threads for log queries, within their time limit.
+    pub(crate) async fn scan_blocks<T: Send + 'static>(
+        self: &Arc<Self>,
+        client: IpAddr,
+        scan: impl FnOnce(&Chain, Deadline) -> Result<T> + Send + 'static,
+    ) -> Result<T> {
+        let context = Arc::clone(self);
+        self.log_queries.run(client, move |deadline| scan(&context.chain, deadline)).await
     }
 
     /// Sends a query to the mempool, and waits for its response.

@@ -33,26 +33,26 @@ impl From<usize> for Quantity {
 }
 
 impl Serialize for Quantity {
-    fn serialize<S: Serializer>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.collect_str(&format_args!("{:#x}", self.0))
     }
 }
 
 impl Serialize for BigQuantity {
-    fn serialize<S: Serializer>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let digits = hex::encode(self.0.0);
         serializer.collect_str(&format_args!("0x{:0>1}", digits.trim_start_matches('0')))
     }
 }
 
 impl<T: AsRef<[u8]>> Serialize for Data<T> {
-    fn serialize<S: Serializer>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.serialize_str(&hex::encode_prefixed(&self.0))
     }
 }
 
 /// Returns the digits after `0x`.
-fn digits<E: de::Error>(text: &str) -> std::result::Result<&str, E> {
+fn digits<E: de::Error>(text: &str) -> Result<&str, E> {
     let digits = text.strip_prefix("0x").ok_or_else(|| E::custom("hex string without 0x prefix"))?;
     // The decoder would accept a second prefix.
     if digits.starts_with("0x") || digits.starts_with("0X") {
@@ -73,11 +73,11 @@ impl Visitor<'_> for NumberVisitor {
         f.write_str("a hex number such as \"0x1f\"")
     }
 
-    fn visit_u64<E: de::Error>(self, number: u64) -> std::result::Result<Word, E> {
+    fn visit_u64<E: de::Error>(self, number: u64) -> Result<Word, E> {
         Ok(u128::from(number).into())
     }
 
-    fn visit_str<E: de::Error>(self, text: &str) -> std::result::Result<Word, E> {
+    fn visit_str<E: de::Error>(self, text: &str) -> Result<Word, E> {
         match digits(text)? {
             "" => Err(E::custom("hex string \"0x\"")),
             digits if digits.len() > 64 => Err(E::custom("hex number > 256 bits")),
@@ -90,13 +90,13 @@ impl Visitor<'_> for NumberVisitor {
 }
 
 impl<'de> Deserialize<'de> for BigQuantity {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> std::result::Result<Self, D::Error> {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         deserializer.deserialize_any(NumberVisitor).map(Self)
     }
 }
 
 impl<'de> Deserialize<'de> for Quantity {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> std::result::Result<Self, D::Error> {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let number = deserializer.deserialize_any(NumberVisitor)?.to_u128();
         let number = number.and_then(|number| u64::try_from(number).ok());
         number.map(Self).ok_or_else(|| de::Error::custom("hex number > 64 bits"))
@@ -112,7 +112,7 @@ impl Visitor<'_> for DataVisitor {
         f.write_str("a hex string such as \"0x00ff\"")
     }
 
-    fn visit_str<E: de::Error>(self, text: &str) -> std::result::Result<Vec<u8>, E> {
+    fn visit_str<E: de::Error>(self, text: &str) -> Result<Vec<u8>, E> {
         hex::decode(digits(text)?).map_err(|error| match error {
             hex::FromHexError::OddLength => E::custom("hex string of odd length"),
             _ => E::custom("invalid hex string"),
@@ -121,7 +121,7 @@ impl Visitor<'_> for DataVisitor {
 }
 
 impl<'de> Deserialize<'de> for Data {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> std::result::Result<Self, D::Error> {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         deserializer.deserialize_str(DataVisitor).map(Self)
     }
 }

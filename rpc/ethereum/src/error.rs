@@ -13,7 +13,7 @@ use std::fmt::Display;
 /// The code for a block or state that the node no longer has (EIP-4444).
 const PRUNED: i32 = 4444;
 
-pub(crate) type Result<T> = std::result::Result<T, Error>;
+pub(crate) type Result<T, E = Error> = std::result::Result<T, E>;
 
 /// A JSON-RPC error object.
 #[derive(Clone, Debug, PartialEq, Eq)]

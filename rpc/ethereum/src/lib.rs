@@ -58,6 +58,7 @@ use futures::FutureExt;
 use futures::future::BoxFuture;
 use jsonrpsee_types::ErrorObjectOwned;
 use logs::filters::Filters;
+use methods::Request;
 use params::Params;
 use quorate_access::AccountLimit;
 use quorate_history::History;
@@ -113,33 +114,25 @@ impl JsonRpcService for EthereumApi {
         method == "eth_sendRawTransaction"
     }
 
-    fn call<'a>(&'a self, client: IpAddr, method: &'a str, params: &'a str) -> BoxFuture<'a, ServiceResult> {
-        methods::call(&self.context, &self.filters, &self.tracer, None, client, method, params)
-            .map(|result| Ok(result?))
-            .boxed()
-    }
-
-    fn subscribe(&self, params: &str) -> Result<Notifications, ErrorObjectOwned> {
-        let result = Params::parse(params, 2).and_then(|params| subscriptions::start(&self.context, &params));
-        self.context.metrics.count("eth_subscribe", result.is_ok());
-        Ok(result?)
-    }
-
-    fn call_limited<'a>(
+    fn call<'a>(
         &'a self,
-        limit: &'a AccountLimit,
+        limit: Option<&'a AccountLimit>,
         client: IpAddr,
         method: &'a str,
         params: &'a str,
     ) -> BoxFuture<'a, ServiceResult> {
-        methods::call(&self.context, &self.filters, &self.tracer, Some(limit), client, method, params)
-            .map(|result| Ok(result?))
-            .boxed()
+        let Self { context, filters, tracer } = self;
+        let request = Request { context, filters, tracer, limit, client, method };
+        methods::call(request, params).map(|result| Ok(result?)).boxed()
     }
 
-    fn subscribe_limited(&self, _: &AccountLimit, params: &str) -> Result<Notifications, ErrorObjectOwned> {
-        let result =
-            Params::parse(params, 2).and_then(|params| subscriptions::start_limited(&self.context, &params));
+    fn subscribe(
+        &self,
+        limit: Option<&AccountLimit>,
+        params: &str,
+    ) -> Result<Notifications, ErrorObjectOwned> {
+        let start = if limit.is_some() { subscriptions::start_limited } else { subscriptions::start };
+        let result = Params::parse(params, 2).and_then(|params| start(&self.context, &params));
         self.context.metrics.count("eth_subscribe", result.is_ok());
         Ok(result?)
     }

@@ -1,6 +1,6 @@
 //! The table of methods, which parses their parameters.
 
-use crate::calls::{self, CallRequest};
+use crate::calls::{self, CallRequest, simulate};
 use crate::chain::Chain;
 use crate::chain::blocks::Detail;
 use crate::context::Context;
@@ -98,16 +98,21 @@ pub(crate) fn names() -> impl Iterator<Item = &'static str> {
     METHODS.iter().map(|(name, ..)| *name)
 }
 
-/// Runs a method. `limit` has the accounts to which the client's credential is limited, if it is.
-pub(crate) async fn call(
-    context: &Arc<Context>,
-    filters: &Filters,
-    tracer: &Tracer,
-    limit: Option<&AccountLimit>,
-    client: IpAddr,
-    method: &str,
-    params: &str,
-) -> Result<Json> {
+/// One client's call of a method, with the parts of the API that the method may use.
+#[derive(Clone, Copy)]
+pub(crate) struct Request<'a> {
+    pub(crate) context: &'a Arc<Context>,
+    pub(crate) filters: &'a Filters,
+    pub(crate) tracer: &'a Tracer,
+    /// The accounts to which the client's credential is limited, if it is.
+    pub(crate) limit: Option<&'a AccountLimit>,
+    pub(crate) client: IpAddr,
+    pub(crate) method: &'a str,
+}
+
+/// Runs a method with the JSON text of its parameters.
+pub(crate) async fn call(request: Request<'_>, params: &str) -> Result<Json> {
+    let Request { context, limit, method, .. } = request;
     let Some(&(method, group, count, narrow)) = METHODS.iter().find(|(name, ..)| *name == method) else {
         // Clients choose the name, so it must not become a label.
         context.metrics.count("unknown", false);
@@ -124,12 +129,12 @@ pub(crate) async fn call(
             }
             Group::Send => json(&submission::send(context, &params.required::<Data>(0)?.0).await?),
             // Boxing keeps the future of a submission small, because a batch holds hundreds of them.
-            Group::Call => Box::pin(call_method(context, limit, client, method, params)).await,
-            Group::Trace => Box::pin(trace_method(context, tracer, client, method, params)).await,
+            Group::Call => Box::pin(call_method(request, params)).await,
+            Group::Trace => Box::pin(trace_method(request, params)).await,
             Group::State => Box::pin(state_method(context, method, params)).await,
             Group::Block => Box::pin(block_method(context, method, params)).await,
-            Group::Filter => Box::pin(filter_method(context, filters, client, method, params)).await,
-            Group::Node => Box::pin(node_method(context, client, method, params)).await,
+            Group::Filter => Box::pin(filter_method(request, params)).await,
+            Group::Node => Box::pin(node_method(request, params)).await,
         }?;
         match limit {
             Some(limit) => narrow.filter(&context.chain, limit, result),
@@ -180,30 +185,22 @@ async fn read<T: Serialize>(
     context.read(move |chain| json(&read(chain)?)).await
 }
 
-async fn call_method(
-    context: &Arc<Context>,
-    limit: Option<&AccountLimit>,
-    client: IpAddr,
-    method: &str,
-    params: &Params<'_>,
-) -> Result<Json> {
-    let request = CallRequest::parse(params)?.limited_to(limit);
+async fn call_method(request: Request<'_>, params: &Params<'_>) -> Result<Json> {
+    let Request { context, limit, client, method, .. } = request;
+    let call = CallRequest::parse(params)?.limited_to(limit);
     match method {
-        "eth_call" => calls::call(context, client, request).await,
-        "eth_estimateGas" => json(&calls::estimate_gas(context, client, request).await?),
-        "eth_createAccessList" => json(&calls::create_access_list(context, client, request).await?),
-        "eth_fillTransaction" => json(&calls::fill_transaction(context, client, request).await?),
+        "eth_call" => simulate(context, client, call, calls::output).await,
+        "eth_estimateGas" => {
+            json(&simulate(context, client, call.for_transaction(), calls::estimate_gas).await?)
+        }
+        "eth_createAccessList" => simulate(context, client, call.for_transaction(), calls::access_list).await,
+        "eth_fillTransaction" => json(&calls::fill_transaction(context, client, call).await?),
         _ => Err(unsupported(method)),
     }
 }
 
-async fn trace_method(
-    context: &Arc<Context>,
-    tracer: &Tracer,
-    client: IpAddr,
-    method: &str,
-    params: &Params<'_>,
-) -> Result<Json> {
+async fn trace_method(request: Request<'_>, params: &Params<'_>) -> Result<Json> {
+    let Request { context, tracer, client, method, .. } = request;
     match method {
         "debug_traceTransaction" => debug_methods::transaction(tracer, client, params).await,
         "debug_traceBlockByHash" => {
@@ -285,15 +282,13 @@ async fn block_method(context: &Arc<Context>, method: &str, params: &Params<'_>)
     }
 }
 
-async fn filter_method(
-    context: &Arc<Context>,
-    filters: &Filters,
-    client: IpAddr,
-    method: &str,
-    params: &Params<'_>,
-) -> Result<Json> {
+async fn filter_method(request: Request<'_>, params: &Params<'_>) -> Result<Json> {
+    let Request { context, filters, client, method, .. } = request;
     match method {
-        "eth_getLogs" => logs::get_logs(context, client, Arc::new(params.required(0)?)).await,
+        "eth_getLogs" => {
+            let criteria = params.required(0)?;
+            context.scan_blocks(client, move |chain, deadline| logs::query(chain, &criteria, deadline)).await
+        }
         "eth_newFilter" => json(&filters.install(client, Filter::logs(context, params.required(0)?)?)?),
         "eth_newBlockFilter" => json(&filters.install(client, Filter::blocks(context)?)?),
         "eth_newPendingTransactionFilter" => {
@@ -306,12 +301,8 @@ async fn filter_method(
     }
 }
 
-async fn node_method(
-    context: &Arc<Context>,
-    client: IpAddr,
-    method: &str,
-    params: &Params<'_>,
-) -> Result<Json> {
+async fn node_method(request: Request<'_>, params: &Params<'_>) -> Result<Json> {
+    let Request { context, client, method, .. } = request;
     match method {
         "eth_accounts" => json(&Vec::<Address>::new()),
         "eth_baseFee" | "eth_gasPrice" | "eth_maxPriorityFeePerGas" => json(&Quantity(0)),
@@ -325,10 +316,10 @@ async fn node_method(
             let newest = params.required(1)?;
             let percentiles: Vec<f64> = params.or_default(2)?;
             // Like a log query, this reads many whole blocks.
-            let shared = Arc::clone(context);
-            let job =
-                move |deadline| node_info::fee_history(&shared.chain, count, newest, &percentiles, deadline);
-            json(&context.log_queries.run(client, job).await?)
+            let job = move |chain: &Chain, deadline| {
+                json(&node_info::fee_history(chain, count, newest, &percentiles, deadline)?)
+            };
+            context.scan_blocks(client, job).await
         }
         "eth_syncing" => json(&node_info::syncing(context)?),
         "net_listening" => json(&true),

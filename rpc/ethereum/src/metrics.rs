@@ -16,15 +16,9 @@ pub struct Metrics {
     jobs: Family<Labels<1>, Gauge>,
     refused: Family<Labels<1>, Counter>,
     busy_seconds: Family<Labels<1>, Counter<f64, AtomicU64>>,
-    traces: TraceMetrics,
-}
-
-/// The metrics of the transaction replays that produce call traces.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct TraceMetrics {
-    pub(crate) transactions: Counter,
-    pub(crate) frames: Counter,
-    pub(crate) mismatches: Counter,
+    pub(crate) traced_transactions: Counter,
+    pub(crate) traced_frames: Counter,
+    pub(crate) trace_mismatches: Counter,
 }
 
 /// The metrics of one pool of threads.
@@ -41,27 +35,19 @@ impl Metrics {
     pub fn text(&self) -> String {
         let mut registry = Registry::with_prefix("quorate_ethereum");
         registry.register("requests", "Ethereum API calls by method and outcome", self.requests.clone());
-        registry.register(
-            "pool_jobs",
-            "Calls, traces or log queries that are queued or running",
-            self.jobs.clone(),
-        );
-        let refused =
+        let help = "Calls, traces or log queries that are queued or running";
+        registry.register("pool_jobs", help, self.jobs.clone());
+        let help =
             "Calls, traces or log queries that were rejected because their queue was full or they timed out";
-        registry.register("pool_rejected", refused, self.refused.clone());
-        registry.register(
-            "pool_busy_seconds",
-            "Time spent on calls, traces or log queries",
-            self.busy_seconds.clone(),
-        );
-        let TraceMetrics { transactions, frames, mismatches } = self.traces();
-        registry.register("traced_transactions", "Committed transactions that were traced", transactions);
-        registry.register("traced_frames", "Call frames in the traces of committed transactions", frames);
-        registry.register(
-            "trace_mismatches",
-            "Traces whose receipts differed from the committed ones",
-            mismatches,
-        );
+        registry.register("pool_rejected", help, self.refused.clone());
+        let help = "Time spent on calls, traces or log queries";
+        registry.register("pool_busy_seconds", help, self.busy_seconds.clone());
+        let help = "Committed transactions that were traced";
+        registry.register("traced_transactions", help, self.traced_transactions.clone());
+        let help = "Call frames in the traces of committed transactions";
+        registry.register("traced_frames", help, self.traced_frames.clone());
+        let help = "Traces whose receipts differed from the committed ones";
+        registry.register("trace_mismatches", help, self.trace_mismatches.clone());
         let mut text = String::new();
         // Writing to a string cannot fail.
         let _ = encode_registry(&mut text, &registry);
@@ -71,10 +57,6 @@ impl Metrics {
     pub(crate) fn count(&self, method: &'static str, succeeded: bool) {
         let outcome = if succeeded { "ok" } else { "error" };
         self.requests.get_or_create(&[("method", method), ("outcome", outcome)]).inc();
-    }
-
-    pub(crate) fn traces(&self) -> TraceMetrics {
-        self.traces.clone()
     }
 
     pub(crate) fn pool(&self, name: &'static str) -> PoolMetrics {

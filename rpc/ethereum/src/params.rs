@@ -79,7 +79,7 @@ impl BlockId {
 }
 
 impl<'de> Deserialize<'de> for BlockId {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> std::result::Result<Self, D::Error> {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let value = Value::deserialize(deserializer)?;
         let field = |name| value.get(name).filter(|field| !field.is_null());
         match (field("blockNumber"), field("blockHash")) {

@@ -49,7 +49,7 @@ pub(crate) async fn send(context: &Context, raw: &[u8]) -> Result<Word> {
 async fn submit(
     mempool: &mpsc::Sender<Submission>,
     transaction: Transaction,
-) -> Result<std::result::Result<(), Rejection>> {
+) -> Result<Result<(), Rejection>> {
     let last_retry = tokio::time::Instant::now() + MEMPOOL_TIME / 2;
     let submitted = async {
         let mut pause = BUSY_PAUSE;

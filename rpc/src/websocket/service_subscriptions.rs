@@ -1,14 +1,14 @@
 //! The subscriptions of a [`JsonRpcService`], which follow Ethereum's conventions.
 
-use super::{Session, StartSignal};
+use super::Session;
 use crate::errors::ApiError;
-use crate::json_rpc_transport::{Reply, Request};
-use crate::service::{JsonRpcService, ServiceResult};
+use crate::json_rpc_transport::Request;
+use crate::service::JsonRpcService;
 use futures::StreamExt;
+use jsonrpsee_types::ErrorObjectOwned;
 use quorate_access::Scope;
-use serde_json::value::to_raw_value;
+use serde_json::Value;
 use std::sync::Arc;
-use tokio::sync::oneshot;
 
 /// Maximum number of subscriptions on one connection. Ethereum libraries open one for each event listener.
 const SERVICE_SUBSCRIPTIONS_MAX: usize = 128;
@@ -19,47 +19,31 @@ impl Session {
         &mut self,
         service: &dyn JsonRpcService,
         request: &Request<'_>,
-        begin: &mut Vec<StartSignal>,
-    ) -> Option<Option<Reply>> {
-        let started = std::time::Instant::now();
-        let result = match request.method.strip_prefix(service.namespace())? {
-            "_subscribe" => self.start_subscription(service, request.params(), begin),
-            "_unsubscribe" => self.end_subscription(request.params()),
-            _ => return None,
-        };
-        let error_code = result.as_ref().err().map(|error| error.code());
-        self.endpoint.json_rpc.record(service.method_name(&request.method), started, error_code);
-        Some(request.reply_with(result))
+    ) -> Option<Result<Value, ErrorObjectOwned>> {
+        match request.method.strip_prefix(service.namespace())? {
+            "_subscribe" => Some(self.start_subscription(service, request.params())),
+            "_unsubscribe" => Some(self.end_subscription(request.params())),
+            _ => None,
+        }
     }
 
     fn start_subscription(
         &mut self,
         service: &dyn JsonRpcService,
         params: &str,
-        begin: &mut Vec<StartSignal>,
-    ) -> ServiceResult {
-        self.endpoint.json_rpc.api.authorise(self.allowed, Scope::Read).map_err(|error| error.object())?;
+    ) -> Result<Value, ErrorObjectOwned> {
+        self.json_rpc.api.authorise(self.allowed, Scope::Read)?;
         if self.subscriptions.len() >= SERVICE_SUBSCRIPTIONS_MAX {
             return Err(ApiError::TooManySubscriptions(SERVICE_SUBSCRIPTIONS_MAX).object());
         }
-        let place = Arc::clone(&self.endpoint.json_rpc.api.subscriptions).try_acquire_owned();
-        let place = place.map_err(|_| ApiError::from(quorate_types::Rejection::Busy).object())?;
-        let mut notifications = match self.endpoint.json_rpc.api.limit.as_deref() {
-            Some(limit) => service.subscribe_limited(limit, params)?,
-            None => service.subscribe(params)?,
-        };
-        let number = self.next;
+        let permit = Arc::clone(&self.json_rpc.api.subscriptions).try_acquire_owned();
+        let permit = permit.map_err(|_| ApiError::from(quorate_types::Rejection::Busy).object())?;
+        let mut notifications = service.subscribe(self.json_rpc.api.limit.as_deref(), params)?;
         let namespace = service.namespace();
-        self.next += 1;
-        let (answered, is_answered) = oneshot::channel();
-        let outgoing = self.outgoing.clone();
         let interrupted = Arc::clone(&self.interrupted);
         let connection = Arc::clone(&self.connection);
-        let task = self.tasks.spawn(async move {
-            let _place = place;
-            if is_answered.await.is_err() {
-                return;
-            }
+        let number = self.spawn_subscription(|number, outgoing| async move {
+let _permit = permit;
             while let Some(result) = notifications.next().await {
                 let text = format!(
                     r#"{{"jsonrpc":"2.0","method":"{namespace}_subscription","params":{{"subscription":"{number:#x}","result":{result}}}}}"#
@@ -73,17 +57,15 @@ impl Session {
             }
             interrupted.notify_one();
         });
-        self.subscriptions.insert(number, task);
-        begin.push(answered);
-        to_raw_value(&format!("{number:#x}")).map_err(|_| ApiError::Internal.object())
+        Ok(format!("{number:#x}").into())
     }
 
-    fn end_subscription(&mut self, params: &str) -> ServiceResult {
+    fn end_subscription(&mut self, params: &str) -> Result<Value, ErrorObjectOwned> {
         let (id,): (String,) = serde_json::from_str(params).map_err(|_| {
             ApiError::BadParameters("the only parameter must be a subscription id".to_owned()).object()
         })?;
         let number = id.strip_prefix("0x").and_then(|digits| u64::from_str_radix(digits, 16).ok());
         let task = number.and_then(|number| self.subscriptions.remove(&number));
-        to_raw_value(&task.inspect(|task| task.abort()).is_some()).map_err(|_| ApiError::Internal.object())
+        Ok(task.inspect(|task| task.abort()).is_some().into())
     }
 }

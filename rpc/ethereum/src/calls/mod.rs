@@ -48,31 +48,21 @@ pub(crate) async fn simulate<T: Send + 'static>(
     context.calls.run(client, job).await
 }
 
-pub(crate) async fn call(context: &Arc<Context>, client: IpAddr, request: CallRequest) -> Result<Json> {
-    simulate(context, client, request, |simulation| {
-        simulation.show_later_links();
-        json(&Data(simulation.outcome(simulation.run(simulation.call.gas)?.result)?.output))
-    })
-    .await
-}
-
-pub(crate) async fn estimate_gas(
-    context: &Arc<Context>,
-    client: IpAddr,
-    request: CallRequest,
-) -> Result<Quantity> {
-    simulate(context, client, request.for_transaction(), sufficient_gas).await.map(Quantity)
+/// Returns the output of the call, which is the result of `eth_call`.
+pub(crate) fn output(simulation: &mut Simulation<'_>) -> Result<Json> {
+    simulation.show_later_links();
+    json(&Data(simulation.outcome(simulation.run(simulation.call.gas)?.result)?.output))
 }
 
 /// Returns a gas limit that suffices in this second and in the next. A contract that keys its storage by `block.timestamp`
 /// overwrites a slot in the second of its last call, but creates one afterwards, which costs more.
-fn sufficient_gas(simulation: &mut Simulation<'_>) -> Result<u64> {
+pub(crate) fn estimate_gas(simulation: &mut Simulation<'_>) -> Result<Quantity> {
     let gas = lowest_gas(simulation)?;
     if !simulation.leave_latest_second() {
-        return Ok(gas);
+        return Ok(Quantity(gas));
     }
     // A call that fails a second later, for example at a deadline, can still succeed now.
-    Ok(lowest_gas(simulation).map_or(gas, |later| later.max(gas)))
+    Ok(Quantity(lowest_gas(simulation).map_or(gas, |later| later.max(gas))))
 }
 
 /// Searches for the lowest sufficient gas limit. That exceeds the gas that is spent, because a call forwards only 63/64
@@ -111,30 +101,25 @@ fn lowest_gas(simulation: &Simulation<'_>) -> Result<u64> {
     Ok(enough.max(intrinsic))
 }
 
-pub(crate) async fn create_access_list(
-    context: &Arc<Context>,
-    client: IpAddr,
-    request: CallRequest,
-) -> Result<Value> {
-    simulate(context, client, request.for_transaction(), |simulation| {
-        let mut list = simulation.call.access_list.clone();
-        let (mut run, mut accessed) = simulation.run_with_accesses(list.clone())?;
-        for _ in 1..ACCESS_LIST_RUNS {
-            if accessed == list {
-                break;
-            }
-            list = accessed;
-            (run, accessed) = simulation.run_with_accesses(list.clone())?;
+/// Returns the result of `eth_createAccessList`. A list can change the call's path, so the call runs until the list is
+/// stable.
+pub(crate) fn access_list(simulation: &mut Simulation<'_>) -> Result<Json> {
+    let mut list = simulation.call.access_list.clone();
+    let (mut run, mut accessed) = simulation.run_with_accesses(list.clone())?;
+    for _ in 1..ACCESS_LIST_RUNS {
+        if accessed == list {
+            break;
         }
-        let mut result = json!({ "accessList": access_entries(list), "gasUsed": Quantity(run.gas_used) });
-        let has_started = run.gas_used > 0;
-        match simulation.outcome(run.result) {
-            Err(error) if has_started => result["error"] = error.message.into(),
-            outcome => drop(outcome?),
-        }
-        Ok(result)
-    })
-    .await
+        list = accessed;
+        (run, accessed) = simulation.run_with_accesses(list.clone())?;
+    }
+    let mut result = json!({ "accessList": access_entries(list), "gasUsed": Quantity(run.gas_used) });
+    let has_started = run.gas_used > 0;
+    match simulation.outcome(run.result) {
+        Err(error) if has_started => result["error"] = error.message.into(),
+        outcome => drop(outcome?),
+    }
+    json(&result)
 }
 
 /// Fills in the missing nonce, gas limit, chain id and fees of an unsigned transaction. Fees that the request
@@ -161,7 +146,7 @@ pub(crate) async fn fill_transaction(
     };
     let gas = match given.gas {
         Some(gas) => gas,
-        None => estimate_gas(context, client, request).await?,
+        None => simulate(context, client, request.for_transaction(), estimate_gas).await?,
     };
     let mut filled = json!({
         "type": Quantity(kind),

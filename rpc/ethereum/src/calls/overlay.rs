@@ -49,11 +49,7 @@ impl<'a> Overlay<'a> {
     }
 
     /// Returns the committed balance entry of `holder` at `key`, without its amount if that is hidden.
-    fn balance(
-        &self,
-        key: &StateKey,
-        holder: AccountId,
-    ) -> std::result::Result<Option<StateValue>, StateError> {
+    fn balance(&self, key: &StateKey, holder: AccountId) -> Result<Option<StateValue>, StateError> {
         let mut entry = self.base.get(key)?;
         if let (Some(StateValue::Balance(holding)), Some((limit, reader))) = (&mut entry, self.limit)
             && !limit.covers(reader, holder)?
@@ -65,7 +61,7 @@ impl<'a> Overlay<'a> {
 
     /// Returns the link from an Ethereum address to its Quorate account or asset, if it was made after the
     /// state on which the call runs. Links are permanent. A linked asset must exist in that earlier state.
-    fn later_link(&self, address: Address) -> std::result::Result<Option<StateValue>, StateError> {
+    fn later_link(&self, address: Address) -> Result<Option<StateValue>, StateError> {
         let Some(reader) = self.links else { return Ok(None) };
         match reader.get(&StateKey::Link(address)).map_err(|error| StateError::Store(error.to_string()))? {
             Some(StateValue::Link(id)) if address.is_asset() => {
@@ -188,7 +184,7 @@ impl StateReader for Overlay<'_> {
         self.base.chain_id()
     }
 
-    fn get(&self, key: &StateKey) -> std::result::Result<Option<StateValue>, StateError> {
+    fn get(&self, key: &StateKey) -> Result<Option<StateValue>, StateError> {
         if self.deadline.has_passed() {
             return Err(StateError::Store("the call has timed out".into()));
         }

@@ -98,7 +98,7 @@ impl<'a> Simulation<'a> {
 
     /// Converts the result of reading the simulated state. Such reads fail once the call's deadline has
     /// passed.
-    fn in_time<T>(&self, result: std::result::Result<T, impl Into<Error>>) -> Result<T> {
+    fn in_time<T>(&self, result: Result<T, impl Into<Error>>) -> Result<T> {
         result.or_else(|error| self.deadline.check().and_then(|()| Err(error.into())))
     }
 

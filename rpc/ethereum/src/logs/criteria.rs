@@ -34,7 +34,7 @@ pub(crate) struct Criteria {
 }
 
 /// Parses `null`, one value or a list of alternatives. A `null` among the alternatives matches everything.
-fn alternatives<T: DeserializeOwned + Ord>(value: Value) -> std::result::Result<Vec<T>, String> {
+fn alternatives<T: DeserializeOwned + Ord>(value: Value) -> Result<Vec<T>, String> {
     let values = if let Value::Array(values) = value { values } else { vec![value] };
     let parsed =
         values.into_iter().map(serde_json::from_value).collect::<serde_json::Result<Option<Vec<T>>>>();
@@ -46,7 +46,7 @@ fn alternatives<T: DeserializeOwned + Ord>(value: Value) -> std::result::Result<
 impl TryFrom<FilterObject> for Criteria {
     type Error = String;
 
-    fn try_from(object: FilterObject) -> std::result::Result<Self, String> {
+    fn try_from(object: FilterObject) -> Result<Self, String> {
         let (from, to) = match (object.block_hash, object.from_block, object.to_block) {
             (Some(hash), None, None) => (BlockId::Hash(hash), BlockId::Hash(hash)),
             (Some(_), ..) => {
@@ -58,7 +58,7 @@ impl TryFrom<FilterObject> for Criteria {
         };
         let addresses = alternatives(object.address)?;
         let topics = object.topics.unwrap_or_default().into_iter().map(alternatives);
-        let topics = topics.collect::<std::result::Result<Vec<_>, _>>()?;
+        let topics = topics.collect::<Result<Vec<_>, _>>()?;
         if topics.len() > TOPIC_POSITIONS {
             return Err(format!("exceed max topics: a log has at most {TOPIC_POSITIONS}"));
         }

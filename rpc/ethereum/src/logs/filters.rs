@@ -1,7 +1,8 @@
 //! Filters that clients install and then poll with `eth_getFilterChanges`.
 
 use super::criteria::Criteria;
-use super::scan::{Budget, Position, get_logs, new_logs};
+use super::scan::{Budget, Position, new_logs, query};
+use crate::chain::Chain;
 use crate::context::Context;
 use crate::encoding::{BigQuantity, Json, json};
 use crate::error::{Error, Result};
@@ -100,7 +101,7 @@ impl Filters {
             Filter::Logs(criteria, _) => Arc::clone(criteria),
             _ => return Err(not_found()),
         };
-        get_logs(context, client, criteria).await
+        context.scan_blocks(client, move |chain, deadline| query(chain, &criteria, deadline)).await
     }
 
     /// Returns what is new since the last poll. The filter advances only if this succeeds.
@@ -111,23 +112,21 @@ impl Filters {
         id: BigQuantity,
     ) -> Result<Json> {
         let filter = self.get(id)?;
-        let shared = Arc::clone(context);
         match &mut *filter.lock().await {
             Filter::Logs(criteria, position) => {
                 let criteria = Arc::clone(criteria);
                 let start = *position;
-                let job =
-                    move |deadline| new_logs(&shared.chain, &criteria, start, Budget::of_query(deadline));
-                let (logs, end) = context.log_queries.run(client, job).await?;
+                let job = move |chain: &Chain, deadline| {
+                    new_logs(chain, &criteria, start, Budget::of_query(deadline))
+                };
+                let (logs, end) = context.scan_blocks(client, job).await?;
                 *position = end;
                 json(&logs)
             }
             Filter::Blocks(next) => {
                 let first = *next;
-                let hashes = context
-                    .log_queries
-                    .run(client, move |deadline| block_hashes(&shared, first, deadline))
-                    .await?;
+                let job = move |chain: &Chain, deadline| block_hashes(chain, first, deadline);
+                let hashes = context.scan_blocks(client, job).await?;
                 next.0 += hashes.len() as u64;
                 json(&hashes)
             }
@@ -138,10 +137,10 @@ impl Filters {
     }
 }
 
-fn block_hashes(context: &Context, first: Height, deadline: Deadline) -> Result<Vec<Word>> {
-    let head = context.chain.head()?;
+fn block_hashes(chain: &Chain, first: Height, deadline: Deadline) -> Result<Vec<Word>> {
+    let head = chain.head()?;
     let heights = (first.0..=head.height.0).take(HASHES_PER_POLL).take_while(|_| !deadline.has_passed());
-    heights.map(|height| context.chain.block_hash(head, Height(height))).collect()
+    heights.map(|height| chain.block_hash(head, Height(height))).collect()
 }
 
 fn not_found() -> Error {

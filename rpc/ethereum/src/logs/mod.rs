@@ -5,4 +5,4 @@ pub(crate) mod filters;
 mod scan;
 
 pub(crate) use criteria::Criteria;
-pub(crate) use scan::{Budget, Position, get_logs, new_logs};
+pub(crate) use scan::{Budget, Position, new_logs, query};

@@ -4,15 +4,12 @@ use super::criteria::{Criteria, invalid_range};
 use crate::chain::objects::{self, InBlock};
 use crate::chain::transactions::{hash_of, shown};
 use crate::chain::{Chain, Head};
-use crate::context::Context;
 use crate::encoding::{Json, Quantity, json};
 use crate::error::{Error, Result};
 use crate::params::BlockId;
 use crate::workers::Deadline;
 use quorate_ledger::CommittedBlock;
 use quorate_types::Height;
-use std::net::IpAddr;
-use std::sync::Arc;
 
 /// Maximum number of blocks in the range of a query that cannot use the index.
 const LOG_RANGE_BLOCKS_MAX: u64 = 1_000_000;
@@ -134,16 +131,7 @@ pub(crate) fn new_logs(
 }
 
 /// Returns all matching logs, or an error. The result is never incomplete.
-pub(crate) async fn get_logs(
-    context: &Arc<Context>,
-    client: IpAddr,
-    criteria: Arc<Criteria>,
-) -> Result<Json> {
-    let shared = Arc::clone(context);
-    context.log_queries.run(client, move |deadline| query(&shared.chain, &criteria, deadline)).await
-}
-
-fn query(chain: &Chain, criteria: &Criteria, deadline: Deadline) -> Result<Json> {
+pub(crate) fn query(chain: &Chain, criteria: &Criteria, deadline: Deadline) -> Result<Json> {
     let head = chain.head()?;
     let height = |id| match id {
         BlockId::Number(number) => head.height_of(number),

@@ -54,7 +54,8 @@ impl Tracer {
         metrics: &Metrics,
     ) -> std::io::Result<Self> {
         let workers = Workers::start("trace", thread_count(), TRACE_TIME, metrics.pool("traces"))?;
-        let replayer = Replayer::new(Chain::new(reader, history, genesis_time), metrics.traces());
+        let chain = Chain::new(reader, history, genesis_time);
+        let replayer = Replayer { chain, evm: Default::default(), metrics: metrics.clone() };
         Ok(Self { replayer: Arc::new(replayer), workers: Arc::new(workers) })
     }
 
@@ -69,11 +70,7 @@ impl Tracer {
 }
 
 impl TraceSource for Tracer {
-    fn read(
-        &self,
-        client: IpAddr,
-        call: ContractRead,
-    ) -> BoxFuture<'_, std::result::Result<ContractReadView, ApiError>> {
+    fn read(&self, client: IpAddr, call: ContractRead) -> BoxFuture<'_, Result<ContractReadView, ApiError>> {
         let job = move |replayer: &Replayer, deadline| native_read::read(replayer, &call, deadline);
         self.run(client, job).map(|result| result.map_err(Error::into_native)).boxed()
     }
@@ -83,7 +80,7 @@ impl TraceSource for Tracer {
         client: IpAddr,
         height: Height,
         index: u32,
-    ) -> BoxFuture<'_, std::result::Result<TraceView, ApiError>> {
+    ) -> BoxFuture<'_, Result<TraceView, ApiError>> {
         let job = move |replayer: &Replayer, deadline| {
             let head = replayer.chain.head()?;
             let block = replayer.chain.block(head, height)?;

@@ -10,11 +10,11 @@ use crate::workers::Deadline;
 use quorate_chain::{Call, ContractEngine, Environment, RunResult};
 use quorate_rpc::ApiError;
 use quorate_rpc_types::contracts::{ContractRead, ContractReadView};
+use quorate_types::Word;
 use quorate_types::codec::Bytes;
 use quorate_types::contracts::{ContractMode, ContractRejection, SERVICE, TRANSACTION_GAS_MAX};
 use quorate_types::rejection::Rejection;
 use quorate_types::state::ContractReader;
-use quorate_types::{Height, Word};
 
 pub(super) fn read(
     replayer: &Replayer,
@@ -23,15 +23,14 @@ pub(super) fn read(
 ) -> Result<ContractReadView> {
     let head = replayer.chain.head()?;
     let block = match request.height.height() {
-        Some(wanted) if wanted > head.height => return Err(behind(wanted, head.height)),
+        Some(wanted) if wanted > head.height => {
+            let behind = ApiError::Behind { wanted, height: head.height };
+            return Err(Error::rejected("the block does not exist yet").or_native(behind));
+        }
         Some(height) => BlockId::Number(head.number_of(height)),
         None => BlockId::Latest,
     };
     replayer.chain.with_state(block, |view| run(replayer, view, request, deadline))
-}
-
-fn behind(wanted: Height, height: Height) -> Error {
-    Error::rejected("the block does not exist yet").or_native(ApiError::Behind { wanted, height })
 }
 
 fn run(

@@ -4,7 +4,7 @@ use super::frames;
 use crate::calls::Overlay;
 use crate::chain::{Chain, Head};
 use crate::error::{Error, Result};
-use crate::metrics::TraceMetrics;
+use crate::metrics::Metrics;
 use crate::params::BlockId;
 use crate::workers::Deadline;
 use quorate_evm::{EvmExecutor, OpcodeLog, OpcodeOptions, Trace};
@@ -19,7 +19,7 @@ pub(super) struct Replayer {
     pub(super) chain: Chain,
     /// A separate EVM engine, so that traces cannot evict the code that is cached for executing blocks.
     pub(super) evm: EvmExecutor,
-    metrics: TraceMetrics,
+    pub(super) metrics: Metrics,
 }
 
 /// The frames of a transaction, and its opcodes if the request has asked for them.
@@ -36,10 +36,6 @@ pub(super) fn contract_steps(transaction: &Transaction) -> impl Iterator<Item = 
 }
 
 impl Replayer {
-    pub(super) fn new(chain: Chain, metrics: TraceMetrics) -> Self {
-        Self { chain, evm: EvmExecutor::default(), metrics }
-    }
-
     pub(super) fn transaction(
         &self,
         head: Head,
@@ -79,14 +75,14 @@ impl Replayer {
             // A failure ends the transaction, so the steps that ran are the first ones.
             let (steps, log) = traces.next().map(|trace| (trace.steps, trace.opcodes)).unwrap_or_default();
             for (recorded, position) in steps.into_iter().zip(contract_steps(transaction)) {
-                self.metrics.frames.inc_by(recorded.len() as u64);
+                self.metrics.traced_frames.inc_by(recorded.len() as u64);
                 let mut step = StepTrace::default();
                 (step.step, step.frames) = (position, frames::convert(recorded, view.error.is_some())?);
                 view.steps.push(step);
             }
             replayed.push(Replayed { view, opcodes: log });
         }
-        self.metrics.transactions.inc_by(replayed.len() as u64);
+        self.metrics.traced_transactions.inc_by(replayed.len() as u64);
         Ok(replayed)
     }
 
@@ -105,7 +101,7 @@ impl Replayer {
             traces.or_else(|error| deadline.check().and_then(|()| Err(error.into())))
         })?;
         if !traces.iter().map(|trace| &trace.receipt).eq(&block.receipts[positions]) {
-            self.metrics.mismatches.inc();
+            self.metrics.trace_mismatches.inc();
             return Err(Error::internal(format_args!(
                 "block {height} has other receipts when it is executed again. Rebuild the index in data/history/, and \
                  report a bug if that does not help"
