@@ -5,9 +5,9 @@ use crate::schedule::Schedule;
 use crate::target_network::Node;
 use crate::tracker::Tally;
 use crate::workload::Numbers;
+use parking_lot::Mutex;
 use quorate_types::{Height, TransactionId};
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 /// How long a node is asked to wait for a block.
@@ -63,7 +63,7 @@ impl CommitWatcher<'_> {
 
     /// Records the committed transactions of one block, and returns whether any of them belongs to this run.
     fn see(&self, transactions: &[(TransactionId, bool)], seen: Duration) -> bool {
-        let mut timeline = self.timeline.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut timeline = self.timeline.lock();
         let mut any = false;
         for (id, succeeded) in transactions {
             let Some(signed) = self.numbers.get(id) else { continue };

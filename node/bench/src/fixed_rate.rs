@@ -15,11 +15,11 @@ use crate::signature_bound;
 use crate::target_network::Network;
 use crate::tracker::Tally;
 use crate::workload::{Workload, WorkloadSettings, sign};
+use parking_lot::Mutex;
 use quorate_platform::output::Output;
 use quorate_types::AssetId;
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 /// The delay between the end of the preparations and the time at which the first transaction is due.
@@ -140,7 +140,7 @@ impl Run<'_> {
             let blocks = follower.join().unwrap_or(0);
             let counts = hostile_threads.into_iter().filter_map(|one| one.join().ok());
             let hostile_counts = counts.fold(HostileCounts::default(), HostileCounts::and);
-            let timeline = self.timeline.lock().unwrap_or_else(PoisonError::into_inner).clone();
+            let timeline = self.timeline.lock().clone();
             Ok(RunResults {
                 rate,
                 duration: options.duration,
@@ -218,7 +218,7 @@ impl Run<'_> {
                 (moved, committed) = (Instant::now(), now_committed);
             }
             if stopped.is_none() && self.bench.stop.load(Ordering::Relaxed) {
-                self.timeline.lock().unwrap_or_else(PoisonError::into_inner).cut(elapsed);
+                self.timeline.lock().cut(elapsed);
                 stopped = Some(SETTLE_STOPPED);
             }
             let settle = self.bench.options.settle;
@@ -231,7 +231,7 @@ impl Run<'_> {
     }
 
     fn print_progress(&self, elapsed: Duration) {
-        let mut timeline = self.timeline.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut timeline = self.timeline.lock();
         timeline.close_until(elapsed);
         let last = timeline.seconds.last().copied().unwrap_or_default();
         let submitted = self.tally.submitted();

@@ -10,11 +10,12 @@ use crate::error::ConfigError;
 use crate::peers::{PeerConfig, configured};
 use crate::vault::VaultTable;
 use crate::webhooks;
+use parking_lot::Mutex;
 use quorate_access::Tokens;
 use quorate_webhooks::Target;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 /// The number of polls for which the tokens outlast their file, so that an editor can save it in several steps.
 const GRACE_POLLS: u32 = 20;
@@ -108,11 +109,11 @@ impl TokenSuspension {
     /// Returns the reason why no token is in force, while the tokens are suspended.
     #[must_use]
     pub fn reason(&self) -> Option<&'static str> {
-        *self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        *self.0.lock()
     }
 
     fn set(&self, reason: Option<&'static str>) {
-        *self.0.lock().unwrap_or_else(PoisonError::into_inner) = reason;
+        *self.0.lock() = reason;
     }
 }
 

@@ -5,11 +5,12 @@
 use crate::error::DevnetError;
 use crate::options::{DELAY_MS_MAX, Options};
 use crate::topology::Plan;
+use parking_lot::Mutex;
 use quorate_genesis::OwnKeys;
 use quorate_platform::ErrorContext;
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::Path;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};
@@ -40,7 +41,7 @@ impl Line {
     /// Returns the time at which a chunk of this many bytes will have been transmitted over the
     /// bandwidth-limited connection.
     fn pass(&self, bytes: usize) -> Instant {
-        let mut free_at = self.free_at.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut free_at = self.free_at.lock();
         *free_at = Instant::now().max(*free_at)
             + Duration::from_secs_f64(self.bytes_per_second.map_or(0.0, |rate| bytes as f64 / rate));
         *free_at

@@ -7,7 +7,6 @@ use crate::error::EngineError;
 use crate::lifecycle::main_loop::Running;
 use quorate_ledger::{BlockWithChanges, Reader, StreamError};
 use quorate_types::Height;
-use std::fmt;
 use tokio::sync::watch;
 
 /// Access to a node's ledger for as long as the node runs. It does not keep the ledger open by itself.
@@ -38,16 +37,14 @@ impl LedgerAccess {
 }
 
 /// The committed blocks from one height on, in order and without gaps. [`Node::blocks`](crate::Node::blocks) creates one.
+#[derive(derive_more::Debug)]
 pub struct BlockStream {
-    ledger: LedgerAccess,
-    position: Height,
+    #[debug(skip)]
+    pub(crate) ledger: LedgerAccess,
+    pub(crate) position: Height,
 }
 
 impl BlockStream {
-    pub(crate) const fn new(ledger: LedgerAccess, from: Height) -> Self {
-        Self { ledger, position: from }
-    }
-
     /// Returns the height of the block that [`Self::next`] returns next.
     pub const fn position(&self) -> Height {
         self.position
@@ -75,12 +72,6 @@ impl BlockStream {
     }
 }
 
-impl fmt::Debug for BlockStream {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("BlockStream").field("position", &self.position).finish_non_exhaustive()
-    }
-}
-
 /// The block stream of a registered consumer, which is a named reader such as an indexer.
 /// [`Node::subscribe`](crate::Node::subscribe) creates one.
 ///
@@ -89,15 +80,11 @@ impl fmt::Debug for BlockStream {
 /// [`CONSUMER_LAG_BYTES_MAX`](quorate_ledger::CONSUMER_LAG_BYTES_MAX). Dropping this value leaves the consumer registered.
 #[derive(Debug)]
 pub struct Subscription {
-    name: String,
-    blocks: BlockStream,
+    pub(crate) name: String,
+    pub(crate) blocks: BlockStream,
 }
 
 impl Subscription {
-    pub(crate) const fn new(name: String, blocks: BlockStream) -> Self {
-        Self { name, blocks }
-    }
-
     /// Returns the height of the block that [`Self::next`] returns next.
     pub const fn position(&self) -> Height {
         self.blocks.position()

@@ -5,11 +5,12 @@
 
 #[cfg(test)]
 use crate::injected_bugs::{InjectedBug, is_injected};
+use parking_lot::Mutex;
 use quorate_types::crypto::key_table::KeyTable;
 use quorate_types::validator::VALIDATORS_MAX;
 use quorate_types::{PublicKey, Signature};
 use std::collections::VecDeque;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 /// The number of valid signatures that are remembered for each key.
 const REMEMBERED_SIGNATURES_MAX: usize = 64;
@@ -26,7 +27,7 @@ struct KnownKey {
 impl KnownKey {
     /// Returns `None` if the key is no point or has small order.
     fn of(key: PublicKey) -> Option<Arc<Self>> {
-        let mut keys = KEYS.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut keys = KEYS.lock();
         if let Some((_, known)) = keys.iter().find(|(other, _)| *other == key) {
             return Some(Arc::clone(known));
         }
@@ -38,19 +39,15 @@ impl KnownKey {
         Some(known)
     }
 
-    fn valid(&self) -> MutexGuard<'_, VecDeque<[u8; 32]>> {
-        self.valid.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     fn verify(&self, message: &[u8], signature: &Signature) -> bool {
         let hash = blake3::Hasher::new().update(&signature.0).update(message).finalize().into();
-        if self.valid().contains(&hash) {
+        if self.valid.lock().contains(&hash) {
             return true;
         }
         if !self.table.verify(message, signature) {
             return false;
         }
-        let mut valid = self.valid();
+        let mut valid = self.valid.lock();
         if valid.len() == REMEMBERED_SIGNATURES_MAX {
             valid.pop_front();
         }
@@ -150,6 +147,6 @@ mod tests {
             let (key, signature) = signed(scalar(seed.to_le_bytes()), scalar("n"), [0, 0], b"vote");
             assert!(strict(key, b"vote", &signature));
         }
-        assert_eq!(KEYS.lock().unwrap().len(), VALIDATORS_MAX);
+        assert_eq!(KEYS.lock().len(), VALIDATORS_MAX);
     }
 }

@@ -8,7 +8,6 @@ use quorate_config::NodeConfig;
 use quorate_ledger::Consumer;
 use quorate_rpc::Submission;
 use quorate_types::{ChainId, Height, Rejection, Transaction};
-use std::fmt;
 use std::net::SocketAddr;
 use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::oneshot;
@@ -17,7 +16,9 @@ use tokio::sync::oneshot;
 ///
 /// The node runs on its own threads. Dropping the handle stops it in the background, and [`Node::stop`] also waits for that.
 #[must_use = "the node stops when its handle is dropped"]
+#[derive(derive_more::Debug)]
 pub struct Node {
+    #[debug(skip)]
     thread: NodeThread,
     chain_id: ChainId,
     rpc_address: SocketAddr,
@@ -92,7 +93,7 @@ impl Node {
     ///
     /// The node does not remember this stream, and pruning does not wait for it. Use [`Node::subscribe`] for that.
     pub fn blocks(&self, from: Height) -> BlockStream {
-        BlockStream::new(self.ledger(), from)
+        BlockStream { ledger: self.ledger(), position: from }
     }
 
     /// Registers a consumer (a named reader whose position the node stores), and streams the blocks that it
@@ -106,7 +107,7 @@ impl Node {
     pub async fn subscribe(&self, name: &str, from: Height) -> Result<Subscription, EngineError> {
         let consumer = name.to_owned();
         let from = self.ledger().blocking(move |reader| reader.consumers().register(&consumer, from)).await?;
-        Ok(Subscription::new(name.to_owned(), self.blocks(from)))
+        Ok(Subscription { name: name.to_owned(), blocks: self.blocks(from) })
     }
 
     /// Removes a registered consumer of the block stream, so that pruning no longer waits for it. Returns
@@ -143,16 +144,6 @@ impl Node {
     /// After [`EngineError::RestartRequired`], start it again.
     pub async fn stop(self) -> Result<(), EngineError> {
         self.thread.stop().await
-    }
-}
-
-impl fmt::Debug for Node {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Node")
-            .field("chain_id", &self.chain_id)
-            .field("rpc_address", &self.rpc_address)
-            .field("p2p_address", &self.p2p_address)
-            .finish_non_exhaustive()
     }
 }
 

@@ -2,18 +2,18 @@
 
 use quorate_evm::EvmExecutor;
 use quorate_ledger::BlockExecutor;
-use std::fmt;
 use std::sync::Arc;
 
 /// A function that replaces the log filter, or returns the reason why the filter is invalid.
 pub(crate) type SetLog = Arc<dyn Fn(&str) -> Result<(), String> + Send + Sync>;
 
 /// The way in which a program runs a node. The default suits an embedded node.
-#[derive(Clone)]
+#[derive(Clone, derive_more::Debug)]
 #[must_use]
 pub struct Options {
     pub(crate) dedicated_process: bool,
     pub(crate) build: &'static str,
+    #[debug(skip)]
     pub(crate) set_log: SetLog,
     pub(crate) executor: Arc<dyn BlockExecutor>,
 }
@@ -67,15 +67,5 @@ impl Options {
     ) -> Self {
         self.set_log = Arc::new(set_log);
         self
-    }
-}
-
-impl fmt::Debug for Options {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Options")
-            .field("dedicated_process", &self.dedicated_process)
-            .field("build", &self.build)
-            .field("executor", &self.executor)
-            .finish_non_exhaustive()
     }
 }

@@ -3,10 +3,11 @@
 //! Each kind of line, per peer, gets a small burst and then one line per second. Suppressed lines are counted and reported
 //! periodically.
 
+use parking_lot::Mutex;
 use std::collections::HashMap;
 use std::fmt::{self, Debug, Write};
 use std::hash::{DefaultHasher, Hash, Hasher};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tracing::callsite::Identifier;
 use tracing::field::{Field, Visit};
@@ -65,7 +66,7 @@ impl Budget {
     fn admits(&self, event: &Event<'_>, now: Instant) -> bool {
         let mut line = Line::default();
         event.record(&mut line);
-        let mut kinds = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut kinds = self.0.lock();
         let mut kind = Some((event.metadata().callsite(), line.peer.finish()));
         if kinds.len() >= KINDS_MAX && !kinds.contains_key(&kind) {
             kinds.retain(|_, usage| {
@@ -88,7 +89,7 @@ impl Budget {
 
     /// Returns the lines that were suppressed since the last call.
     pub(super) fn suppressed(&self) -> Vec<Suppressed> {
-        let mut kinds = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut kinds = self.0.lock();
         let some = kinds.values_mut().filter(|usage| usage.suppressed > 0);
         some.map(|usage| Suppressed {
             lines: std::mem::take(&mut usage.suppressed),
@@ -168,7 +169,7 @@ mod tests {
             for peer in 0..2 * KINDS_MAX {
                 tracing::warn!(peer, "one of many");
             }
-            assert!(budget.0.lock().unwrap().len() <= KINDS_MAX + 1);
+            assert!(budget.0.lock().len() <= KINDS_MAX + 1);
         });
     }
 
@@ -188,7 +189,7 @@ mod tests {
         let log = tracing_subscriber::registry().with(Count(Arc::default()).with_filter(budget.clone()));
         let text = "é".repeat(TEXT_MAX + 1);
         tracing::subscriber::with_default(log, || {
-            while budget.0.lock().unwrap().values().all(|usage| usage.suppressed == 0) {
+            while budget.0.lock().values().all(|usage| usage.suppressed == 0) {
                 tracing::warn!("{text}");
             }
         });

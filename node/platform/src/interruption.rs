@@ -10,12 +10,13 @@ use crate::error::{ErrorContext, PlatformError};
 use crate::files::{parent_directory, sync_parent_directory, temporary_file_in};
 use crate::leftovers;
 use crate::signals::stop_signals;
+use parking_lot::Mutex;
 use std::cell::Cell;
 use std::fs::{self, File};
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Arc, OnceLock};
 use tempfile::{NamedTempFile, TempDir};
 
 /// The exit code that shells report for a program that Ctrl-C has ended.
@@ -33,16 +34,12 @@ thread_local! {
     static IS_PASSIVE: Cell<bool> = const { Cell::new(false) };
 }
 
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
-}
-
 /// Starts the thread that handles the signals, unless it runs already.
 ///
 /// # Errors
 /// Fails if the signal handlers or their thread cannot be set up.
 pub fn listen() -> Result<(), PlatformError> {
-    let mut is_listening = lock(&IS_LISTENING);
+    let mut is_listening = IS_LISTENING.lock();
     if *is_listening || IS_PASSIVE.get() {
         return Ok(());
     }
@@ -79,8 +76,8 @@ pub fn without_signal_handlers<T>(work: impl FnOnce() -> T) -> T {
 }
 
 fn clean_up_and_exit() {
-    let _working = lock(&WORKING);
-    let temporary = lock(&TEMPORARY);
+    let _working = WORKING.lock();
+    let temporary = TEMPORARY.lock();
     for path in temporary.iter() {
         remove(path);
     }
@@ -110,7 +107,7 @@ pub fn stop_flag() -> Result<Arc<AtomicBool>, PlatformError> {
 /// Returns the error of `work`, and fails as [`stop_flag`] does.
 pub fn uninterrupted<T, E: From<PlatformError>>(work: impl FnOnce() -> Result<T, E>) -> Result<T, E> {
     listen()?;
-    let _working = lock(&WORKING);
+    let _working = WORKING.lock();
     work()
 }
 
@@ -154,7 +151,7 @@ impl Temporary {
     /// As [`stop_flag`].
     pub fn register(path: PathBuf) -> Result<Self, PlatformError> {
         listen()?;
-        lock(&TEMPORARY).push(path.clone());
+        TEMPORARY.lock().push(path.clone());
         Ok(Self { path, _lock: None })
     }
 
@@ -187,7 +184,7 @@ impl Temporary {
 
 impl Drop for Temporary {
     fn drop(&mut self) {
-        lock(&TEMPORARY).retain(|path| *path != self.path);
+        TEMPORARY.lock().retain(|path| *path != self.path);
     }
 }
 
@@ -225,6 +222,6 @@ mod tests {
         let path = directory.path().join("file");
         without_signal_handlers(|| create_file(&path, 0o600, |_| Ok::<_, PlatformError>(()))).unwrap();
         assert!(path.exists());
-        assert!(!*lock(&IS_LISTENING) && !IS_PASSIVE.get());
+        assert!(!*IS_LISTENING.lock() && !IS_PASSIVE.get());
     }
 }

@@ -17,11 +17,12 @@ use crate::runtime::failure::Fatal;
 use crate::runtime::fair_queue::{Lanes, Load};
 use crate::telemetry::metrics::{Metrics, Stage};
 use bytes::Bytes;
+use parking_lot::Mutex;
 use quorate_consensus::Message;
 use quorate_consensus::message::{CompactProposal, EpochContext, Invalid, verify_by};
 use quorate_p2p::{Network, NetworkKey, PEER_BYTES_MAX};
 use quorate_types::codec::decode;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::Instant;
 use tokio::runtime::Handle;
 use tokio::sync::mpsc::error::TrySendError;
@@ -123,7 +124,7 @@ impl Frames {
     pub(crate) fn push(&self, from: NetworkKey, signatures: u32, frame: Bytes) -> bool {
         let load = Load { bytes: frame.len(), what: frame, work: signatures.into() };
         // The queue cannot be full, because the network layer stops reading from a peer before that.
-        let _ = self.lanes.lock().unwrap_or_else(PoisonError::into_inner).push(from, load);
+        let _ = self.lanes.lock().push(from, load);
         !matches!(self.come.try_send(()), Err(TrySendError::Closed(())))
     }
 }
@@ -156,7 +157,7 @@ impl VerifierThread {
         intake: &IntakeHandle,
         runtime: &Handle,
     ) {
-        let next = || lanes.lock().unwrap_or_else(PoisonError::into_inner).pop();
+        let next = || lanes.lock().pop();
         while waiting.blocking_recv().is_some() {
             while let Some((from, frame)) = next() {
                 let event = match self.verify_frame(from, &frame, intake) {

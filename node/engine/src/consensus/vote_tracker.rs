@@ -3,13 +3,14 @@
 //! This needs no cooperation, so it also covers validators that misreport their own state. It affects only
 //! health reports and safety checks, and never consensus.
 
+use parking_lot::Mutex;
 use quorate_consensus::message::{EpochContext, Signed};
 use quorate_consensus::{Input, Message, Phase};
 use quorate_rpc::{Disagreement, NotVoting};
 use quorate_types::certificate::CommitVote;
 use quorate_types::{Epoch, Height, ValidatorIndex, View};
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 /// A validator that misses this many proposals in a row, over at least [`RESPONSE_TIMEOUT`], does not vote.
@@ -214,19 +215,15 @@ impl VoteTracker {
         Self(Arc::new(Mutex::new(Tracked::new(context, status_ms, Instant::now()))))
     }
 
-    fn lock(&self) -> MutexGuard<'_, Tracked> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     /// Resets the tracker, because validator indices change with the epoch.
     pub(super) fn begin_epoch(&self, context: &EpochContext) {
-        let mut tracked = self.lock();
+        let mut tracked = self.0.lock();
         *tracked = Tracked::new(context, tracked.status_ms, Instant::now());
     }
 
     /// Checks whether the epoch is so new that the other validators' first messages may still be on their way.
     pub(crate) fn is_epoch_new(&self) -> bool {
-        self.lock().began.elapsed() < RESPONSE_TIMEOUT
+        self.0.lock().began.elapsed() < RESPONSE_TIMEOUT
     }
 
     /// Records what an input of the consensus core shows about whether other validators vote.
@@ -234,13 +231,13 @@ impl VoteTracker {
         match input {
             Input::Message(message) => self.note_message(message.get()),
             Input::Connected(validator) => {
-                if let Some(validator) = self.lock().validators.get_mut(usize::from(validator.0)) {
+                if let Some(validator) = self.0.lock().validators.get_mut(usize::from(validator.0)) {
                     validator.connect(Instant::now());
                 }
             }
             // The block may never commit, and a longer period only delays a verdict.
             Input::Parameters { parameters, .. } => {
-                let mut tracked = self.lock();
+                let mut tracked = self.0.lock();
                 tracked.status_ms = tracked.status_ms.max(parameters.status_ms);
             }
             _ => {}
@@ -249,17 +246,17 @@ impl VoteTracker {
 
     /// Records a message from a validator.
     pub(super) fn note_message(&self, message: &Message) {
-        self.lock().message(message, Instant::now());
+        self.0.lock().message(message, Instant::now());
     }
 
     /// Records a message that this validator has signed. The others are expected to cast the same votes.
     pub(super) fn note_own(&self, message: &Message) {
-        self.lock().own(message, Instant::now());
+        self.0.lock().own(message, Instant::now());
     }
 
     /// Records the consensus core's committed height, view and phase after it has processed an input.
     pub(super) fn note_step(&self, tip: Height, view: View, phase: Phase) {
-        let mut tracked = self.lock();
+        let mut tracked = self.0.lock();
         tracked.tip = tip;
         tracked.view = view;
         tracked.active_at = Instant::now();
@@ -280,19 +277,19 @@ impl VoteTracker {
             by_result.entry(vote.payload.result).or_default().push(vote.signer);
         }
         let groups = by_result.into_values().collect();
-        self.lock().disagreement =
+        self.0.lock().disagreement =
             votes.first().map(|vote| Disagreement { height: vote.payload.height, groups });
     }
 
     /// Returns the validators' disagreement about a block's result, until a block of that height is committed.
     pub(crate) fn disagreement(&self) -> Option<Disagreement> {
-        let tracked = self.lock();
+        let tracked = self.0.lock();
         tracked.disagreement.clone().filter(|found| found.height > tracked.tip)
     }
 
     /// Forgets the votes that a validator has missed for a known cause, so that it counts again when that cause ends.
     pub(crate) fn excuse(&self, validator: ValidatorIndex) {
-        if let Some(validator) = self.lock().validators.get_mut(usize::from(validator.0)) {
+        if let Some(validator) = self.0.lock().validators.get_mut(usize::from(validator.0)) {
             validator.missed = None;
         }
     }
@@ -305,7 +302,7 @@ impl VoteTracker {
         validator: ValidatorIndex,
         is_stalled: bool,
     ) -> Option<NotVoting> {
-        let tracked = self.lock();
+        let tracked = self.0.lock();
         tracked.verdict(validator, is_stalled).filter(|_| tracked.epoch == epoch)
     }
 }

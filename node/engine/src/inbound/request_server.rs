@@ -16,6 +16,7 @@ use crate::network::wire_format::{
 };
 use crate::runtime::mailbox::Mailbox;
 use bytes::Bytes;
+use parking_lot::Mutex;
 use quorate_config::TRANSFER_BYTES_PER_SECOND;
 use quorate_ledger::Reader;
 use quorate_p2p::{NetworkKey, Responder};
@@ -24,7 +25,7 @@ use quorate_types::codec::{List, decode, encode, encode_into};
 use quorate_types::{BlockHash, Height};
 use scheduler::{ClassLimits, RequestScheduler};
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tokio::sync::{oneshot, watch};
 
@@ -127,7 +128,7 @@ impl Server {
         if !(Height(1)..first).contains(&height) {
             return;
         }
-        let mut named = self.named.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut named = self.named.lock();
         named.retain(|_, at| at.elapsed() < NAMED_EVERY);
         named.entry(peer).or_insert_with(|| {
             let tip = self.reader.tip();

@@ -18,11 +18,12 @@ use crate::network::transaction_broadcast::{TransactionSender, is_common};
 use crate::network::wire_format::{Batch, Frame};
 use crate::runtime::failure::Fatal;
 use crate::telemetry::commit_latency::CommitLatency;
+use parking_lot::Mutex;
 use quorate_p2p::Network;
 use quorate_types::Transaction;
 use quorate_types::codec::encode;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, sleep_until};
@@ -128,11 +129,10 @@ impl Forwarder {
     pub(crate) fn room(&self) -> usize {
         let reserved = self.reserved.load(Ordering::Relaxed);
         let links = ValidatorLinks::of(self.network(), &self.core.borrow().validators);
-        links.room().min(self.bucket().room(links.pace(), Instant::now().into_std())).saturating_sub(reserved)
-    }
-
-    fn bucket(&self) -> MutexGuard<'_, TokenBucket> {
-        self.bucket.lock().unwrap_or_else(PoisonError::into_inner)
+        links
+            .room()
+            .min(self.bucket.lock().room(links.pace(), Instant::now().into_std()))
+            .saturating_sub(reserved)
     }
 
     pub(crate) fn reserve(self: &Arc<Self>, bytes: usize) -> Reservation {
@@ -147,8 +147,8 @@ impl Forwarder {
         }
         let bytes = transactions.iter().map(|one| one.bytes().len()).sum();
         let now = Instant::now();
-        self.bucket().spend(bytes);
-        let is_little = self.load.lock().unwrap_or_else(PoisonError::into_inner).add(bytes, now);
+        self.bucket.lock().spend(bytes);
+        let is_little = self.load.lock().add(bytes, now);
         if is_little
             && let Some(direct_period) = self.commit_latency.direct_period()
             && transactions.iter().all(is_common)
@@ -267,7 +267,7 @@ mod tests {
         let (forwarder, sent) = unwatched(&own);
         for nonce in 0..=DIRECT_BATCHES_MAX as u64 {
             assert_eq!((sent.len() as u64, gossiped(&own.0)), (nonce, 0));
-            *forwarder.load.lock().unwrap() = DirectRateLimiter::default();
+            *forwarder.load.lock() = DirectRateLimiter::default();
             forwarder.send(vec![transaction(nonce, 1)]);
         }
         until("the last is gossiped", || gossiped(&own.0) == 1).await;
@@ -291,7 +291,7 @@ mod tests {
         let own = lone().await;
         let forwarder = Arc::new(unwatched(&own).0);
         let now = Instant::now().into_std();
-        let room = || forwarder.bucket().room(Some(1.0), now);
+        let room = || forwarder.bucket.lock().room(Some(1.0), now);
         let sent = transaction(0, 1);
         let before = room();
         drop(forwarder.reserve(5_000));

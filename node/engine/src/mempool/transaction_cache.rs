@@ -17,13 +17,14 @@ use crate::injected_bugs::{InjectedBug, is_injected};
 use crate::telemetry::metrics::{Metrics, Stage};
 use gossip_allowance::GossipAllowance;
 use hashbrown::HashSet;
+use parking_lot::{Condvar, Mutex};
 use quorate_ledger::Workers;
 use quorate_p2p::NetworkKey;
 use quorate_types::parallel::Parallel;
 use quorate_types::transaction::verify_transactions;
 use quorate_types::{Block, BlockHash, ChainId, Height, ShortId, Transaction, TransactionId};
 use std::collections::VecDeque;
-use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 use unverified::Arrived;
 use verified::{Origin, Verified};
@@ -88,18 +89,6 @@ pub(crate) struct LookupResult {
 }
 
 impl VerifiedTransactions {
-    fn inner(&self) -> MutexGuard<'_, Inner> {
-        self.0.inner.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    fn waiting(&self) -> MutexGuard<'_, Arrived> {
-        self.0.arrived.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    fn gossip(&self) -> MutexGuard<'_, GossipAllowance> {
-        self.0.gossip.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     /// Verifies each transaction's signatures. If another thread is already verifying a transaction, waits
     /// for its result.
     pub(crate) fn verify(
@@ -114,17 +103,17 @@ impl VerifiedTransactions {
 
     /// Returns whether a transaction is in the cache of verified ones.
     pub(crate) fn has(&self, transaction: &Transaction) -> bool {
-        self.inner().verified.has(transaction)
+        self.0.inner.lock().verified.has(transaction)
     }
 
     /// Returns the number of peers' transactions that wait for verification or are being verified.
     pub(crate) fn unverified(&self) -> usize {
-        self.waiting().len()
+        self.0.arrived.lock().len()
     }
 
     /// Returns the transactions that are not in the cache of verified ones.
     pub(crate) fn unknown<'a>(&self, transactions: &'a [Transaction]) -> Vec<&'a Transaction> {
-        let inner = self.inner();
+        let inner = self.0.inner.lock();
         transactions.iter().filter(|transaction| !inner.verified.has(transaction)).collect()
     }
 
@@ -155,7 +144,7 @@ impl VerifiedTransactions {
         metrics.known.inc_by((transactions.len() - own.len()) as u64);
         let claimed: Vec<_> = own.iter().map(|place| transactions[*place].0).collect();
         let hold = check_signatures(chain, &claimed, metrics);
-        let mut inner = self.inner();
+        let mut inner = self.0.inner.lock();
         for (place, holds) in own.into_iter().zip(hold) {
             let (transaction, by) = transactions[place];
             inner.verifying.remove(&transaction.id());
@@ -168,7 +157,7 @@ impl VerifiedTransactions {
         let busy = |inner: &mut Inner| {
             others.iter().any(|place| inner.verifying.contains(&transactions[*place].0.id()))
         };
-        let inner = self.0.ready.wait_while(inner, busy).unwrap_or_else(PoisonError::into_inner);
+        self.0.ready.wait_while(&mut inner, busy);
         // These were invalid, or have already been evicted from the cache again.
         let left = others.into_iter().filter(|place| !inner.verified.has(transactions[*place].0));
         let left: Vec<_> = left.collect();
@@ -183,7 +172,7 @@ impl VerifiedTransactions {
     /// Claims transactions for verification. Returns the indices that the caller must verify, and those that
     /// another thread is verifying.
     fn claim(&self, transactions: &[(&Transaction, Origin)]) -> (Vec<usize>, Vec<usize>) {
-        let mut inner = self.inner();
+        let mut inner = self.0.inner.lock();
         let unknown = (0..transactions.len()).filter(|place| !inner.verified.has(transactions[*place].0));
         let unknown: Vec<_> = unknown.collect();
         unknown.into_iter().partition(|place| inner.verifying.insert(transactions[*place].0.id()))
@@ -191,26 +180,26 @@ impl VerifiedTransactions {
 
     /// Returns the estimated memory of the verified transactions, and of those that wait for verification, in bytes.
     pub(crate) fn memory_bytes(&self) -> (u64, u64) {
-        let verified = self.inner().verified.bytes();
-        (verified as u64, self.waiting().bytes() as u64)
+        let verified = self.0.inner.lock().verified.bytes();
+        (verified as u64, self.0.arrived.lock().bytes() as u64)
     }
 
     /// Applies a measurement of the memory. Above the budget, it limits peers' gossip and shrinks the cache of verified
     /// transactions. After an overload, that is full of transactions that the mempool had no room for, and no
     /// commit removes those.
     pub(crate) fn apply_measurement(&self, is_above_budget: bool) {
-        self.gossip().renew(is_above_budget);
-        self.inner().verified.reduce(is_above_budget);
+        self.0.gossip.lock().renew(is_above_budget);
+        self.0.inner.lock().verified.reduce(is_above_budget);
     }
 
     /// Limits the memory of each peer's transactions that wait for verification. Returns the limit that applies.
     pub(crate) fn limit_peer_queues(&self, bytes: u64) -> u64 {
-        self.waiting().resize(bytes)
+        self.0.arrived.lock().resize(bytes)
     }
 
     /// Checks whether this peer's queue of unverified transactions has room for more.
     pub(crate) fn has_room(&self, from: NetworkKey) -> bool {
-        self.waiting().has_room(from)
+        self.0.arrived.lock().has_room(from)
     }
 
     /// Queues a peer's transactions for verification, where compact proposals can already find them. Returns
@@ -218,45 +207,45 @@ impl VerifiedTransactions {
     pub(crate) fn arrived(&self, mut delivery: Delivery) -> bool {
         // Trimmed gossip keeps its verdict, because the sender of a forgery in any other delivery is banned.
         if let Some(verdict) = &mut delivery.verdict {
-            verdict.is_whole = self.gossip().admit(delivery.from, &mut delivery.transactions);
+            verdict.is_whole = self.0.gossip.lock().admit(delivery.from, &mut delivery.transactions);
             if !verdict.is_whole && delivery.transactions.is_empty() {
                 return false;
             }
         }
-        self.waiting().add(delivery)
+        self.0.arrived.lock().add(delivery)
     }
 
     /// Returns the number of peers' transaction batches that wait for verification, and the number of their
     /// signatures.
     pub(crate) fn unchecked(&self) -> (usize, u64) {
-        self.waiting().waiting()
+        self.0.arrived.lock().waiting()
     }
 
     /// Takes the next batch of a peer's transactions to verify, from the peers in turn. Lookups still find
     /// its transactions until [`Self::checked`] is called.
     pub(crate) fn next(&self) -> Option<Delivery> {
-        self.waiting().next()
+        self.0.arrived.lock().next()
     }
 
     /// Removes transactions from the set that waits for verification.
     pub(crate) fn checked<'a>(&self, transactions: impl IntoIterator<Item = &'a Transaction>) {
-        let mut waiting = self.waiting();
+        let mut waiting = self.0.arrived.lock();
         transactions.into_iter().for_each(|transaction| waiting.remove(transaction));
     }
 
     /// Drops the queued transactions of a peer that is no longer trusted.
     pub(crate) fn forget(&self, from: NetworkKey) {
-        self.waiting().forget(from);
+        self.0.arrived.lock().forget(from);
     }
 
     /// Looks up transactions by their short ids, whether they are verified or not.
     pub(crate) fn find(&self, ids: &[ShortId]) -> LookupResult {
         let mut transactions: Vec<_> = {
-            let inner = self.inner();
+            let inner = self.0.inner.lock();
             ids.iter().map(|id| inner.verified.get(*id).cloned()).collect()
         };
         let mut unverified = 0;
-        let waiting = self.waiting();
+        let waiting = self.0.arrived.lock();
         for (id, found) in ids.iter().zip(&mut transactions).filter(|(_, found)| found.is_none()) {
             *found = waiting.get(*id).cloned();
             unverified += usize::from(found.is_some());
@@ -267,13 +256,13 @@ impl VerifiedTransactions {
     /// Returns the verified transactions with these ids, and the ids of those that wait for verification.
     pub(crate) fn lookup(&self, ids: &[TransactionId]) -> (Vec<Transaction>, Vec<TransactionId>) {
         let unverified = {
-            let waiting = self.waiting();
+            let waiting = self.0.arrived.lock();
             ids.iter()
                 .copied()
                 .filter(|id| waiting.get(id.short()).is_some_and(|one| one.id() == *id))
                 .collect()
         };
-        let inner = self.inner();
+        let inner = self.0.inner.lock();
         let verified =
             ids.iter().filter_map(|id| inner.verified.get(id.short()).filter(|one| one.id() == *id));
         (verified.cloned().collect(), unverified)
@@ -281,32 +270,32 @@ impl VerifiedTransactions {
 
     /// Removes committed transactions from the cache.
     pub(crate) fn committed(&self, transactions: &[Transaction]) {
-        let mut inner = self.inner();
+        let mut inner = self.0.inner.lock();
         transactions.iter().for_each(|transaction| inner.verified.remove(transaction.id().short()));
     }
 
     /// Returns those of the transactions that are still cached as verified, which excludes committed and
     /// evicted ones.
     pub(crate) fn uncommitted(&self, transactions: Vec<Transaction>) -> Vec<Transaction> {
-        let inner = self.inner();
+        let inner = self.0.inner.lock();
         transactions.into_iter().filter(|transaction| inner.verified.has(transaction)).collect()
     }
 
     /// Records that this node has just received a transaction that was not gossiped, so other nodes may lack
     /// it.
     pub(crate) fn note_ungossiped(&self) {
-        self.inner().ungossiped_at = Some(Instant::now());
+        self.0.inner.lock().ungossiped_at = Some(Instant::now());
     }
 
     /// Checks whether this node has received a transaction that was not gossiped within the given time.
     pub(crate) fn has_ungossiped(&self, within: Duration) -> bool {
-        self.inner().ungossiped_at.is_some_and(|at| at.elapsed() < within)
+        self.0.inner.lock().ungossiped_at.is_some_and(|at| at.elapsed() < within)
     }
 
     /// Keeps a proposal that this node sends in compact form.
     pub(crate) fn proposed(&self, hash: BlockHash, block: &Arc<Block>) {
         let bytes = block.transactions.iter().map(Transaction::footprint).sum::<usize>() as u64;
-        let mut inner = self.inner();
+        let mut inner = self.0.inner.lock();
         inner.proposed.retain(|(other, ..)| *other != hash);
         if inner.proposed.len() >= PROPOSED_MAX {
             inner.proposed.pop_front();
@@ -319,7 +308,7 @@ impl VerifiedTransactions {
     /// fetches the committed block. Uncommitted proposals always stay.
     pub(crate) fn trim_proposals(&self, committed: Height, bytes_max: u64) -> u64 {
         // The copy keeps the freeing outside the lock.
-        let proposed = self.inner().proposed.clone();
+        let proposed = self.0.inner.lock().proposed.clone();
         let mut kept = 0;
         let mut discarded = Vec::new();
         for (hash, _, bytes) in proposed.iter().rev().filter(|(_, block, _)| block.header.height <= committed)
@@ -330,7 +319,7 @@ impl VerifiedTransactions {
                 discarded.push(*hash);
             }
         }
-        self.inner().proposed.retain(|(hash, ..)| !discarded.contains(hash));
+        self.0.inner.lock().proposed.retain(|(hash, ..)| !discarded.contains(hash));
         kept
     }
 
@@ -338,7 +327,7 @@ impl VerifiedTransactions {
     /// compact form. Returns `None` for any other proposal, for one that has been evicted, or if a position
     /// is out of range.
     pub(crate) fn of_proposal(&self, hash: BlockHash, places: &[u16]) -> Option<Vec<Transaction>> {
-        let inner = self.inner();
+        let inner = self.0.inner.lock();
         let (_, block, _) = inner.proposed.iter().rev().find(|(proposed, ..)| *proposed == hash)?;
         places.iter().map(|place| block.transactions.get(usize::from(*place)).cloned()).collect()
     }

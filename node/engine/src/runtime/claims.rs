@@ -1,8 +1,9 @@
 //! Lets tasks that want the same data fetch it one after the other, without letting a slow source block the others.
 
+use parking_lot::Mutex;
 use std::collections::HashMap;
 use std::hash::Hash;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::Notify;
 use tokio::time::{Instant, timeout_at};
@@ -20,15 +21,20 @@ pub(crate) struct Claims<K>(Arc<Shared<K>>);
 type Tickets = Vec<(u64, Instant)>;
 
 struct Shared<K> {
-    /// The last ticket number that was issued, and the queue of tickets of the tasks that want to fetch each
-    /// key's data.
-    table: Mutex<(u64, HashMap<K, Tickets>)>,
+    table: Mutex<Table<K>>,
     released: Notify,
+}
+
+struct Table<K> {
+    last_ticket: u64,
+    /// The tickets of the tasks that want to fetch each key's data.
+    queues: HashMap<K, Tickets>,
 }
 
 impl<K> Default for Claims<K> {
     fn default() -> Self {
-        Self(Arc::new(Shared { table: Mutex::default(), released: Notify::new() }))
+        let table = Mutex::new(Table { last_ticket: 0, queues: HashMap::new() });
+        Self(Arc::new(Shared { table, released: Notify::new() }))
     }
 }
 
@@ -39,34 +45,29 @@ pub(crate) struct Claim<K: Eq + Hash> {
     keys: Vec<K>,
 }
 
-impl<K> Shared<K> {
-    fn table(&self) -> MutexGuard<'_, (u64, HashMap<K, Tickets>)> {
-        self.table.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-}
-
 impl<K: Copy + Eq + Hash> Claims<K> {
     pub(crate) fn claim(&self, keys: Vec<K>) -> Claim<K> {
-        let (ticket, tickets) = &mut *self.0.table();
+        let Table { last_ticket: ticket, queues } = &mut *self.0.table.lock();
         *ticket += 1;
-        keys.iter().for_each(|key| tickets.entry(*key).or_default().push((*ticket, Instant::now())));
+        keys.iter().for_each(|key| queues.entry(*key).or_default().push((*ticket, Instant::now())));
         Claim { shared: Arc::clone(&self.0), ticket: *ticket, keys }
     }
 
     /// Returns how long the first task in the queue has been claiming to fetch the data of `key`.
     pub(crate) fn age(&self, key: K) -> Option<Duration> {
-        Some(self.0.table().1.get(&key)?.first()?.1.elapsed())
+        Some(self.0.table.lock().queues.get(&key)?.first()?.1.elapsed())
     }
 
     pub(crate) fn is_claimed(&self, key: K) -> bool {
-        self.0.table().1.contains_key(&key)
+        self.0.table.lock().queues.contains_key(&key)
     }
 }
 
 impl<K: Eq + Hash> Claim<K> {
+    /// Returns the number of earlier claims in the longest of this claim's queues.
     fn ahead(&self) -> usize {
-        let table = self.shared.table();
-        let queues = self.keys.iter().filter_map(|key| table.1.get(key));
+        let table = self.shared.table.lock();
+        let queues = self.keys.iter().filter_map(|key| table.queues.get(key));
         queues.map(|tickets| tickets.partition_point(|(ticket, _)| *ticket < self.ticket)).max().unwrap_or(0)
     }
 
@@ -85,7 +86,7 @@ impl<K: Eq + Hash> Claim<K> {
 
 impl<K: Eq + Hash> Drop for Claim<K> {
     fn drop(&mut self) {
-        let table = &mut self.shared.table().1;
+        let table = &mut self.shared.table.lock().queues;
         for key in &self.keys {
             let Some(tickets) = table.get_mut(key) else { continue };
             tickets.retain(|(ticket, _)| *ticket != self.ticket);

@@ -6,7 +6,8 @@
 //! causes no execution, so it is replaced as quickly as before.
 
 use super::clock::monotonic;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use parking_lot::Mutex;
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 /// A stopwatch that the executor runs and the consensus driver reads. A clone is another handle.
@@ -20,18 +21,14 @@ struct Stopwatch {
 }
 
 impl ContractTime {
-    fn stopwatch(&self) -> MutexGuard<'_, Stopwatch> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     /// Runs `execute`, and counts its duration as contract time.
     pub(crate) fn count<T>(&self, execute: impl FnOnce() -> T) -> T {
         // The clock is read under the lock, so that the time for readers never goes backwards.
-        let mut stopwatch = self.stopwatch();
+        let mut stopwatch = self.0.lock();
         let began = *stopwatch.running_since.insert(monotonic());
         drop(stopwatch);
         let result = execute();
-        let mut stopwatch = self.stopwatch();
+        let mut stopwatch = self.0.lock();
         stopwatch.finished += monotonic().saturating_duration_since(began);
         stopwatch.running_since = None;
         result
@@ -39,7 +36,7 @@ impl ContractTime {
 
     /// Returns the time since `origin` that was not spent executing contracts.
     pub(crate) fn elapsed_outside_contracts(&self, origin: Instant) -> Duration {
-        let stopwatch = self.stopwatch();
+        let stopwatch = self.0.lock();
         let until = stopwatch.running_since.unwrap_or_else(monotonic);
         until.saturating_duration_since(origin).saturating_sub(stopwatch.finished)
     }

@@ -17,10 +17,13 @@ pub(crate) trait Recipient<J>: Send {
 }
 
 /// The sending end of a thread's job queue. The senders must bound the number of their jobs.
+#[derive(derive_more::Debug)]
 pub(crate) struct Mailbox<J> {
+    #[debug(skip)]
     jobs: Sender<J>,
     /// The jobs that were sent and are not finished.
     unfinished: Arc<AtomicUsize>,
+    #[debug(skip)]
     recipient: Option<Weak<Mutex<dyn Recipient<J>>>>,
 }
 
@@ -29,12 +32,6 @@ impl<J> Clone for Mailbox<J> {
         let jobs = self.jobs.clone();
         let recipient = self.recipient.clone();
         Self { jobs, unfinished: Arc::clone(&self.unfinished), recipient }
-    }
-}
-
-impl<J> std::fmt::Debug for Mailbox<J> {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Mailbox").field("unfinished", &self.unfinished).finish_non_exhaustive()
     }
 }
 

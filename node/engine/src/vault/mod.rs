@@ -11,13 +11,14 @@ use crate::error::EngineError;
 pub(crate) use access::NodeVault;
 use catch_up::CatchUp;
 use futures::future::BoxFuture;
+use parking_lot::Mutex;
 use quorate_access::audit::{AuditLog, Event};
 use quorate_config::NodeConfig;
 use quorate_config::vault::VaultConfig;
 use quorate_rpc::{MoreMetrics, NodeView};
 use quorate_types::state::StateReader;
 use quorate_vault::{LedgerHost, RunningVault, Settings, Transfer, VaultError};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tokio::runtime::Handle;
 
@@ -99,7 +100,7 @@ fn host(config: &Arc<NodeConfig>, view: &NodeView) -> LedgerHost {
     let catch_up = Mutex::new(CatchUp::default());
     let is_current = move || {
         let seen = catch_up::PeerHeights::of(&status.borrow());
-        let mut catch_up = catch_up.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut catch_up = catch_up.lock();
         catch_up.is_current(seen, reader.tip().height, Instant::now())
     };
     LedgerHost::new(view.reader.clone(), genesis, is_current)

@@ -1,9 +1,10 @@
 //! Schedules peers' requests. It bounds concurrency in total and per peer, prefers validators to observers, and limits
 //! each peer's share of this node's time.
 
+use parking_lot::Mutex;
 use quorate_p2p::NetworkKey;
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
@@ -71,7 +72,7 @@ impl RequestScheduler {
 
     /// Admits a peer's request to the queue. Returns `None` if the peer already has too many pending.
     pub(super) fn enter(&self, from: NetworkKey) -> Option<Waiting> {
-        let mut peers = self.peers.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut peers = self.peers.lock();
         let peer = peers.entry(from).or_insert_with(|| PeerQueue {
             waiting: Arc::new(Semaphore::new(self.share.waiting_of_peer)),
             places: Arc::new(Semaphore::new(self.share.of_peer)),
@@ -87,7 +88,7 @@ impl Waiting {
     pub(super) async fn turn(&self, is_validator: bool) -> Option<Permit> {
         let place = |places: &Arc<Semaphore>| Arc::clone(places).acquire_owned();
         let mut places = vec![place(&self.peer.places).await.ok()?];
-        let free = *self.peer.free.lock().unwrap_or_else(PoisonError::into_inner);
+        let free = *self.peer.free.lock();
         if free > Instant::now() {
             tokio::time::sleep_until(free.into()).await;
         }
@@ -105,7 +106,7 @@ impl Permit {
     /// Ends the serving of a request, and charges the peer for a response of `bytes` bytes.
     pub(super) fn end(self, bytes: usize) {
         let pause = self.share.pause(bytes, self.began.elapsed());
-        let mut free = self.free.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut free = self.free.lock();
         *free = (*free).max(self.began) + pause;
     }
 }
