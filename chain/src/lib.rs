@@ -40,9 +40,9 @@ use quorate_types::codec::List;
 use quorate_types::execution::Executed;
 use quorate_types::ids::AccountId;
 use quorate_types::parameters::Parameters;
-use quorate_types::receipt::{ExecutionError, Receipt, ReceiptStatus};
+use quorate_types::receipt::{Event, ExecutionError, Receipt, ReceiptStatus, debited_by_others};
 use quorate_types::rules::{ProtocolVersion, refundable_work};
-use quorate_types::state::{StateError, StateReader};
+use quorate_types::state::{ContractReader, StateError, StateKey, StateReader, StateValue};
 use quorate_types::transaction::Transaction;
 
 /// Executes a valid block on the state after its parent. The same inputs give the same output on every
@@ -58,7 +58,7 @@ pub fn execute_block<R: StateReader>(
     parameters: &Parameters,
     block: &Block,
 ) -> Result<Executed, StateError> {
-    execute_draft(draft_of(parent_state, parameters, block)?, block)
+    execute(None, parent_state, parameters, block)
 }
 
 /// Executes a valid block as [`execute_block`] does, and runs its contract calls on `engine`.
@@ -72,24 +72,21 @@ pub fn execute_block_with<R: StateReader>(
     parameters: &Parameters,
     block: &Block,
 ) -> Result<Executed, StateError> {
-    let mut draft = draft_of(parent_state, parameters, block)?;
-    draft.contracts.engine = Some(engine);
-    execute_draft(draft, block)
+    execute(Some(engine), parent_state, parameters, block)
 }
 
-fn draft_of<'a, R: StateReader>(
-    parent_state: &'a R,
-    parameters: &'a Parameters,
+fn execute(
+    engine: Option<&dyn ContractEngine>,
+    parent_state: &dyn StateReader,
+    parameters: &Parameters,
     block: &Block,
-) -> Result<Draft<'a, R>, StateError> {
+) -> Result<Executed, StateError> {
     let header = &block.header;
     let count = block.transactions.len();
     let rules = ProtocolVersion::known(header.version)?;
-    Draft::new(parent_state, rules, parameters, header.height, header.timestamp_ms, count)
-}
-
-fn execute_draft<R: StateReader>(mut draft: Draft<'_, R>, block: &Block) -> Result<Executed, StateError> {
-    contract_steps::begin_block(&mut draft, &block.header)?;
+    let mut draft = Draft::new(parent_state, rules, parameters, header.height, header.timestamp_ms, count)?;
+    draft.contracts.engine = engine;
+    contract_steps::begin_block(&mut draft, header)?;
     let mut receipts = Vec::with_capacity(block.transactions.len());
     for transaction in block.transactions.iter() {
         receipts.push(execute_transaction(&mut draft, transaction)?);
@@ -98,10 +95,7 @@ fn execute_draft<R: StateReader>(mut draft: Draft<'_, R>, block: &Block) -> Resu
     Ok(Executed { changes: draft.into_changes(), receipts })
 }
 
-fn execute_transaction<R: StateReader>(
-    draft: &mut Draft<'_, R>,
-    transaction: &Transaction,
-) -> Result<Receipt, StateError> {
+fn execute_transaction(draft: &mut Draft<'_>, transaction: &Transaction) -> Result<Receipt, StateError> {
     let body = transaction.body();
     if body.nonce.0 == 0 && !consent::is_implied(draft, body.account, transaction) {
         consent::mark(draft, body.account)?;
@@ -110,9 +104,7 @@ fn execute_transaction<R: StateReader>(
         account.nonce = body.nonce.next();
     }
     let payer = payer(draft, transaction)?;
-    let work = draft.rules.work(transaction);
-    let work = work - refundable_work(transaction);
-    draft.charge_work(payer, work)?;
+    draft.charge_work(payer, draft.rules.work(transaction) - refundable_work(transaction))?;
     draft.begin();
     let status = match execute_steps(draft, transaction)? {
         Ok(()) => ReceiptStatus::Success,
@@ -122,24 +114,17 @@ fn execute_transaction<R: StateReader>(
         }
     };
     let events = draft.finish();
-    let events = {
-        count_debits(draft, body.account, &events)?;
-        contract_steps::end_transaction(draft, payer, events)?
-    };
+    count_debits(draft, body.account, &events)?;
+    let events = contract_steps::end_transaction(draft, payer, events)?;
     let events = List::new(events).map_err(|error| StateError::Store(error.0))?;
     Ok(Receipt { transaction: transaction.id(), status, events })
 }
 
 /// Counts the transaction for each account that it debited, other than its sender (ADR 31). No storage quota
 /// is charged for the counter, because an account has at most one.
-fn count_debits<R: StateReader>(
-    draft: &mut Draft<'_, R>,
-    sender: AccountId,
-    events: &[quorate_types::receipt::Event],
-) -> Result<(), StateError> {
-    use quorate_types::state::{ContractReader, StateKey, StateValue};
+fn count_debits(draft: &mut Draft<'_>, sender: AccountId, events: &[Event]) -> Result<(), StateError> {
     if draft.rules.count_debits_by_others {
-        for account in quorate_types::receipt::debited_by_others(sender, events) {
+        for account in debited_by_others(sender, events) {
             let count = draft.debits_by_others(account)?.saturating_add(1);
             draft.put(StateKey::DebitsByOthers(account), Some(StateValue::DebitsByOthers(count)))?;
         }
@@ -150,7 +135,7 @@ fn count_debits<R: StateReader>(
 /// Returns the account whose quota pays for a transaction. If the protocol version has the switch
 /// `recheck_sponsor`, the sender pays instead of a sponsor (another account that agreed to pay) that has lost
 /// its authority in this block, for example by being frozen.
-fn payer<R: StateReader>(draft: &Draft<'_, R>, transaction: &Transaction) -> Result<AccountId, StateError> {
+fn payer(draft: &Draft<'_>, transaction: &Transaction) -> Result<AccountId, StateError> {
     let body = transaction.body();
     let Some(sponsor) = body.sponsor else { return Ok(body.account) };
     let rechecks_sponsor = draft.rules.recheck_sponsor && draft.authority_changed;
@@ -161,10 +146,7 @@ fn payer<R: StateReader>(draft: &Draft<'_, R>, transaction: &Transaction) -> Res
 /// Checks whether an earlier transaction in the block has revoked the authority of the sender, another
 /// account that a step acts for, or the sponsor that pays for the transaction. If so, returns the position of
 /// the step that the receipt reports as failed.
-fn lost_authority<R: StateReader>(
-    draft: &Draft<'_, R>,
-    transaction: &Transaction,
-) -> Result<Option<usize>, StateError> {
+fn lost_authority(draft: &Draft<'_>, transaction: &Transaction) -> Result<Option<usize>, StateError> {
     if !draft.authority_changed {
         return Ok(None);
     }
@@ -182,8 +164,8 @@ fn lost_authority<R: StateReader>(
 
 /// Executes all steps of a transaction. The inner error is the position and the error of the first
 /// step that failed.
-fn execute_steps<R: StateReader>(
-    draft: &mut Draft<'_, R>,
+fn execute_steps(
+    draft: &mut Draft<'_>,
     transaction: &Transaction,
 ) -> Result<Result<(), (usize, ExecutionError)>, StateError> {
     if let Some(position) = lost_authority(draft, transaction)? {
@@ -205,15 +187,11 @@ fn execute_steps<R: StateReader>(
 /// Checks that no earlier instruction of the transaction has closed or frozen the acting account. Also
 /// records that account's consent to being managed by its organisation, which it gives by acting in another
 /// account's transaction unless the chain requires explicit consent.
-fn begin_step<R: StateReader>(
-    draft: &mut Draft<'_, R>,
-    actor: AccountId,
-    transaction: &Transaction,
-) -> Outcome {
+fn begin_step(draft: &mut Draft<'_>, actor: AccountId, transaction: &Transaction) -> Outcome {
     let rules = draft.rules;
     if rules.recheck_actor_before_each_step
         && draft.authority_changed
-        && !transaction_validation::is_active(draft, actor)?
+        && transaction_validation::active_account(draft, actor)?.is_none()
     {
         return Err(ExecutionError::Unauthorised.into());
     }

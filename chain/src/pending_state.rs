@@ -49,19 +49,19 @@ struct Slot {
     value: Option<StateValue>,
     /// Whether the value is still that of the parent's state, because it was only read or its
     /// changes were rolled back.
-    parents: bool,
+    is_unchanged: bool,
 }
 
 /// An undo log record, which holds a slot's contents from before a change.
 struct Undo {
     slot: usize,
     value: Option<StateValue>,
-    parents: bool,
+    is_unchanged: bool,
 }
 
 /// The working state while a block executes: the parent's state plus the block's changes so far.
-pub(super) struct Draft<'a, R> {
-    parent: &'a R,
+pub(super) struct Draft<'a> {
+    parent: &'a dyn StateReader,
     pub(super) rules: &'static ProtocolVersion,
     pub(super) parameters: &'a Parameters,
     pub(super) height: Height,
@@ -84,7 +84,7 @@ pub(super) struct Draft<'a, R> {
     pub(super) contracts: super::engine::BlockContext<'a>,
 }
 
-impl<R: StateReader> StateReader for Draft<'_, R> {
+impl StateReader for Draft<'_> {
     fn chain_id(&self) -> Option<ChainId> {
         self.parent.chain_id()
     }
@@ -97,9 +97,9 @@ impl<R: StateReader> StateReader for Draft<'_, R> {
     }
 }
 
-impl<'a, R: StateReader> Draft<'a, R> {
+impl<'a> Draft<'a> {
     pub(super) fn new(
-        parent: &'a R,
+        parent: &'a dyn StateReader,
         rules: &'static ProtocolVersion,
         parameters: &'a Parameters,
         height: Height,
@@ -145,9 +145,9 @@ impl<'a, R: StateReader> Draft<'a, R> {
 
     /// Undoes everything since [`Self::begin`].
     pub(super) fn roll_back(&mut self) {
-        while let Some(Undo { slot, value, parents }) = self.undo.pop() {
+        while let Some(Undo { slot, value, is_unchanged }) = self.undo.pop() {
             let slot = &mut self.slots[slot];
-            (slot.value, slot.parents) = (value, parents);
+            (slot.value, slot.is_unchanged) = (value, is_unchanged);
         }
         self.events.clear();
     }
@@ -160,7 +160,7 @@ impl<'a, R: StateReader> Draft<'a, R> {
     }
 
     pub(super) fn into_changes(self) -> Changes {
-        self.slots.into_iter().filter(|slot| !slot.parents).map(|slot| (slot.key, slot.value)).collect()
+        self.slots.into_iter().filter(|slot| !slot.is_unchanged).map(|slot| (slot.key, slot.value)).collect()
     }
 
     pub(super) fn emit(&mut self, event: Event) {
@@ -169,11 +169,15 @@ impl<'a, R: StateReader> Draft<'a, R> {
 
     pub(super) fn put(&mut self, key: StateKey, value: Option<StateValue>) -> Result<(), StateError> {
         let slot = self.slot(key)?;
-        let Slot { value: now, parents, .. } = &mut self.slots[slot];
+        let Slot { value: now, is_unchanged, .. } = &mut self.slots[slot];
         let value = std::mem::replace(now, value);
-        let parents = std::mem::take(parents);
-        self.undo.push(Undo { slot, value, parents });
+        let is_unchanged = std::mem::take(is_unchanged);
+        self.undo.push(Undo { slot, value, is_unchanged });
         Ok(())
+    }
+
+    pub(super) fn put_all(&mut self, entries: Vec<(StateKey, StateValue)>) -> Result<(), StateError> {
+        entries.into_iter().try_for_each(|(key, value)| self.put(key, Some(value)))
     }
 
     /// Returns the position of an entry in `slots`. On first access, loads it from the parent's state.
@@ -192,7 +196,7 @@ impl<'a, R: StateReader> Draft<'a, R> {
         let slot = self.slots.len();
         let value = self.parent.get(&key)?;
         self.places.insert_unique(hash, slot, |at| self.hasher.hash_one(&self.slots[*at].key));
-        self.slots.push(Slot { key, value, parents: true });
+        self.slots.push(Slot { key, value, is_unchanged: true });
         Ok(slot)
     }
 
@@ -204,8 +208,7 @@ impl<'a, R: StateReader> Draft<'a, R> {
 
     /// Returns a reference to an account, or `None` if it does not exist.
     pub(super) fn account(&mut self, id: AccountId) -> Result<Option<&Account>, StateError> {
-        let slot = self.slot(StateKey::Account(id))?;
-        match &self.slots[slot].value {
+        match self.load(StateKey::Account(id))? {
             Some(StateValue::Account(account)) => Ok(Some(account)),
             _ => Ok(None),
         }
@@ -216,8 +219,8 @@ impl<'a, R: StateReader> Draft<'a, R> {
         let at = self.slot(key)?;
         let slot = &mut self.slots[at];
         if slot.value.is_some() {
-            let parents = std::mem::take(&mut slot.parents);
-            self.undo.push(Undo { slot: at, value: slot.value.clone(), parents });
+            let is_unchanged = std::mem::take(&mut slot.is_unchanged);
+            self.undo.push(Undo { slot: at, value: slot.value.clone(), is_unchanged });
         }
         Ok(slot.value.as_mut())
     }

@@ -158,12 +158,10 @@ impl<'a, R: StateReader> Admission<'a, R> {
         if transaction.protocol_version() > rules.version {
             return Err(InvalidTransaction::NotYet { rules: rules.version });
         }
-        {
-            if rules.key_names && transaction.has_misnamed_witness() {
-                return Err(InvalidTransaction::Unauthorised(body.account));
-            }
-            self.gas.check(self.state, rules, self.parameters, transaction)?;
+        if rules.key_names && transaction.has_misnamed_witness() {
+            return Err(InvalidTransaction::Unauthorised(body.account));
         }
+        self.gas.check(self.state, rules, self.parameters, transaction)?;
         crate::instructions::governance_proposals::check(self.state, self.chain, self.at, transaction)?;
         let parties = body.parties().into_iter().map(|id| self.place(id)).collect::<Result<_, _>>()?;
         let account = self.place(body.account)?;
@@ -277,23 +275,19 @@ fn check_authority<'a, I: Iterator<Item = &'a (AccountId, Account)>>(
 
 /// Returns whether the transaction's signatures still authorise an account at this point in the
 /// block. Validation checked them only against the parent's state.
-pub(super) fn may_still_act<R: StateReader>(
-    draft: &Draft<'_, R>,
+pub(super) fn may_still_act(
+    draft: &Draft<'_>,
     transaction: &Transaction,
     id: AccountId,
 ) -> Result<bool, StateError> {
-    match active(draft, draft.rules, id) {
-        Ok((account, _)) => Ok(account.authorises(id, transaction.signers())),
-        Err(InvalidTransaction::State(error)) => Err(error),
-        Err(_) => Ok(false),
-    }
+    Ok(active_account(draft, id)?.is_some_and(|account| account.authorises(id, transaction.signers())))
 }
 
-/// Returns whether an account's status, roles and organisation permit it to send transactions.
-pub(super) fn is_active<R: StateReader>(draft: &Draft<'_, R>, id: AccountId) -> Result<bool, StateError> {
+/// Returns an account if its status, roles and organisation permit it to send transactions.
+pub(super) fn active_account(draft: &Draft<'_>, id: AccountId) -> Result<Option<Account>, StateError> {
     match active(draft, draft.rules, id) {
-        Ok(_) => Ok(true),
+        Ok((account, _)) => Ok(Some(account)),
         Err(InvalidTransaction::State(error)) => Err(error),
-        Err(_) => Ok(false),
+        Err(_) => Ok(None),
     }
 }

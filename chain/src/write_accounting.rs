@@ -269,10 +269,11 @@ fn by_step<E: EntrySizes>(
         }
         Instruction::RequireBalance { .. }
         | Instruction::RequireData { .. }
-        | Instruction::RequireHeightBelow { .. } => 0,
-        Instruction::RequireTimeBefore { .. } | Instruction::RequireTimeFrom { .. } => 0,
+        | Instruction::RequireHeightBelow { .. }
+        | Instruction::RequireTimeBefore { .. }
+        | Instruction::RequireTimeFrom { .. }
+        | Instruction::RequirePrivate { .. } => 0,
         Instruction::SetContracts { .. } => entry(5_000),
-        Instruction::RequirePrivate { .. } => 0,
         Instruction::SetVaults { .. } => entry(33 + encode(instruction).len() as u64),
         Instruction::SetCollection { .. } => {
             let previous_payer = account(ACCOUNT_KEYS_MAX) + ORGANISATION;

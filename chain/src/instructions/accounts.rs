@@ -3,7 +3,7 @@
 use super::admins::{self, is_chain_admin};
 use super::consent::set_agreed;
 use super::permission::{
-    Action, PermissionQuery, Relationship, acting, may, may_organise, open_account, permitted,
+    Action, PermissionQuery, Relationship, acting, may, may_organise, not_closed, open_account, permitted,
 };
 use super::wallets::{check_name, is_contract, is_wallet, with_effective_keys};
 use crate::pending_state::{Draft, Outcome, ensure};
@@ -19,8 +19,8 @@ use quorate_types::state::{
 use quorate_types::transaction::Transaction;
 use quorate_types::validator::NAME_BYTES_MAX;
 
-pub(super) fn register_organisation<R: StateReader>(
-    draft: &mut Draft<'_, R>,
+pub(super) fn register_organisation(
+    draft: &mut Draft<'_>,
     actor: AccountId,
     organisation: OrganisationId,
     name: &Text<NAME_BYTES_MAX>,
@@ -33,8 +33,8 @@ pub(super) fn register_organisation<R: StateReader>(
     Ok(())
 }
 
-pub(super) fn set_organisation_status<R: StateReader>(
-    draft: &mut Draft<'_, R>,
+pub(super) fn set_organisation_status(
+    draft: &mut Draft<'_>,
     actor: AccountId,
     organisation: OrganisationId,
     status: AccountStatus,
@@ -51,8 +51,8 @@ pub(super) fn set_organisation_status<R: StateReader>(
 }
 
 /// Registers an account. `is_signed` tells whether its key has signed the registration, which is its consent.
-pub(super) fn register<R: StateReader>(
-    draft: &mut Draft<'_, R>,
+pub(super) fn register(
+    draft: &mut Draft<'_>,
     actor: AccountId,
     id: AccountId,
     organisation: Option<OrganisationId>,
@@ -72,10 +72,10 @@ pub(super) fn register<R: StateReader>(
     // An organisation could otherwise lock the money that a stranger's address receives (V7).
     let locks = draft.explicit_consent && draft.parameters.open && !roles.transact();
     ensure(!locks || is_signed || is_chain_admin(&acting), ExecutionError::NotPermitted)?;
-    open_organisation(draft, organisation)?;
+    check_organisation_not_closed(draft, organisation)?;
     let admin = is_chain_admin(&account);
     match draft.account_entry(id)? {
-        None => make(draft, actor, id, account)?,
+        None => create_account(draft, actor, id, account)?,
         Some(existing) => {
             // A payment makes a member on an open chain, so a chain admin must have removed the roles.
             let may_adopt = if draft.parameters.open { is_chain_admin(&acting) } else { managed };
@@ -83,15 +83,14 @@ pub(super) fn register<R: StateReader>(
             adopt(draft, id, Account { organisation, roles, ..existing })?;
         }
     }
-    let records_consent = draft.rules.organisation_consent;
-    if records_consent && organisation.is_some() && is_signed {
+    if draft.rules.organisation_consent && organisation.is_some() && is_signed {
         set_agreed(draft, id, true)?;
     }
-    if admin && draft.rules.protect_last_admin { admins::seen(draft, id) } else { Ok(()) }
+    if admin && draft.rules.protect_last_admin { admins::record(draft, id) } else { Ok(()) }
 }
 
 /// Returns whether an account is a wallet that exists only because it has received a payment (V8).
-fn is_adoptable<R: StateReader>(draft: &Draft<'_, R>, id: AccountId, account: &Account) -> Outcome<bool> {
+fn is_adoptable(draft: &Draft<'_>, id: AccountId, account: &Account) -> Outcome<bool> {
     let rules = draft.rules;
     let is_unused = account.nonce.0 == 0 && account.roles == Roles::NONE && account.organisation.is_none();
     Ok(rules.adopt_wallets
@@ -101,7 +100,7 @@ fn is_adoptable<R: StateReader>(draft: &Draft<'_, R>, id: AccountId, account: &A
         && !is_contract(draft, id)?)
 }
 
-fn adopt<R: StateReader>(draft: &mut Draft<'_, R>, id: AccountId, account: Account) -> Outcome {
+fn adopt(draft: &mut Draft<'_>, id: AccountId, account: Account) -> Outcome {
     check_name(draft.rules, PublicKey(id.0))?;
     let Account { organisation, roles, .. } = account;
     if let Some(organisation) = organisation {
@@ -111,15 +110,15 @@ fn adopt<R: StateReader>(draft: &mut Draft<'_, R>, id: AccountId, account: Accou
 }
 
 /// Fails if the organisation does not exist or is closed. Succeeds if no organisation is given.
-fn open_organisation<R: StateReader>(draft: &Draft<'_, R>, organisation: Option<OrganisationId>) -> Outcome {
+fn check_organisation_not_closed(draft: &Draft<'_>, organisation: Option<OrganisationId>) -> Outcome {
     let Some(organisation) = organisation else { return Ok(()) };
     let entry = draft.organisation_entry(organisation)?.ok_or(ExecutionError::UnknownOrganisation)?;
     ensure(entry.status != AccountStatus::Closed, ExecutionError::OrganisationClosed)
 }
 
 /// Creates an account, and charges its size to the storage quota of `payer`.
-pub(super) fn make<R: StateReader>(
-    draft: &mut Draft<'_, R>,
+pub(super) fn create_account(
+    draft: &mut Draft<'_>,
     payer: AccountId,
     id: AccountId,
     mut account: Account,
@@ -136,8 +135,8 @@ pub(super) fn make<R: StateReader>(
     Ok(())
 }
 
-pub(super) fn set_organisation<R: StateReader>(
-    draft: &mut Draft<'_, R>,
+pub(super) fn set_organisation(
+    draft: &mut Draft<'_>,
     actor: AccountId,
     id: AccountId,
     organisation: OrganisationId,
@@ -147,7 +146,7 @@ pub(super) fn set_organisation<R: StateReader>(
     may(draft, Action::SetOrganisation, actor, id, &account)?;
     ensure(account.organisation.is_none(), ExecutionError::NotPermitted)?;
     admins::ensure_another(draft, actor, id)?;
-    open_organisation(draft, Some(organisation))?;
+    check_organisation_not_closed(draft, Some(organisation))?;
     // An account that has sent a transaction must sign. Any other account can consent later, and
     // until then the organisation has no power over it.
     let agreed = with_effective_keys(draft.rules, id, account.clone()).authorises(id, transaction.signers());
@@ -172,11 +171,7 @@ pub(super) fn set_organisation<R: StateReader>(
 }
 
 /// Moves an account to another organisation or to none, once all parties have agreed (V9).
-pub(super) fn set_membership<R: StateReader>(
-    draft: &mut Draft<'_, R>,
-    id: AccountId,
-    to: Option<OrganisationId>,
-) -> Outcome {
+pub(super) fn set_membership(draft: &mut Draft<'_>, id: AccountId, to: Option<OrganisationId>) -> Outcome {
     admins::ensure_another(draft, id, id)?;
     let mut account = open_account(draft, id)?;
     // Without an organisation, an admin would be a chain admin.
@@ -200,8 +195,8 @@ pub(super) fn set_membership<R: StateReader>(
     set_agreed(draft, id, to.is_some())
 }
 
-pub(super) fn set_keys<R: StateReader>(
-    draft: &mut Draft<'_, R>,
+pub(super) fn set_keys(
+    draft: &mut Draft<'_>,
     actor: AccountId,
     id: AccountId,
     keys: &List<AccountKey, 0, ACCOUNT_KEYS_MAX>,
@@ -222,12 +217,7 @@ pub(super) fn set_keys<R: StateReader>(
     draft.charge_state(id, bytes(&before), bytes(keys))
 }
 
-pub(super) fn set_roles<R: StateReader>(
-    draft: &mut Draft<'_, R>,
-    actor: AccountId,
-    id: AccountId,
-    roles: Roles,
-) -> Outcome {
+pub(super) fn set_roles(draft: &mut Draft<'_>, actor: AccountId, id: AccountId, roles: Roles) -> Outcome {
     let mut account = open_account(draft, id)?;
     may(draft, Action::SetRoles, actor, id, &account)?;
     if account.roles.differing(roles).has_restricted() {
@@ -239,11 +229,11 @@ pub(super) fn set_roles<R: StateReader>(
     account.roles = roles;
     let admin = is_chain_admin(&account);
     put_managed(draft, id, account, Event::AccountRolesSet { account: id, roles })?;
-    if admin && draft.rules.protect_last_admin { admins::seen(draft, id) } else { Ok(()) }
+    if admin && draft.rules.protect_last_admin { admins::record(draft, id) } else { Ok(()) }
 }
 
-pub(super) fn set_status<R: StateReader>(
-    draft: &mut Draft<'_, R>,
+pub(super) fn set_status(
+    draft: &mut Draft<'_>,
     actor: AccountId,
     id: AccountId,
     status: AccountStatus,
@@ -279,46 +269,29 @@ pub(super) fn set_status<R: StateReader>(
 
 /// Makes an account a chain admin, who manages all accounts and organisations. Block validation has already
 /// verified the validators' approvals.
-pub(super) fn name_admin<R: StateReader>(
-    draft: &mut Draft<'_, R>,
-    actor: AccountId,
-    id: AccountId,
-) -> Outcome {
+pub(super) fn name_admin(draft: &mut Draft<'_>, actor: AccountId, id: AccountId) -> Outcome {
     match draft.account_entry(id)? {
-        None => make(draft, actor, id, Account::new(None, Roles::ADMIN | Roles::MEMBER))?,
+        None => create_account(draft, actor, id, Account::new(None, Roles::ADMIN | Roles::MEMBER))?,
         Some(account) => {
-            not_of_organisation(&account)?;
+            not_closed(&account)?;
+            ensure(account.organisation.is_none(), ExecutionError::NotPermitted)?;
             ensure(!is_contract(draft, id)?, ExecutionError::NotPermitted)?;
             let status = AccountStatus::Active;
             let roles = account.roles | Roles::ADMIN;
             draft.put_account(id, Account { status, roles, ..account })?;
         }
     }
-    admins::seen(draft, id)?;
+    admins::record(draft, id)?;
     draft.put_decided()?;
-    managed(draft, Event::AdminNamed { account: id })
+    draft.authority_changed = true;
+    draft.emit(Event::AdminNamed { account: id });
+    Ok(())
 }
 
-fn not_of_organisation(account: &Account) -> Outcome {
-    super::permission::not_closed(account)?;
-    ensure(account.organisation.is_none(), ExecutionError::NotPermitted)
-}
-
-/// Stores an account whose keys, roles or status have changed, and calls `managed`, which emits the event and
-/// has later transactions authorised again.
-fn put_managed<R: StateReader>(
-    draft: &mut Draft<'_, R>,
-    id: AccountId,
-    account: Account,
-    event: Event,
-) -> Outcome {
+/// Stores an account whose keys, roles or status have changed, and emits the event for that change. The authorisation
+/// of all later transactions in the block is then checked again.
+fn put_managed(draft: &mut Draft<'_>, id: AccountId, account: Account, event: Event) -> Outcome {
     draft.put_account(id, account)?;
-    managed(draft, event)
-}
-
-/// Emits the event for a change of keys, roles or status. The authorisation of all later
-/// transactions in the block is then checked again.
-fn managed<R: StateReader>(draft: &mut Draft<'_, R>, event: Event) -> Outcome {
     draft.authority_changed = true;
     draft.emit(event);
     Ok(())

@@ -20,10 +20,7 @@ pub(super) struct HoldingChange {
 
 /// Applies a change of the supply or the office of the asset at `change.address`, and returns its changed balances. Call it
 /// before writing the asset's ordinary slots.
-pub(super) fn apply<R: StateReader>(
-    draft: &mut Draft<'_, R>,
-    change: &AccountChange,
-) -> Outcome<Vec<HoldingChange>> {
+pub(super) fn apply(draft: &mut Draft<'_>, change: &AccountChange) -> Outcome<Vec<HoldingChange>> {
     let Some(asset) = draft.linked_asset(change.address)? else {
         let is_ordinary = change.slots.iter().all(|(slot, _)| AssetSlot::of(*slot).is_none());
         return ensure(is_ordinary, EngineFault).map(|()| Vec::new());
@@ -57,8 +54,8 @@ pub(super) fn apply<R: StateReader>(
     Ok(holdings)
 }
 
-fn holding_change<R: StateReader>(
-    draft: &Draft<'_, R>,
+fn holding_change(
+    draft: &Draft<'_>,
     asset: AssetId,
     holder: Address,
     value: Word,
@@ -77,13 +74,7 @@ fn holding_change<R: StateReader>(
 }
 
 /// Stores an asset's new supply. `before` and `after` are the sums of its changed balances.
-fn set_supply<R: StateReader>(
-    draft: &mut Draft<'_, R>,
-    id: AssetId,
-    supply: u128,
-    before: u128,
-    after: u128,
-) -> Outcome {
+fn set_supply(draft: &mut Draft<'_>, id: AssetId, supply: u128, before: u128, after: u128) -> Outcome {
     let asset = draft.asset(id)?.ok_or(EngineFault)?;
     let expected = asset.supply.0.checked_sub(before).and_then(|unchanged| unchanged.checked_add(after));
     let is_allowed = if after > before { asset.rules.mint } else { asset.rules.burn };

@@ -1,6 +1,6 @@
 //! Executes the instructions for assets. The balances of an asset always add up to its supply.
 
-use super::accounts::make;
+use super::accounts::create_account;
 use super::admins::is_chain_admin;
 use super::controls;
 use super::permission::{Action, Relationship, acting, not_closed, open_account, permitted};
@@ -13,8 +13,8 @@ use quorate_types::state::{
     Account, Asset, Holding, HoldingNote, Roles, StateKey, StateReader, StateValue, asset_id,
 };
 
-pub(super) fn transfer<R: StateReader>(
-    draft: &mut Draft<'_, R>,
+pub(super) fn transfer(
+    draft: &mut Draft<'_>,
     from: AccountId,
     to: AccountId,
     asset: AssetId,
@@ -23,7 +23,7 @@ pub(super) fn transfer<R: StateReader>(
     take(draft, from, asset, amount)?;
     if draft.account(to)?.is_none() {
         ensure(draft.parameters.open, ExecutionError::UnknownReceiver)?;
-        make(draft, from, to, Account::default())?;
+        create_account(draft, from, to, Account::default())?;
     }
     // A contract's code would not run, so it could not account for the amount (C13).
     ensure(asset != AssetId::NATIVE || !is_contract(draft, to)?, ExecutionError::NotPermitted)?;
@@ -32,7 +32,7 @@ pub(super) fn transfer<R: StateReader>(
     Ok(())
 }
 
-pub(super) fn create<R: StateReader>(draft: &mut Draft<'_, R>, issuer: AccountId, asset: Asset) -> Outcome {
+pub(super) fn create(draft: &mut Draft<'_>, issuer: AccountId, asset: Asset) -> Outcome {
     ensure(acting(draft, issuer)?.roles.has(Roles::ISSUER), ExecutionError::NotPermitted)?;
     ensure(asset.decimals <= DECIMALS_MAX, ExecutionError::TooManyDecimals)?;
     let bound = asset.supply_max.unwrap_or(Amount(u128::MAX));
@@ -49,8 +49,8 @@ pub(super) fn create<R: StateReader>(draft: &mut Draft<'_, R>, issuer: AccountId
     Ok(())
 }
 
-pub(super) fn mint<R: StateReader>(
-    draft: &mut Draft<'_, R>,
+pub(super) fn mint(
+    draft: &mut Draft<'_>,
     actor: AccountId,
     id: AssetId,
     to: AccountId,
@@ -69,12 +69,7 @@ pub(super) fn mint<R: StateReader>(
 }
 
 /// Returns an asset, or fails unless the actor is its issuer or has the power to mint this amount of it.
-fn may_mint<R: StateReader>(
-    draft: &mut Draft<'_, R>,
-    actor: AccountId,
-    id: AssetId,
-    amount: Amount,
-) -> Outcome<Asset> {
+fn may_mint(draft: &mut Draft<'_>, actor: AccountId, id: AssetId, amount: Amount) -> Outcome<Asset> {
     if let Some(controls) = controls::of(draft, id)? {
         controls::use_mint_power(draft, &controls, actor, amount)?;
         return Ok(draft.asset(id)?.ok_or(ExecutionError::UnknownAsset)?);
@@ -82,12 +77,7 @@ fn may_mint<R: StateReader>(
     issued_by(draft, actor, id)
 }
 
-pub(super) fn burn<R: StateReader>(
-    draft: &mut Draft<'_, R>,
-    from: AccountId,
-    id: AssetId,
-    amount: Amount,
-) -> Outcome {
+pub(super) fn burn(draft: &mut Draft<'_>, from: AccountId, id: AssetId, amount: Amount) -> Outcome {
     let mut asset = draft.asset(id)?.ok_or(ExecutionError::UnknownAsset)?;
     ensure(asset.rules.burn, ExecutionError::AgainstRules)?;
     ensure(controls::of(draft, id)?.is_none_or(|controls| !controls.paused), ExecutionError::AgainstRules)?;
@@ -98,8 +88,8 @@ pub(super) fn burn<R: StateReader>(
     Ok(())
 }
 
-pub(super) fn freeze_holder<R: StateReader>(
-    draft: &mut Draft<'_, R>,
+pub(super) fn freeze_holder(
+    draft: &mut Draft<'_>,
     actor: AccountId,
     id: AssetId,
     holder: AccountId,
@@ -121,12 +111,7 @@ pub(super) fn freeze_holder<R: StateReader>(
 
 /// Fails unless the acting account may freeze or unfreeze holders of an asset. Returns the account whose
 /// quota pays for the entries that this stores.
-fn may_freeze<R: StateReader>(
-    draft: &mut Draft<'_, R>,
-    actor: AccountId,
-    id: AssetId,
-    frozen: bool,
-) -> Outcome<AccountId> {
+fn may_freeze(draft: &mut Draft<'_>, actor: AccountId, id: AssetId, frozen: bool) -> Outcome<AccountId> {
     if let Some(controls) = controls::of(draft, id)? {
         return controls::check_freeze(draft, &controls, actor, frozen).map(|()| actor);
     }
@@ -144,21 +129,8 @@ fn may_freeze<R: StateReader>(
     Ok(asset.issuer.unwrap_or(actor))
 }
 
-pub(super) fn require_balance<R: StateReader>(
-    draft: &Draft<'_, R>,
-    account: AccountId,
-    asset: AssetId,
-    at_least: Amount,
-) -> Outcome {
-    ensure(draft.amount(account, asset)? >= at_least, ExecutionError::ConditionBalance)
-}
-
 /// Returns an asset, or fails unless the actor is its issuer and still has the `issuer` role.
-pub(super) fn issued_by<R: StateReader>(
-    draft: &Draft<'_, R>,
-    actor: AccountId,
-    id: AssetId,
-) -> Outcome<Asset> {
+pub(super) fn issued_by(draft: &Draft<'_>, actor: AccountId, id: AssetId) -> Outcome<Asset> {
     let asset = draft.asset(id)?.ok_or(ExecutionError::UnknownAsset)?;
     let issues = asset.issuer == Some(actor) && acting(draft, actor)?.roles.has(Roles::ISSUER);
     ensure(issues, ExecutionError::NotPermitted)?;
@@ -166,12 +138,7 @@ pub(super) fn issued_by<R: StateReader>(
 }
 
 /// Debits an amount from an account's balance.
-fn take<R: StateReader>(
-    draft: &mut Draft<'_, R>,
-    from: AccountId,
-    asset: AssetId,
-    amount: Amount,
-) -> Outcome {
+fn take(draft: &mut Draft<'_>, from: AccountId, asset: AssetId, amount: Amount) -> Outcome {
     ensure(amount.0 > 0, ExecutionError::ZeroAmount)?;
     let less = |held: u128| held.checked_sub(amount.0).ok_or(ExecutionError::InsufficientBalance);
     change(draft, from, from, asset, less)
@@ -179,13 +146,7 @@ fn take<R: StateReader>(
 
 /// Credits an amount to an account, which must exist and not be closed. If this creates a balance entry,
 /// `payer` is charged for its storage.
-fn credit<R: StateReader>(
-    draft: &mut Draft<'_, R>,
-    payer: AccountId,
-    to: AccountId,
-    asset: AssetId,
-    amount: Amount,
-) -> Outcome {
+fn credit(draft: &mut Draft<'_>, payer: AccountId, to: AccountId, asset: AssetId, amount: Amount) -> Outcome {
     not_closed(draft.account(to)?.ok_or(ExecutionError::UnknownAccount)?)?;
     // A `Transfer` log with the zero address means a burn (C34).
     ensure(asset == AssetId::NATIVE || !is_zero_address(draft.rules, to), ExecutionError::NotPermitted)?;
@@ -199,8 +160,8 @@ fn credit<R: StateReader>(
 
 /// Applies the function `to` to an account's balance, and fails if the holder is frozen. If this creates a
 /// balance entry, `payer` is charged for its storage.
-fn change<R: StateReader>(
-    draft: &mut Draft<'_, R>,
+fn change(
+    draft: &mut Draft<'_>,
     payer: AccountId,
     id: AccountId,
     asset: AssetId,
@@ -229,40 +190,36 @@ fn change<R: StateReader>(
 
 /// Stores an account's balance of an asset other than the native one, and updates the account's
 /// count of balance entries. An empty holding is stored by deleting its entry.
-pub(super) fn put_holding<R: StateReader>(
-    draft: &mut Draft<'_, R>,
+pub(super) fn put_holding(
+    draft: &mut Draft<'_>,
     payer: AccountId,
     holder: AccountId,
     asset: AssetId,
     holding: Holding,
 ) -> Outcome {
     let key = StateKey::Balance(holder, asset);
-    let was = draft.get(&key)?.is_some();
+    let existed = draft.get(&key)?.is_some();
     if draft.rules.holding_notes {
-        return put_paid_holding(draft, payer, (holder, asset), was, holding);
+        return put_paid_holding(draft, payer, (holder, asset), existed, holding);
     }
-    let is = holding != Holding::default();
-    let value = is.then_some(StateValue::Balance(holding));
-    if was == is {
-        if is {
-            draft.put(key, value)?;
-        }
-        return Ok(());
+    let exists = holding != Holding::default();
+    let value = exists.then_some(StateValue::Balance(holding));
+    match (existed, exists) {
+        (false, false) => return Ok(()),
+        (true, true) => return Ok(draft.put(key, value)?),
+        (false, true) => draft.put_paid(key, value, payer, None)?,
+        // The entry's creator paid for its bytes. The state does not record who that was, so deleting
+        // the entry refunds nothing.
+        (true, false) => draft.put(key, None)?,
     }
-    // The entry's creator paid for its bytes. The state does not record who that was, so deleting
-    // the entry refunds nothing.
-    if is {
-        draft.put_paid(key, value, payer, None)?;
-    } else {
-        draft.put(key, None)?;
-    }
-    count_holding(draft, holder, is)
+    count_holding(draft, holder, exists)
 }
 
-fn count_holding<R: StateReader>(draft: &mut Draft<'_, R>, holder: AccountId, more: bool) -> Outcome {
+/// Counts a balance entry that was created, or else removed.
+fn count_holding(draft: &mut Draft<'_>, holder: AccountId, is_created: bool) -> Outcome {
     if let Some(account) = draft.account_mut(holder)? {
         account.holdings =
-            if more { account.holdings.saturating_add(1) } else { account.holdings.saturating_sub(1) };
+            if is_created { account.holdings.saturating_add(1) } else { account.holdings.saturating_sub(1) };
     }
     Ok(())
 }
@@ -271,30 +228,30 @@ fn count_holding<R: StateReader>(draft: &mut Draft<'_, R>, holder: AccountId, mo
 /// account that paid for a balance entry is refunded when the entry is removed. A separate state entry
 /// (`HoldingNote`) names that payer if it is not the holder, and records a freeze of an account that holds
 /// nothing.
-fn put_paid_holding<R: StateReader>(
-    draft: &mut Draft<'_, R>,
+fn put_paid_holding(
+    draft: &mut Draft<'_>,
     payer: AccountId,
     (holder, asset): (AccountId, AssetId),
-    was: bool,
+    existed: bool,
     holding: Holding,
 ) -> Outcome {
     let key = StateKey::Balance(holder, asset);
-    let is = holding.amount.0 > 0;
-    if was && is {
+    let exists = holding.amount.0 > 0;
+    if existed && exists {
         return Ok(draft.put(key, Some(StateValue::Balance(holding)))?);
     }
     let note = draft.holding_note(holder, asset)?;
     let paid = note.map_or(holder, |note| note.payer);
-    let frozen = !is && holding.frozen;
-    let next = (frozen || is && payer != holder).then_some(HoldingNote { payer, frozen });
+    let frozen = !exists && holding.frozen;
+    let next = (frozen || exists && payer != holder).then_some(HoldingNote { payer, frozen });
     if note.is_some() || next.is_some() {
         let note_key = StateKey::HoldingNote(holder, asset);
         draft.put_paid(note_key, next.map(StateValue::HoldingNote), payer, note.map(|note| note.payer))?;
     }
-    if was == is {
+    if existed == exists {
         return Ok(());
     }
-    let value = is.then_some(StateValue::Balance(holding));
-    draft.put_paid(key, value, payer, was.then_some(paid))?;
-    count_holding(draft, holder, is)
+    let value = exists.then_some(StateValue::Balance(holding));
+    draft.put_paid(key, value, payer, existed.then_some(paid))?;
+    count_holding(draft, holder, exists)
 }

@@ -1,7 +1,7 @@
 //! Executes the instructions that enable contracts and call them.
 
 use super::links::put_link;
-use super::write_back::{install_system_contracts, write_back};
+use super::write_back::write_back;
 use super::{registry_calls, service_calls};
 use crate::engine::{Call, ContractEngine, Effects, Environment, Run, RunResult, call_of};
 use crate::pending_state::{Abort, Draft, Outcome};
@@ -11,7 +11,7 @@ use quorate_types::contracts::{
     CREATE2_FACTORY, ContractSettings, ContractsEntry, REGISTRY, REVERT_BYTES_MAX, SERVICE, account_address,
 };
 use quorate_types::ids::{AccountId, Digest, Height, TimestampMs};
-use quorate_types::installation::preinstalled_entries;
+use quorate_types::installation::{preinstalled_entries, system_contract_entries};
 use quorate_types::instruction::Instruction;
 use quorate_types::parameters::Parameters;
 use quorate_types::receipt::{Event, ExecutionError};
@@ -22,16 +22,13 @@ use quorate_types::transaction::Transaction;
 
 /// Prepares the block's EVM environment and records the parent block's hash, if contracts are enabled (C18). The first
 /// block of protocol version 4 also installs the system contracts. Fails if this program lacks the chain's service (S2).
-pub(crate) fn begin_block<R: StateReader>(
-    draft: &mut Draft<'_, R>,
-    header: &Header,
-) -> Result<(), StateError> {
+pub(crate) fn begin_block(draft: &mut Draft<'_>, header: &Header) -> Result<(), StateError> {
     if !draft.rules.contracts {
         return Ok(());
     }
     if draft.rules.system_contracts {
         if draft.code_hash(REGISTRY)?.is_none() {
-            install_system_contracts(draft)?;
+            draft.put_all(system_contract_entries(|id| draft.account_entry(id))?)?;
         }
         let services = draft.contracts.engine.map_or(Services::none(), ContractEngine::services);
         draft.contracts.service = services.of_chain(&*draft)?;
@@ -49,8 +46,8 @@ pub(crate) fn begin_block<R: StateReader>(
 
 /// Charges the payer's work quota for the gas that the transaction spent, and returns the events for its
 /// receipt (C25, C26).
-pub(crate) fn end_transaction<R: StateReader>(
-    draft: &mut Draft<'_, R>,
+pub(crate) fn end_transaction(
+    draft: &mut Draft<'_>,
     payer: AccountId,
     events: Vec<Event>,
 ) -> Result<Vec<Event>, StateError> {
@@ -62,13 +59,11 @@ pub(crate) fn end_transaction<R: StateReader>(
 }
 
 /// Applies an approved governance proposal that sets who may use contracts and the EVM chain id (C2, C3).
-pub(super) fn set_contracts<R: StateReader>(draft: &mut Draft<'_, R>, settings: ContractSettings) -> Outcome {
+pub(super) fn set_contracts(draft: &mut Draft<'_>, settings: ContractSettings) -> Outcome {
     let entry = ContractsEntry::new(settings, draft.contracts_entry()?.number_offset);
     draft.put(StateKey::Contracts, Some(StateValue::Contracts(entry)))?;
     if settings.is_enabled() && draft.code_hash(CREATE2_FACTORY)?.is_none() {
-        for (key, value) in preinstalled_entries(|id| draft.account_entry(id))? {
-            draft.put(key, Some(value))?;
-        }
+        draft.put_all(preinstalled_entries(|id| draft.account_entry(id))?)?;
     }
     draft.put_decided()?;
     draft.emit(Event::ContractsSet { settings });
@@ -77,8 +72,8 @@ pub(super) fn set_contracts<R: StateReader>(draft: &mut Draft<'_, R>, settings: 
 
 /// Executes a transaction step that runs the EVM, which is an `ethereum` or `call_contract` instruction (C15,
 /// C25).
-pub(super) fn run<R: StateReader>(
-    draft: &mut Draft<'_, R>,
+pub(super) fn run(
+    draft: &mut Draft<'_>,
     actor: AccountId,
     instruction: &Instruction,
     transaction: &Transaction,
@@ -111,8 +106,8 @@ pub(super) fn run<R: StateReader>(
 
 /// Runs a contract instruction in the registry, in the service or on the EVM. For the EVM, an acting account without an
 /// Ethereum address of its own is first linked to its reserved one.
-fn start<R: StateReader>(
-    draft: &mut Draft<'_, R>,
+fn start(
+    draft: &mut Draft<'_>,
     actor: AccountId,
     instruction: &Instruction,
     transaction: &Transaction,
@@ -155,12 +150,7 @@ fn callers(transaction: &Transaction, wanted: &[u8]) -> Vec<AccountId> {
     steps.map(|step| body.actor(step)).collect()
 }
 
-fn succeed<R: StateReader>(
-    draft: &mut Draft<'_, R>,
-    actor: AccountId,
-    gas_used: u64,
-    effects: Effects,
-) -> Outcome {
+fn succeed(draft: &mut Draft<'_>, actor: AccountId, gas_used: u64, effects: Effects) -> Outcome {
     let balances = write_back(draft, actor, &effects.accounts)?;
     let with_code = effects.accounts.iter().filter(|change| change.code.is_some());
     let mut contracts: Vec<_> = with_code.map(|change| change.address).collect();

@@ -11,19 +11,16 @@ use quorate_types::ids::{AccountId, Address, Amount, AssetId, Digest};
 use quorate_types::receipt::ExecutionError::{AgainstRules, EngineFault, HoldsAssets, NotPermitted};
 use quorate_types::state::controls::{CONTROLS_SLOT, GRANTS_SLOT, with_mint_limit};
 use quorate_types::state::membership::{holds_office, offices_slot, registry_value};
-use quorate_types::state::{ContractReader, Controls, Hold, Power, StateError, StateKey, StateReader};
+use quorate_types::state::{ContractReader, Controls, Hold, Power, StateError, StateKey};
 
 /// Returns an asset's controls. A block reads them from its parent's state only once.
 #[inline]
-pub(super) fn of<R: StateReader>(
-    draft: &mut Draft<'_, R>,
-    asset: AssetId,
-) -> Result<Option<Controls>, StateError> {
+pub(super) fn of(draft: &mut Draft<'_>, asset: AssetId) -> Result<Option<Controls>, StateError> {
     let has_none = asset == AssetId::NATIVE || draft.contracts.uncontrolled == Some(asset);
     if has_none || !draft.rules.system_contracts { Ok(None) } else { load(draft, asset) }
 }
 
-fn load<R: StateReader>(draft: &mut Draft<'_, R>, asset: AssetId) -> Result<Option<Controls>, StateError> {
+fn load(draft: &mut Draft<'_>, asset: AssetId) -> Result<Option<Controls>, StateError> {
     let token = asset_address(asset);
     if draft.load(StateKey::Slot(token, CONTROLS_SLOT.into()))?.is_none() {
         draft.contracts.uncontrolled = Some(asset);
@@ -35,8 +32,8 @@ fn load<R: StateReader>(draft: &mut Draft<'_, R>, asset: AssetId) -> Result<Opti
 }
 
 /// Fails unless an account may receive a controlled asset now. Links a new holder at the expense of `payer`.
-pub(super) fn admit_receiver<R: StateReader>(
-    draft: &mut Draft<'_, R>,
+pub(super) fn admit_receiver(
+    draft: &mut Draft<'_>,
     controls: &Controls,
     payer: AccountId,
     to: AccountId,
@@ -52,8 +49,8 @@ pub(super) fn admit_receiver<R: StateReader>(
 }
 
 /// Fails unless the actor may mint an amount, and lowers a delegate's mint limit by it.
-pub(super) fn use_mint_power<R: StateReader>(
-    draft: &mut Draft<'_, R>,
+pub(super) fn use_mint_power(
+    draft: &mut Draft<'_>,
     controls: &Controls,
     actor: AccountId,
     amount: Amount,
@@ -70,8 +67,8 @@ pub(super) fn use_mint_power<R: StateReader>(
 }
 
 /// Fails unless the actor may freeze holders, or thaw them if `frozen` is false.
-pub(super) fn check_freeze<R: StateReader>(
-    draft: &Draft<'_, R>,
+pub(super) fn check_freeze(
+    draft: &Draft<'_>,
     controls: &Controls,
     actor: AccountId,
     frozen: bool,
@@ -82,12 +79,7 @@ pub(super) fn check_freeze<R: StateReader>(
     check_power(draft, controls, actor, Power::Freeze)
 }
 
-fn check_power<R: StateReader>(
-    draft: &Draft<'_, R>,
-    controls: &Controls,
-    actor: AccountId,
-    power: Power,
-) -> Outcome {
+fn check_power(draft: &Draft<'_>, controls: &Controls, actor: AccountId, power: Power) -> Outcome {
     if active_office(draft, controls)? == actor {
         return ensure(controls.powers.has(power), NotPermitted);
     }
@@ -99,24 +91,20 @@ fn check_power<R: StateReader>(
 }
 
 /// Returns the account that holds the office, or fails if the office is suspended.
-fn active_office<R: StateReader>(draft: &Draft<'_, R>, controls: &Controls) -> Outcome<AccountId> {
+fn active_office(draft: &Draft<'_>, controls: &Controls) -> Outcome<AccountId> {
     ensure(!controls.is_suspended(draft)?, NotPermitted)?;
     Ok(draft.address_owner(controls.office)?.ok_or(NotPermitted)?)
 }
 
 /// Adds `change` to the number of offices that the account at an address holds.
-pub(super) fn count_office<R: StateReader>(
-    draft: &mut Draft<'_, R>,
-    holder: Address,
-    change: i128,
-) -> Outcome {
+pub(super) fn count_office(draft: &mut Draft<'_>, holder: Address, change: i128) -> Outcome {
     let slot = offices_slot(draft.address_owner(holder)?.ok_or(EngineFault)?);
     let count = registry_value(draft, slot)?.checked_add_signed(change).ok_or(EngineFault)?;
     Ok(draft.put_registry_value(slot, count)?)
 }
 
 /// Fails if an account cannot be closed, because it holds an office or is a party to a hold (V11, V14).
-pub(super) fn check_closable<R: StateReader>(draft: &Draft<'_, R>, id: AccountId) -> Outcome {
+pub(super) fn check_closable(draft: &Draft<'_>, id: AccountId) -> Outcome {
     let is_free = !holds_office(draft, id)? && Hold::count(draft, account_address(id))? == 0;
     ensure(is_free, HoldsAssets)
 }

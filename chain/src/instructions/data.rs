@@ -42,11 +42,7 @@ impl StoredEntry {
     }
 }
 
-fn entry<R: StateReader>(
-    draft: &Draft<'_, R>,
-    namespace: AccountId,
-    key: &Key,
-) -> Outcome<Option<StoredEntry>> {
+fn entry(draft: &Draft<'_>, namespace: AccountId, key: &Key) -> Outcome<Option<StoredEntry>> {
     match draft.get(&StateKey::Data(namespace, key.clone()))? {
         Some(StateValue::Data(entry)) => Ok(Some(StoredEntry::Whole(entry))),
         Some(StateValue::DataHead(head)) => Ok(Some(StoredEntry::Head(head))),
@@ -55,13 +51,7 @@ fn entry<R: StateReader>(
 }
 
 /// Fails unless the actor may perform this operation on a data entry with the given owner.
-fn may<R: StateReader>(
-    draft: &Draft<'_, R>,
-    act: Action,
-    actor: AccountId,
-    namespace: AccountId,
-    owner: AccountId,
-) -> Outcome {
+fn may(draft: &Draft<'_>, act: Action, actor: AccountId, namespace: AccountId, owner: AccountId) -> Outcome {
     // Only the service changes its entries (S4).
     ensure(!is_system(draft.rules, namespace), ExecutionError::NotDataOwner)?;
     if actor == owner {
@@ -89,8 +79,8 @@ fn may<R: StateReader>(
     ensure(permitted(act, is), ExecutionError::NotDataOwner)
 }
 
-pub(super) fn put<R: StateReader>(
-    draft: &mut Draft<'_, R>,
+pub(super) fn put(
+    draft: &mut Draft<'_>,
     actor: AccountId,
     namespace: AccountId,
     key: &Key,
@@ -106,8 +96,8 @@ pub(super) fn put<R: StateReader>(
 
 /// Stores the writes of an operation, at the expense of its caller's storage quota. Deletions come first, so that their refunds
 /// count (S4).
-pub(super) fn put_for_service<R: StateReader>(
-    draft: &mut Draft<'_, R>,
+pub(super) fn put_for_service(
+    draft: &mut Draft<'_>,
     payer: AccountId,
     writes: quorate_types::service::invocation::Writes,
 ) -> Outcome {
@@ -124,8 +114,8 @@ pub(super) fn put_for_service<R: StateReader>(
 }
 
 /// Replaces or deletes a data entry. The new entry's payer is charged, and the old entry's payer is refunded.
-fn store<R: StateReader>(
-    draft: &mut Draft<'_, R>,
+fn store(
+    draft: &mut Draft<'_>,
     namespace: AccountId,
     key: &Key,
     before: Option<StoredEntry>,
@@ -154,12 +144,7 @@ fn store<R: StateReader>(
     Ok(())
 }
 
-pub(super) fn delete<R: StateReader>(
-    draft: &mut Draft<'_, R>,
-    actor: AccountId,
-    namespace: AccountId,
-    key: &Key,
-) -> Outcome {
+pub(super) fn delete(draft: &mut Draft<'_>, actor: AccountId, namespace: AccountId, key: &Key) -> Outcome {
     let found = entry(draft, namespace, key)?.ok_or(ExecutionError::UnknownData)?;
     may(draft, Action::DeleteData, actor, namespace, found.owner())?;
     store(draft, namespace, key, Some(found), None)?;
@@ -167,8 +152,8 @@ pub(super) fn delete<R: StateReader>(
     Ok(())
 }
 
-pub(super) fn transfer<R: StateReader>(
-    draft: &mut Draft<'_, R>,
+pub(super) fn transfer(
+    draft: &mut Draft<'_>,
     actor: AccountId,
     namespace: AccountId,
     key: &Key,
@@ -198,8 +183,8 @@ pub(super) fn transfer<R: StateReader>(
     Ok(())
 }
 
-pub(super) fn anchor<R: StateReader>(
-    draft: &mut Draft<'_, R>,
+pub(super) fn anchor(
+    draft: &mut Draft<'_>,
     actor: AccountId,
     digest: Digest,
     size: u64,
@@ -214,12 +199,7 @@ pub(super) fn anchor<R: StateReader>(
     Ok(())
 }
 
-pub(super) fn require<R: StateReader>(
-    draft: &Draft<'_, R>,
-    namespace: AccountId,
-    key: &Key,
-    digest: Option<Digest>,
-) -> Outcome {
+pub(super) fn require(draft: &Draft<'_>, namespace: AccountId, key: &Key, digest: Option<Digest>) -> Outcome {
     let found = entry(draft, namespace, key)?.map(|found| match found {
         StoredEntry::Whole(entry) => Digest(*blake3::hash(&entry.value).as_bytes()),
         StoredEntry::Head(head) => head.digest,

@@ -4,15 +4,16 @@ use super::{accounts, assets, contract_steps, data, governance_proposals, links,
 use crate::pending_state::{Draft, Outcome, ensure};
 use quorate_types::ids::AccountId;
 use quorate_types::instruction::Instruction;
+use quorate_types::private::{StorageClaim, commitment};
 use quorate_types::receipt::{Event, ExecutionError};
-use quorate_types::state::{StateKey, StateReader, StateValue};
+use quorate_types::state::{Asset, StateKey, StateValue};
 use quorate_types::transaction::Transaction;
 use quorate_types::validator::ValidatorSetChange;
 
 /// Executes one instruction for the account `actor`.
 #[allow(clippy::too_many_lines, reason = "one short arm for each instruction")]
-pub(crate) fn execute_step<R: StateReader>(
-    draft: &mut Draft<'_, R>,
+pub(crate) fn execute_step(
+    draft: &mut Draft<'_>,
     actor: AccountId,
     instruction: &Instruction,
     transaction: &Transaction,
@@ -44,7 +45,7 @@ pub(crate) fn execute_step<R: StateReader>(
             assets::transfer(draft, actor, *to, *asset, *amount)
         }
         Instruction::CreateAsset { symbol, decimals, rules, supply_max, supply } => {
-            let asset = quorate_types::state::Asset {
+            let asset = Asset {
                 issuer: Some(actor),
                 symbol: symbol.clone(),
                 decimals: *decimals,
@@ -68,7 +69,7 @@ pub(crate) fn execute_step<R: StateReader>(
             data::anchor(draft, actor, *digest, *size, metadata)
         }
         Instruction::RequireBalance { account, asset, at_least } => {
-            assets::require_balance(draft, *account, *asset, *at_least)
+            ensure(draft.amount(*account, *asset)? >= *at_least, ExecutionError::ConditionBalance)
         }
         Instruction::RequireData { namespace, key, digest } => data::require(draft, *namespace, key, *digest),
         Instruction::RequireHeightBelow { height } => {
@@ -83,10 +84,8 @@ pub(crate) fn execute_step<R: StateReader>(
         }
         Instruction::NameAdmin { account, approvals: _ } => accounts::name_admin(draft, actor, *account),
         Instruction::ChangeSeat { leaves, card, approvals: _, presence: _ } => {
-            governance_proposals::change_validator_set(
-                draft,
-                ValidatorSetChange { leaves: *leaves, card: card.as_deref() },
-            )
+            let change = ValidatorSetChange { leaves: *leaves, card: card.as_deref() };
+            governance_proposals::change_validator_set(draft, change)
         }
         Instruction::RequireTimeBefore { time_ms } => {
             ensure(draft.timestamp_ms < *time_ms, ExecutionError::ConditionTime)
@@ -101,10 +100,25 @@ pub(crate) fn execute_step<R: StateReader>(
         Instruction::Ethereum { .. } | Instruction::CallContract { .. } => {
             contract_steps::run(draft, actor, instruction, transaction)
         }
-        Instruction::RequirePrivate { .. }
-        | Instruction::SetVaults { .. }
-        | Instruction::SetCollection { .. }
-        | Instruction::PutPrivate { .. }
-        | Instruction::ErasePrivate { .. } => private_steps::execute(draft, actor, instruction),
+        Instruction::RequirePrivate { collection, commitment } => {
+            private_steps::require(draft, *collection, *commitment)
+        }
+        Instruction::SetVaults { descriptor, signature } => {
+            private_steps::set_vaults(draft, descriptor, *signature)
+        }
+        Instruction::SetCollection { collection, terms, signatures } => {
+            private_steps::set_collection(draft, actor, *collection, terms, signatures)
+        }
+        &Instruction::PutPrivate { collection, written_by, digest, replaces, until_ms, ref receipts } => {
+            let terms = private_steps::terms_of(draft, collection)?;
+            let version = terms.version;
+            let commitment = commitment(collection, written_by, digest);
+            let claim = StorageClaim { collection, version, commitment, actor, replaces, until_ms };
+            private_steps::check_receipts(draft, &terms, &claim, written_by, receipts)?;
+            private_steps::append(draft, &claim, written_by, terms.lifetime_ms)
+        }
+        Instruction::ErasePrivate { collection, commitment, signatures } => {
+            private_steps::erase(draft, *collection, *commitment, signatures)
+        }
     }
 }

@@ -22,8 +22,8 @@ pub(crate) fn check<R: StateReader>(
     transaction: &Transaction,
 ) -> Result<(), InvalidTransaction> {
     let steps = &transaction.body().instructions;
-    let decisions = steps.iter().filter_map(|step| Some((&step.instruction, step.instruction.decision()?)));
-    let Some((instruction, (decision, approvals))) = decisions.into_iter().next() else { return Ok(()) };
+    let found = steps.iter().find_map(|step| Some((&step.instruction, step.instruction.decision()?)));
+    let Some((instruction, (decision, approvals))) = found else { return Ok(()) };
     if steps.len() > 1 {
         return Err(ProposalError::NotAlone.into());
     }
@@ -70,9 +70,9 @@ fn check_set_change<R: StateReader>(
     }
     let Some(identity) = change.leaves else { return Ok(TimestampMs::default()) };
     let Some(entry) = state.validator_entry(identity)? else { return Ok(TimestampMs::default()) };
-    let forgets =
+    let bug =
         if change.keeps_identity() { InjectedBug::OlderRenewalCounts } else { InjectedBug::OldRemovalCounts };
-    if forgets.is_injected() {
+    if bug.is_injected() {
         return Ok(TimestampMs::default());
     }
     let keys_until = entry.changed_ms.0.saturating_add(KEYS_KEPT_MS).saturating_sub(1);
@@ -80,10 +80,7 @@ fn check_set_change<R: StateReader>(
 }
 
 /// Applies a validator set change. Block validation has already checked that the change is possible.
-pub(super) fn change_validator_set<R: StateReader>(
-    draft: &mut Draft<'_, R>,
-    change: ValidatorSetChange<'_>,
-) -> Outcome {
+pub(super) fn change_validator_set(draft: &mut Draft<'_>, change: ValidatorSetChange<'_>) -> Outcome {
     let (epoch, present) = draft.validators_entry()?;
     let next = change.apply(&present).map_err(|_| ExecutionError::NotPermitted)?;
     let epoch = epoch.next();

@@ -4,16 +4,11 @@ use crate::pending_state::{Draft, Outcome, ensure};
 use quorate_types::contracts::{LinkKind, account_address, asset_address};
 use quorate_types::ids::{AccountId, Address, AssetId, Digest};
 use quorate_types::receipt::{Event, ExecutionError};
-use quorate_types::state::{ContractReader, StateKey, StateReader, StateValue};
+use quorate_types::state::{ContractReader, StateKey, StateValue};
 
 /// Executes the instruction `link_address`, which binds an account or asset to its reserved Ethereum address
 /// (C11).
-pub(super) fn link<R: StateReader>(
-    draft: &mut Draft<'_, R>,
-    actor: AccountId,
-    kind: LinkKind,
-    id: Digest,
-) -> Outcome {
+pub(super) fn link(draft: &mut Draft<'_>, actor: AccountId, kind: LinkKind, id: Digest) -> Outcome {
     let address = match kind {
         LinkKind::Account => {
             let account = AccountId(id.0);
@@ -30,12 +25,7 @@ pub(super) fn link<R: StateReader>(
     put_link(draft, actor, address, id)
 }
 
-pub(super) fn put_link<R: StateReader>(
-    draft: &mut Draft<'_, R>,
-    payer: AccountId,
-    address: Address,
-    id: Digest,
-) -> Outcome {
+pub(super) fn put_link(draft: &mut Draft<'_>, payer: AccountId, address: Address, id: Digest) -> Outcome {
     if let Some(owner) = draft.link(address)? {
         return ensure(owner == id, ExecutionError::AddressTaken);
     }

@@ -4,22 +4,9 @@ use super::{registry_calls, service_calls};
 use crate::engine::{Call, ContractEngine, Environment, Run};
 use crate::pending_state::Draft;
 use quorate_types::contracts::{REGISTRY, SERVICE};
-use quorate_types::ids::{ChainId, Height, TimestampMs};
+use quorate_types::ids::{Height, TimestampMs};
 use quorate_types::rules::ProtocolVersion;
-use quorate_types::state::{ContractReader, StateError, StateKey, StateReader, StateValue};
-
-/// A state of any type, in the sized form that a [`Draft`] needs.
-struct AnyState<'a>(&'a dyn StateReader);
-
-impl StateReader for AnyState<'_> {
-    fn chain_id(&self) -> Option<ChainId> {
-        self.0.chain_id()
-    }
-
-    fn get(&self, key: &StateKey) -> Result<Option<StateValue>, StateError> {
-        self.0.get(key)
-    }
-}
+use quorate_types::state::{ContractReader, StateError, StateReader};
 
 /// Returns the outcome that a call of the registry or the service would have as the only step of a transaction, as `eth_call`
 /// needs it. Returns `None` if the call is one for the EVM. The state does not change.
@@ -38,8 +25,7 @@ pub fn simulate_native_call(
     }
     let parameters = state.parameters()?;
     let time = TimestampMs(environment.timestamp.saturating_add(1).saturating_mul(1_000));
-    let parent = AnyState(state);
-    let mut draft = Draft::new(&parent, ProtocolVersion::after(state)?, &parameters, Height::ZERO, time, 1)?;
+    let mut draft = Draft::new(state, ProtocolVersion::after(state)?, &parameters, Height::ZERO, time, 1)?;
     let actor = state.address_owner(call.sender)?.unwrap_or_else(|| call.sender.account());
     if call.to == Some(REGISTRY) {
         return registry_calls::run(&mut draft, actor, call, &[actor]).map(Some);

@@ -195,7 +195,7 @@ pub(super) fn permitted(act: Action, is: impl Fn(Relationship) -> bool) -> bool 
 
 /// Returns the account for which an instruction acts. It always exists, because validation rejects unknown
 /// actors. An independent account can act while its organisation is not active, but lacks the role `admin` then (V7).
-pub(super) fn acting<R: StateReader>(draft: &Draft<'_, R>, actor: AccountId) -> Outcome<Account> {
+pub(super) fn acting(draft: &Draft<'_>, actor: AccountId) -> Outcome<Account> {
     let mut account = draft.account_entry(actor)?.ok_or(ExecutionError::UnknownAccount)?;
     if draft.explicit_consent
         && account.roles.has(Roles::ADMIN)
@@ -207,8 +207,8 @@ pub(super) fn acting<R: StateReader>(draft: &Draft<'_, R>, actor: AccountId) -> 
 }
 
 /// Returns an account's standing, in which `agreed` tells whether its organisation may perform an operation on it (V7, V8).
-pub(super) fn membership_flags_for<R: StateReader>(
-    draft: &Draft<'_, R>,
+pub(super) fn membership_flags_for(
+    draft: &Draft<'_>,
     act: Action,
     id: AccountId,
     account: &Account,
@@ -225,7 +225,7 @@ pub(super) fn membership_flags_for<R: StateReader>(
 }
 
 /// Returns an account, or fails if it does not exist or is closed.
-pub(super) fn open_account<R: StateReader>(draft: &Draft<'_, R>, id: AccountId) -> Outcome<Account> {
+pub(super) fn open_account(draft: &Draft<'_>, id: AccountId) -> Outcome<Account> {
     let account = draft.account_entry(id)?.ok_or(ExecutionError::UnknownAccount)?;
     not_closed(&account)?;
     Ok(account)
@@ -261,8 +261,8 @@ impl PermissionQuery<'_> {
 }
 
 /// Fails unless the acting account may perform this operation on the given account.
-pub(super) fn may<R: StateReader>(
-    draft: &mut Draft<'_, R>,
+pub(super) fn may(
+    draft: &mut Draft<'_>,
     act: Action,
     actor: AccountId,
     id: AccountId,
@@ -290,7 +290,7 @@ pub(super) fn may<R: StateReader>(
     };
     ensure(permitted(act, |who| case.is(who)), ExecutionError::NotPermitted)?;
     let records_admin = draft.rules.protect_last_admin && is_chain_admin(&acting);
-    if records_admin { admins::seen(draft, actor) } else { Ok(()) }
+    if records_admin { admins::record(draft, actor) } else { Ok(()) }
 }
 
 /// Returns whether the actor may perform this operation on an account under protocol version 1, which does
@@ -310,11 +310,11 @@ fn permitted_in_version_1(
 }
 
 /// Fails unless the actor may create organisations and change their status.
-pub(super) fn may_organise<R: StateReader>(draft: &mut Draft<'_, R>, actor: AccountId) -> Outcome {
+pub(super) fn may_organise(draft: &mut Draft<'_>, actor: AccountId) -> Outcome {
     let acting = acting(draft, actor)?;
     let is = |who| who == Relationship::ChainAdmin && is_chain_admin(&acting);
     ensure(permitted(Action::Organisations, is), ExecutionError::NotPermitted)?;
-    if draft.rules.protect_last_admin { admins::seen(draft, actor) } else { Ok(()) }
+    if draft.rules.protect_last_admin { admins::record(draft, actor) } else { Ok(()) }
 }
 
 pub(super) fn is_admin_of(actor: &Account, organisation: Option<OrganisationId>) -> bool {

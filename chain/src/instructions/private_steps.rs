@@ -6,54 +6,20 @@ use quorate_types::crypto::check_registrable;
 use quorate_types::ids::{
     AccountId, ChainId, CollectionId, Commitment, OrganisationId, Signature, TimestampMs,
 };
-use quorate_types::instruction::Instruction;
+
 use quorate_types::private::{
     CollectionEntry, CollectionHead, ErasureConsent, RecordEntry, StorageClaim, Terms, TermsSignature,
-    TermsSignatures, VaultDescriptor, VaultSignature, VaultStatement, VaultsEntry, commitment,
+    TermsSignatures, VaultDescriptor, VaultSignature, VaultStatement, VaultsEntry,
 };
 use quorate_types::receipt::{Event, ExecutionError as Failure};
-use quorate_types::state::{AccountStatus, PrivateReader, StateError, StateKey, StateReader, StateValue};
+use quorate_types::state::{AccountStatus, PrivateReader, StateKey, StateReader, StateValue};
 
-/// Executes one of the five instructions for private data.
-pub(super) fn execute<R: StateReader>(
-    draft: &mut Draft<'_, R>,
-    actor: AccountId,
-    instruction: &Instruction,
-) -> Outcome {
-    match *instruction {
-        Instruction::RequirePrivate { collection, commitment } => require(draft, collection, commitment),
-        Instruction::SetVaults { ref descriptor, signature } => set_vaults(draft, descriptor, signature),
-        Instruction::SetCollection { collection, ref terms, ref signatures } => {
-            set_collection(draft, actor, collection, terms, signatures)
-        }
-        Instruction::PutPrivate {
-            collection,
-            written_by: writer,
-            digest,
-            replaces,
-            until_ms,
-            ref receipts,
-        } => {
-            let terms = terms_of(draft, collection)?;
-            let version = terms.version;
-            let commitment = commitment(collection, writer, digest);
-            let claim = StorageClaim { collection, version, commitment, actor, replaces, until_ms };
-            check_receipts(draft, &terms, &claim, writer, receipts)?;
-            append(draft, &claim, writer, terms.lifetime_ms)
-        }
-        Instruction::ErasePrivate { collection, commitment, ref signatures } => {
-            erase(draft, collection, commitment, signatures)
-        }
-        _ => Err(StateError::Store("the instruction does not concern private data".into()).into()),
-    }
-}
-
-fn terms_of<R: StateReader>(draft: &Draft<'_, R>, collection: CollectionId) -> Outcome<Terms> {
+pub(super) fn terms_of(draft: &Draft<'_>, collection: CollectionId) -> Outcome<Terms> {
     Ok(draft.collection_entry(collection)?.ok_or(Failure::UnknownCollection)?.terms)
 }
 
-fn current_record<R: StateReader>(
-    draft: &Draft<'_, R>,
+fn current_record(
+    draft: &Draft<'_>,
     collection: CollectionId,
     commitment: Commitment,
 ) -> Outcome<RecordEntry> {
@@ -66,11 +32,7 @@ fn record_value(record: RecordEntry) -> Option<StateValue> {
     Some(StateValue::PrivateRecord(Box::new(record)))
 }
 
-fn require<R: StateReader>(
-    draft: &Draft<'_, R>,
-    collection: CollectionId,
-    commitment: Commitment,
-) -> Outcome {
+pub(super) fn require(draft: &Draft<'_>, collection: CollectionId, commitment: Commitment) -> Outcome {
     match draft.record_entry(collection, commitment)? {
         Some(record) => ensure(record.is_current(draft.timestamp_ms), Failure::RecordNotCurrent),
         // The head exists exactly if the collection does. This second read ends the transaction, so it happens only once.
@@ -81,8 +43,8 @@ fn require<R: StateReader>(
     }
 }
 
-fn set_vaults<R: StateReader>(
-    draft: &mut Draft<'_, R>,
+pub(super) fn set_vaults(
+    draft: &mut Draft<'_>,
     descriptor: &VaultDescriptor,
     signature: Signature,
 ) -> Outcome {
@@ -98,8 +60,8 @@ fn set_vaults<R: StateReader>(
     Ok(())
 }
 
-fn set_collection<R: StateReader>(
-    draft: &mut Draft<'_, R>,
+pub(super) fn set_collection(
+    draft: &mut Draft<'_>,
     actor: AccountId,
     collection: CollectionId,
     terms: &Terms,
@@ -156,8 +118,8 @@ fn check_terms_signatures(
 
 /// Checks that each signature was made by a current key of a vault (private data store) of one of the
 /// collection's member organisations (P5).
-fn check_vault_signatures<R: StateReader>(
-    draft: &Draft<'_, R>,
+fn check_vault_signatures(
+    draft: &Draft<'_>,
     terms: &Terms,
     statement: &impl VaultStatement,
     signatures: &[VaultSignature],
@@ -173,8 +135,8 @@ fn check_vault_signatures<R: StateReader>(
 
 /// Checks that enough active member organisations, including the writer, have signed unexpired receipts for
 /// storing a private record, and that the writer may write to the collection (P7).
-fn check_receipts<R: StateReader>(
-    draft: &Draft<'_, R>,
+pub(super) fn check_receipts(
+    draft: &Draft<'_>,
     terms: &Terms,
     claim: &StorageClaim,
     writer: OrganisationId,
@@ -194,8 +156,8 @@ fn check_receipts<R: StateReader>(
 }
 
 /// Adds a private record to the end of its collection, and marks the one that it replaces (P8, P9, P11).
-fn append<R: StateReader>(
-    draft: &mut Draft<'_, R>,
+pub(super) fn append(
+    draft: &mut Draft<'_>,
     claim: &StorageClaim,
     writer: OrganisationId,
     lifetime_ms: u64,
@@ -226,8 +188,8 @@ fn append<R: StateReader>(
 
 /// Marks a private record as erased. Repeating the instruction succeeds, but changes nothing and has no event
 /// (P10).
-fn erase<R: StateReader>(
-    draft: &mut Draft<'_, R>,
+pub(super) fn erase(
+    draft: &mut Draft<'_>,
     collection: CollectionId,
     commitment: Commitment,
     signatures: &[VaultSignature],

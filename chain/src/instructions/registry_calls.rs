@@ -8,7 +8,7 @@ use super::controls::count_office;
 use super::links::put_link;
 use super::permission::{acting, is_admin_of, open_account};
 use super::slots::write_slot;
-use super::write_back::install_service;
+
 use crate::engine::{Call, Effects, Run, RunResult};
 use crate::pending_state::{Abort, Draft, ensure};
 use quorate_types::codec::{Bytes, List};
@@ -16,6 +16,7 @@ use quorate_types::contracts::solidity::mapped;
 use quorate_types::contracts::{Log, REGISTRY, account_address, selector};
 use quorate_types::decision::{Approvals, check_approvals};
 use quorate_types::ids::{AccountId, Address, Digest, OrganisationId, Word};
+use quorate_types::installation::service_entries;
 use quorate_types::receipt::ExecutionError;
 use quorate_types::registry::{CALL_GAS, RegistryCall, Setting, organisation_word};
 use quorate_types::rules::intrinsic_gas;
@@ -56,8 +57,8 @@ fn log(signature: &str, indexed: &[Word], data: &[u8]) -> Logged {
 }
 
 /// Executes a call. `parties` are the actors of all steps of the transaction that make this same call.
-pub(super) fn run<R: StateReader>(
-    draft: &mut Draft<'_, R>,
+pub(super) fn run(
+    draft: &mut Draft<'_>,
     actor: AccountId,
     call: &Call<'_>,
     parties: &[AccountId],
@@ -89,7 +90,7 @@ pub(super) fn run<R: StateReader>(
     Ok(Run::new(gas, gas, result))
 }
 
-fn set_setting<R: StateReader>(draft: &mut Draft<'_, R>, setting: Setting, approvals: &Approvals) -> Logged {
+fn set_setting(draft: &mut Draft<'_>, setting: Setting, approvals: &Approvals) -> Logged {
     if let Setting::CodeBytesMax(bytes) = setting {
         // V15: the limit never falls, because V17 relies on all stored code being within it.
         require(bytes as usize >= code_bytes_max(&*draft)?, "InvalidCall()")?;
@@ -109,44 +110,41 @@ fn set_setting<R: StateReader>(draft: &mut Draft<'_, R>, setting: Setting, appro
 }
 
 /// Stores the setting that the block has changed, if any.
-pub(crate) fn end_block<R: StateReader>(draft: &mut Draft<'_, R>) -> Result<(), StateError> {
+pub(crate) fn end_block(draft: &mut Draft<'_>) -> Result<(), StateError> {
     let Some(setting) = draft.contracts.setting else { return Ok(()) };
     // If a later step has failed the call's transaction, the time of the decision was rolled back.
     if draft.rules_entry()?.decided != draft.timestamp_ms {
         return Ok(());
     }
     if matches!(setting, Setting::Service(_)) {
-        install_service(draft)?;
+        // The service's address gets code that reverts, so that a contract's call of it fails (S1).
+        draft.put_all(service_entries(|id| draft.account_entry(id))?)?;
     }
     let [name, value] = setting.words();
     draft.put_registry_word(name, value)
 }
 
-fn admit<R: StateReader>(draft: &mut Draft<'_, R>, actor: AccountId, wallet: Address) -> Logged {
+fn admit(draft: &mut Draft<'_>, actor: AccountId, wallet: Address) -> Logged {
     let organisation = acting(draft, actor)?.organisation;
     register(draft, actor, wallet.account(), organisation, Roles::MEMBER, false)?;
     log("Admitted(address,bytes32)", &[wallet.into(), organisation_word(organisation)], &[])
 }
 
 /// Fails unless an organisation is active. An account would lock its money by submitting to any other.
-fn require_active<R: StateReader>(draft: &Draft<'_, R>, id: OrganisationId) -> Result<(), Failure> {
+fn require_active(draft: &Draft<'_>, id: OrganisationId) -> Result<(), Failure> {
     let organisation = draft.organisation_entry(id)?.ok_or(ExecutionError::UnknownOrganisation)?;
     require(organisation.status == AccountStatus::Active, "WrongOrganisation()")
 }
 
-fn consent<R: StateReader>(
-    draft: &mut Draft<'_, R>,
-    actor: AccountId,
-    organisation: OrganisationId,
-) -> Logged {
+fn consent(draft: &mut Draft<'_>, actor: AccountId, organisation: OrganisationId) -> Logged {
     require(acting(draft, actor)?.organisation == Some(organisation), "WrongOrganisation()")?;
     require_active(draft, organisation)?;
     set_agreed(draft, actor, true)?;
     log("Consented(bytes32,bytes32)", &[Word(actor.0), Word(organisation.0)], &[])
 }
 
-fn move_account<R: StateReader>(
-    draft: &mut Draft<'_, R>,
+fn move_account(
+    draft: &mut Draft<'_>,
     id: AccountId,
     to: Option<OrganisationId>,
     parties: &[AccountId],
@@ -166,7 +164,7 @@ fn move_account<R: StateReader>(
     log_move(id, from, to)
 }
 
-fn dismiss<R: StateReader>(draft: &mut Draft<'_, R>, actor: AccountId, id: AccountId) -> Logged {
+fn dismiss(draft: &mut Draft<'_>, actor: AccountId, id: AccountId) -> Logged {
     let account = open_account(draft, id)?;
     require(account.organisation.is_some(), "WrongOrganisation()")?;
     require(!has_consented(draft, id, &account)?, "AgreementMissing()")?;
@@ -183,12 +181,7 @@ fn log_move(id: AccountId, from: Option<OrganisationId>, to: Option<Organisation
     log("Moved(bytes32,bytes32,bytes32)", &[Word(id.0), organisation_word(from), organisation_word(to)], &[])
 }
 
-fn control_asset<R: StateReader>(
-    draft: &mut Draft<'_, R>,
-    actor: AccountId,
-    token: Address,
-    powers: Powers,
-) -> Logged {
+fn control_asset(draft: &mut Draft<'_>, actor: AccountId, token: Address, powers: Powers) -> Logged {
     require(draft.contracts_entry()?.settings.is_enabled(), "ContractsDisabled()")?;
     let id = draft.linked_asset(token)?.ok_or(ExecutionError::UnknownAsset)?;
     require(Controls::read(draft, token)?.is_none(), "AlreadyControlled()")?;

@@ -27,8 +27,8 @@ pub(super) fn payment(body: &TransactionBody, operation: &Instruction) -> Option
 }
 
 /// Executes an operation, and stores its writes if it succeeds.
-pub(super) fn run<R: StateReader>(
-    draft: &mut Draft<'_, R>,
+pub(super) fn run(
+    draft: &mut Draft<'_>,
     caller: AccountId,
     call: &Call<'_>,
     payment: Option<Payment>,

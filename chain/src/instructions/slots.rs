@@ -2,11 +2,11 @@
 
 use crate::pending_state::{Draft, Outcome, entry_bytes};
 use quorate_types::ids::{AccountId, Word};
-use quorate_types::state::{StateKey, StateReader, StateValue};
+use quorate_types::state::{StateKey, StateValue};
 
 /// Writes or clears a storage slot. Returns its size in bytes if it is new, and otherwise 0.
-pub(super) fn write_slot<R: StateReader>(
-    draft: &mut Draft<'_, R>,
+pub(super) fn write_slot(
+    draft: &mut Draft<'_>,
     actor: AccountId,
     key: StateKey,
     value: Word,

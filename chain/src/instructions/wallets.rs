@@ -4,11 +4,11 @@
 use crate::pending_state::{Draft, Outcome};
 use quorate_types::codec::List;
 use quorate_types::contracts::{ESCROW, REGISTRY, SERVICE};
-use quorate_types::crypto::check_registrable;
+use quorate_types::crypto::{check_key_name, check_registrable};
 use quorate_types::ids::{AccountId, PublicKey};
 use quorate_types::receipt::ExecutionError;
 use quorate_types::rules::ProtocolVersion;
-use quorate_types::state::{Account, StateError, StateReader};
+use quorate_types::state::{Account, ContractReader, StateError};
 
 /// Returns whether the account has an Ethereum address, either as a wallet's account or as a contract.
 pub(super) fn is_wallet(rules: &ProtocolVersion, id: AccountId) -> bool {
@@ -27,9 +27,9 @@ pub(super) fn is_system(rules: &ProtocolVersion, id: AccountId) -> bool {
 }
 
 /// Returns whether the account is a contract.
-pub(super) fn is_contract<R: StateReader>(draft: &Draft<'_, R>, id: AccountId) -> Result<bool, StateError> {
+pub(super) fn is_contract(draft: &Draft<'_>, id: AccountId) -> Result<bool, StateError> {
     if let Some(address) = id.wallet_address().filter(|_| draft.rules.contracts) {
-        return Ok(quorate_types::state::ContractReader::code_hash(draft, address)?.is_some());
+        return Ok(draft.code_hash(address)?.is_some());
     }
     Ok(false)
 }
@@ -42,8 +42,6 @@ pub(crate) fn with_effective_keys(rules: &ProtocolVersion, id: AccountId, accoun
 
 /// Fails unless the key's 32-byte identifier (its name) can be an account id or an account key.
 pub(super) fn check_name(rules: &ProtocolVersion, name: PublicKey) -> Outcome {
-    if rules.key_names {
-        return quorate_types::crypto::check_key_name(name).map_err(|_| ExecutionError::WeakKey.into());
-    }
-    check_registrable(name).map_err(|_| ExecutionError::WeakKey.into())
+    let checked = if rules.key_names { check_key_name(name) } else { check_registrable(name) };
+    checked.map_err(|_| ExecutionError::WeakKey.into())
 }

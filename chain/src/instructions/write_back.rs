@@ -10,18 +10,17 @@ use crate::engine::AccountChange;
 use crate::pending_state::{Draft, Outcome, entry_bytes};
 use quorate_types::contracts::{AssetSlot, BalanceChange, CODE_BYTES_MAX};
 use quorate_types::ids::{AccountId, Amount, AssetId, Nonce};
-use quorate_types::installation::{contract_entries, service_entries, system_contract_entries};
+use quorate_types::installation::contract_entries;
 use quorate_types::receipt::ExecutionError;
 use quorate_types::rules::Limits;
 use quorate_types::state::{
-    Account, EvmAccount, Holding, Roles, StateError, StateKey, StateReader, StateValue, code_bytes_max,
-    evm_account,
+    Account, EvmAccount, Holding, Roles, StateKey, StateReader, StateValue, code_bytes_max, evm_account,
 };
 
 /// Writes an EVM transaction's changes to the ledger's state, and returns the balances that changed in
 /// ascending order of account and asset.
-pub(super) fn write_back<R: StateReader>(
-    draft: &mut Draft<'_, R>,
+pub(super) fn write_back(
+    draft: &mut Draft<'_>,
     actor: AccountId,
     changes: &[AccountChange],
 ) -> Outcome<Vec<BalanceChange>> {
@@ -69,8 +68,8 @@ pub(super) fn write_back<R: StateReader>(
 }
 
 /// Writes the balance of an asset, and gives its holder an account if it has none.
-fn write_holding<R: StateReader>(
-    draft: &mut Draft<'_, R>,
+fn write_holding(
+    draft: &mut Draft<'_>,
     actor: AccountId,
     &HoldingChange { balance: change, frozen }: &HoldingChange,
 ) -> Outcome {
@@ -82,7 +81,7 @@ fn write_holding<R: StateReader>(
 }
 
 /// Returns the new account to create when an EVM transaction changes an address that has none.
-fn new_account<R: StateReader>(draft: &Draft<'_, R>) -> Account {
+fn new_account(draft: &Draft<'_>) -> Account {
     Account {
         quota: Limits::of_account(draft.parameters).empty(draft.timestamp_ms),
         ..Account::new(None, if draft.parameters.open { Roles::MEMBER } else { Roles::NONE })
@@ -91,11 +90,7 @@ fn new_account<R: StateReader>(draft: &Draft<'_, R>) -> Account {
 
 /// Lowers the native asset's supply by the value that an EVM transaction destroyed or sent to an address that
 /// cannot hold it.
-fn burn_lost_value<R: StateReader>(
-    draft: &mut Draft<'_, R>,
-    changes: &[AccountChange],
-    accounts: &[EvmAccount],
-) -> Outcome {
+fn burn_lost_value(draft: &mut Draft<'_>, changes: &[AccountChange], accounts: &[EvmAccount]) -> Outcome {
     let kept = changes.iter().zip(accounts).filter(|(_, account)| !account.rejects_value());
     let kept = sum(kept.map(|(change, _)| change.balance))?;
     let before = sum(accounts.iter().map(|account| account.balance))?;
@@ -113,8 +108,8 @@ fn burn_lost_value<R: StateReader>(
 }
 
 /// Writes an account and its new code. Returns the size of the new entries, in bytes.
-fn write_account<R: StateReader>(
-    draft: &mut Draft<'_, R>,
+fn write_account(
+    draft: &mut Draft<'_>,
     owner: AccountId,
     change: &AccountChange,
     before: &EvmAccount,
@@ -152,16 +147,4 @@ fn write_account<R: StateReader>(
     }
     draft.put(key, Some(value))?;
     Ok(new_bytes)
-}
-
-/// Installs the registry and the escrow, and stores the code of controlled assets (V5).
-pub(super) fn install_system_contracts<R: StateReader>(draft: &mut Draft<'_, R>) -> Result<(), StateError> {
-    let entries = system_contract_entries(|id| draft.account_entry(id))?;
-    entries.into_iter().try_for_each(|(key, value)| draft.put(key, Some(value)))
-}
-
-/// Takes over the service's address, so that a contract's call of it fails (S1).
-pub(super) fn install_service<R: StateReader>(draft: &mut Draft<'_, R>) -> Result<(), StateError> {
-    let entries = service_entries(|id| draft.account_entry(id))?;
-    entries.into_iter().try_for_each(|(key, value)| draft.put(key, Some(value)))
 }
