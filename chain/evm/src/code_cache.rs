@@ -1,10 +1,10 @@
 //! A bounded cache of analysed contract code.
 
 use hashlink::LruCache;
+use parking_lot::Mutex;
 use quorate_types::contracts::CODE_BYTES_MAX;
 use revm::bytecode::Bytecode;
 use revm::primitives::B256;
-use std::sync::{Mutex, PoisonError};
 
 /// Maximum number of cached contracts.
 const CACHED_CONTRACTS_MAX: usize = 512;
@@ -48,13 +48,12 @@ impl CodeCache {
         hash: B256,
         load: impl FnOnce() -> Result<Vec<u8>, E>,
     ) -> Result<Bytecode, E> {
-        let cache = || self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(code) = cache().codes.get(&hash) {
+        if let Some(code) = self.0.lock().codes.get(&hash) {
             return Ok(code.clone());
         }
         // Always legacy code, because EIP-7702 delegations do not exist here (C8).
         let code = Bytecode::new_legacy(load()?.into());
-        cache().insert(hash, code.clone());
+        self.0.lock().insert(hash, code.clone());
         Ok(code)
     }
 }

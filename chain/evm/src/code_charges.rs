@@ -3,18 +3,16 @@
 //! Within the allowance, the instructions are Ethereum's own, so that every call of protocol version 3 that succeeds has the same
 //! result in version 4.
 
-use crate::database::{Database, ReadFailed};
+use crate::database::{Context, ReadFailed};
 use quorate_types::contracts::CODE_BYTES_MAX;
 use revm::Database as _;
 use revm::bytecode::opcode::{CALL, CALLCODE, DELEGATECALL, EXTCODECOPY, EXTCODESIZE, STATICCALL};
-use revm::handler::MainnetContext;
 use revm::handler::instructions::EthInstructions;
 use revm::interpreter::instructions::{contract, host};
 use revm::interpreter::interpreter::EthInterpreter;
 use revm::interpreter::{Host, Instruction, InstructionContext, InstructionExecResult, InstructionResult};
 use revm::primitives::Address;
 
-type Context<'a> = MainnetContext<Database<'a>>;
 type Running<'a, 'b> = InstructionContext<'b, Context<'a>, EthInterpreter>;
 
 /// Replaces the instructions that load code with ones that pay for it first.

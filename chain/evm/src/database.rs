@@ -8,23 +8,20 @@ use quorate_types::contracts::CODE_BYTES_MAX;
 use quorate_types::state::{ContractReader, EvmAccount, StateError, StateReader, code_exceeds, evm_account};
 use revm::bytecode::Bytecode;
 use revm::database_interface::DBErrorMarker;
+use revm::handler::MainnetContext;
 use revm::primitives::map::B256Map;
 use revm::primitives::{self as evm, AddressMap, B256, KECCAK_EMPTY, U256};
 use revm::state::AccountInfo;
 use std::cell::Cell;
-use std::fmt;
+
+/// The revm context in which a call runs.
+pub(crate) type Context<'a> = MainnetContext<Database<'a>>;
 
 /// The error for a state read that failed or was refused. [`Reads`] or [`Database`] keeps the cause.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
+#[error("cannot read the state")]
 pub(crate) struct ReadFailed;
 
-impl fmt::Display for ReadFailed {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("cannot read the state")
-    }
-}
-
-impl std::error::Error for ReadFailed {}
 impl DBErrorMarker for ReadFailed {}
 
 /// The ledger state that one EVM call reads. It remembers a read that failed or panicked, whatever revm then

@@ -1,22 +1,20 @@
 //! Applies Quorate's rules for permissions to every call frame (C14, C19, C20).
 
 use crate::conversions::native_address;
-use crate::database::Database;
+use crate::database::Context;
 use crate::trace::Recorder;
 use quorate_types::contracts::CREATE2_FACTORY;
 use revm::context::{ContextTr, FrameStack};
 use revm::handler::evm::{ContextDbError, FrameInitResult};
 use revm::handler::instructions::EthInstructions;
 use revm::handler::{
-    EthFrame, EthPrecompiles, EvmTr, FrameInitOrResult, FrameResult, ItemOrResult, MainnetContext, MainnetEvm,
+    EthFrame, EthPrecompiles, EvmTr, FrameInitOrResult, FrameResult, ItemOrResult, MainnetEvm,
 };
 use revm::inspector::InspectorEvmTr;
 use revm::interpreter::interpreter::EthInterpreter;
 use revm::interpreter::interpreter_action::FrameInit;
 use revm::interpreter::{CallInputs, CallOutcome, FrameInput, Gas, InstructionResult, InterpreterResult};
 use revm::primitives::Bytes;
-
-type Context<'a> = MainnetContext<Database<'a>>;
 
 /// Ethereum's EVM with a check before each call.
 pub(crate) struct PermissionedEvm<'a> {

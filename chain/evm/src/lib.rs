@@ -118,16 +118,7 @@ impl EvmExecutor {
         if let Some(run) = simulate_native_call(self, state, environment, call)? {
             return Ok((run, Vec::new()));
         }
-        let request = Request::new(environment, call);
-        self.guarded(
-            state,
-            request,
-            |transacted| {
-                let accessed = effects::accesses(&transacted, call);
-                (effects::run_of(transacted), accessed)
-            },
-            |run| (run, Vec::new()),
-        )
+        self.guarded(state, Request::new(environment, call), |output| effects::accesses(output, call))
     }
 
     /// Runs a call in any Ethereum block environment and with any fees. Ethereum's state tests need this, but a chain
@@ -144,26 +135,24 @@ impl EvmExecutor {
     ) -> Result<(Run, Vec<quorate_chain::AccountChange>), StateError> {
         let request =
             Request { environment, block, nonce: Some(transaction.nonce), transaction, recorder: None };
-        self.guarded(
-            state,
-            request,
-            |transacted| {
-                let changes = effects::changes(&transacted);
-                (effects::run_of(transacted), changes)
-            },
-            |run| (run, Vec::new()),
-        )
+        self.guarded(state, request, effects::changes)
     }
 
     /// Runs an EVM transaction and catches panics. A block cannot be withdrawn once PBFT has prepared it, so
     /// a panic fails only the call, unless this machine has caused it (C29).
-    fn guarded<T>(
+    ///
+    /// Also returns the value that `inspect` extracts from revm's output, or the default value if there is no output.
+    fn guarded<T: Default>(
         &self,
         state: &dyn StateReader,
         request: Request<'_>,
-        finish: impl FnOnce(EvmOutput) -> T,
-        without_state: impl FnOnce(Run) -> T,
-    ) -> Result<T, StateError> {
+        inspect: impl FnOnce(&EvmOutput) -> T,
+    ) -> Result<(Run, T), StateError> {
+        let finish = |output| {
+            let inspected = inspect(&output);
+            (effects::run_of(output), inspected)
+        };
+        let without_state = |run| (run, T::default());
         let gas = request.transaction.gas_limit;
         let reads = database::Reads::new(state, &self.code);
         let caught = catch_unwind(AssertUnwindSafe(|| transact::transact(&reads, request).map(finish)));
@@ -203,7 +192,7 @@ impl ContractEngine for EvmExecutor {
         if let Some(run) = simulate_native_call(self, state, environment, call)? {
             return Ok(run);
         }
-        self.guarded(state, Request::new(environment, call), effects::run_of, |run| run)
+        Ok(self.guarded(state, Request::new(environment, call), |_| ())?.0)
     }
 
     fn services(&self) -> &Services {

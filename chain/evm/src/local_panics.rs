@@ -56,11 +56,8 @@ mod tests {
             ResultHash([0; 32]),
         );
         let call = Call::new(Address([1; 20]), Some(Address([2; 20])), Word::ZERO, 21_000, &[]);
-        let finish = |transacted| {
-            crash();
-            crate::effects::run_of(transacted).result
-        };
-        EvmExecutor::default().guarded(&Empty, Request::new(&environment, &call), finish, |run| run.result)
+        let request = Request::new(&environment, &call);
+        EvmExecutor::default().guarded(&Empty, request, |_| crash()).map(|(run, ())| run.result)
     }
 
     fn start_a_thread() {

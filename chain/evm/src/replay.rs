@@ -1,9 +1,9 @@
 //! Executes a call or a committed block again, and returns the EVM call frames and opcodes that ran (C33).
 
+use crate::EvmExecutor;
 use crate::opcodes::{OPCODE_LOG_BYTES_MAX, OpcodeLog, OpcodeLogger, OpcodeOptions};
 use crate::trace::{Frame, Recorder, TRACE_BYTES_MAX};
 use crate::transact::Request;
-use crate::{EvmExecutor, effects};
 use quorate_chain::{Call, ContractEngine, Environment, Run, execute_block_with, simulate_native_call};
 use quorate_types::codec::List;
 use quorate_types::receipt::Receipt;
@@ -192,7 +192,7 @@ impl EvmExecutor {
         let request = Request { recorder: Some(recorder), ..Request::new(environment, call) };
         let run = match simulate_native_call(self, state, environment, call)? {
             Some(run) => run,
-            None => self.guarded(state, request, effects::run_of, |run| run)?,
+            None => self.guarded(state, request, |_| ())?.0,
         };
         let frames = recorder.finish(call, &run);
         Ok((run, frames))

@@ -1,14 +1,13 @@
 //! Records the calls that an EVM transaction makes (C33).
 
 use crate::conversions::{self, native_address, word};
-use crate::database::Database;
+use crate::database::Context;
 use crate::opcodes::OpcodeLogger;
 use quorate_chain::{Call, Run, RunResult};
 use quorate_types::contracts::{FrameKind, Log, SERVICE};
 use quorate_types::{Address, Word};
 use revm::Inspector;
 use revm::context::CreateScheme;
-use revm::handler::MainnetContext;
 use revm::interpreter::interpreter_types::LoopControl;
 use revm::interpreter::{
     CallInputs, CallOutcome, CallScheme, CreateInputs, CreateOutcome, InstructionResult, Interpreter,
@@ -22,7 +21,7 @@ pub const TRACE_BYTES_MAX: usize = 8 << 20;
 const ITEM_BYTES: usize = 256;
 
 /// One call, creation or self-destruction. A trace lists frames in the order of their start, so each follows its caller.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Frame {
     /// The number of callers above the frame. It is 0 for the outermost call frame.
     pub depth: usize,
@@ -54,19 +53,7 @@ pub struct Frame {
 
 impl Frame {
     fn new(kind: FrameKind, from: Address, to: Option<Address>, value: Word, gas: u64) -> Self {
-        Self {
-            depth: 0,
-            kind,
-            from,
-            to,
-            value,
-            gas,
-            gas_used: 0,
-            input: Vec::new(),
-            output: Vec::new(),
-            error: None,
-            logs: Vec::new(),
-        }
+        Self { kind, from, to, value, gas, ..Self::default() }
     }
 }
 
@@ -175,14 +162,14 @@ fn error(result: InstructionResult) -> Option<String> {
     Some(text.into())
 }
 
-impl<'a> Inspector<MainnetContext<Database<'a>>> for Recorder {
-    fn step(&mut self, interpreter: &mut Interpreter, _: &mut MainnetContext<Database<'a>>) {
+impl<'a> Inspector<Context<'a>> for Recorder {
+    fn step(&mut self, interpreter: &mut Interpreter, _: &mut Context<'a>) {
         if let Some(logger) = &mut self.opcodes {
             logger.start(interpreter);
         }
     }
 
-    fn step_end(&mut self, interpreter: &mut Interpreter, _: &mut MainnetContext<Database<'a>>) {
+    fn step_end(&mut self, interpreter: &mut Interpreter, _: &mut Context<'a>) {
         if let Some(logger) = &mut self.opcodes {
             let result = interpreter.bytecode.instruction_result();
             let halt = result.filter(|result| *result != InstructionResult::Revert).and_then(error);
@@ -190,11 +177,7 @@ impl<'a> Inspector<MainnetContext<Database<'a>>> for Recorder {
         }
     }
 
-    fn call(
-        &mut self,
-        context: &mut MainnetContext<Database<'a>>,
-        call: &mut CallInputs,
-    ) -> Option<CallOutcome> {
+    fn call(&mut self, context: &mut Context<'a>, call: &mut CallInputs) -> Option<CallOutcome> {
         let (kind, from) = match call.scheme {
             CallScheme::Call => (FrameKind::Call, call.caller),
             CallScheme::StaticCall => (FrameKind::StaticCall, call.caller),
@@ -208,15 +191,11 @@ impl<'a> Inspector<MainnetContext<Database<'a>>> for Recorder {
         None
     }
 
-    fn call_end(&mut self, _: &mut MainnetContext<Database<'a>>, _: &CallInputs, outcome: &mut CallOutcome) {
+    fn call_end(&mut self, _: &mut Context<'a>, _: &CallInputs, outcome: &mut CallOutcome) {
         self.end(&outcome.result);
     }
 
-    fn create(
-        &mut self,
-        _: &mut MainnetContext<Database<'a>>,
-        create: &mut CreateInputs,
-    ) -> Option<CreateOutcome> {
+    fn create(&mut self, _: &mut Context<'a>, create: &mut CreateInputs) -> Option<CreateOutcome> {
         let kind =
             if create.scheme() == CreateScheme::Create { FrameKind::Create } else { FrameKind::Create2 };
         let frame =
@@ -225,33 +204,20 @@ impl<'a> Inspector<MainnetContext<Database<'a>>> for Recorder {
         None
     }
 
-    fn create_end(
-        &mut self,
-        _: &mut MainnetContext<Database<'a>>,
-        _: &CreateInputs,
-        outcome: &mut CreateOutcome,
-    ) {
+    fn create_end(&mut self, _: &mut Context<'a>, _: &CreateInputs, outcome: &mut CreateOutcome) {
         if let Some(frame) = self.end(&outcome.result) {
             frame.to = outcome.address.filter(|_| outcome.result.is_ok()).map(native_address);
         }
     }
 
     fn selfdestruct(&mut self, contract: evm::Address, beneficiary: evm::Address, value: U256) {
-        self.start(
-            Frame::new(
-                FrameKind::SelfDestruct,
-                native_address(contract),
-                Some(native_address(beneficiary)),
-                word(value),
-                0,
-            ),
-            0,
-            Vec::new,
-        );
+        let to = Some(native_address(beneficiary));
+        let frame = Frame::new(FrameKind::SelfDestruct, native_address(contract), to, word(value), 0);
+        self.start(frame, 0, Vec::new);
         self.running.pop();
     }
 
-    fn log(&mut self, _: &mut MainnetContext<Database<'a>>, log: evm::Log) {
+    fn log(&mut self, _: &mut Context<'a>, log: evm::Log) {
         if self.try_reserve(ITEM_BYTES + log.data.data.len())
             && let Some((&(position, started), log)) = self.running.last().zip(conversions::log(log))
         {

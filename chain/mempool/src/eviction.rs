@@ -143,10 +143,7 @@ impl Mempool {
     }
 
     fn displace_last(&mut self, account: AccountId) -> Option<Transaction> {
-        let waiting = self.change(account, Queue::remove_last)??;
-        let transaction = waiting.transaction.clone();
-        self.forget([waiting]);
-        self.dropped.remember(&transaction);
+        let transaction = self.discard(account, Queue::remove_last)?;
         self.displaced += 1;
         Some(transaction)
     }

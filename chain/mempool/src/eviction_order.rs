@@ -77,12 +77,6 @@ impl Share {
         }
     }
 
-    /// Returns the number and size of an account's evictable transactions, summed over all eviction ranks.
-    #[cfg(test)]
-    pub(super) fn all(&self) -> Amount {
-        self.behind + self.deferred + self.gapped
-    }
-
     /// Returns the group in which the account competes for room in a rank. Transactions that cannot be
     /// included only occupy unused space, so they are not divided into groups.
     fn group_in(&self, rank: Rank) -> Group {

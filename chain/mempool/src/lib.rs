@@ -85,7 +85,7 @@ use round_robin::RoundRobin;
 use std::collections::{BTreeSet, VecDeque};
 
 /// The pending transactions of a node. A single task owns the mempool.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct Mempool {
     limits: Limits,
     accounts: HashMap<AccountId, Queue>,
@@ -120,22 +120,7 @@ impl Mempool {
     /// Creates an empty mempool.
     #[must_use]
     pub fn new(limits: Limits) -> Self {
-        Self {
-            limits,
-            accounts: HashMap::new(),
-            ids: HashMap::new(),
-            ethereum_ids: HashMap::new(),
-            round_robin: RoundRobin::default(),
-            fair: FairOrder::default(),
-            shares: Shares::default(),
-            arrivals: Arrivals::default(),
-            excused: HashSet::new(),
-            expiries: BTreeSet::new(),
-            sent: VecDeque::new(),
-            bytes: 0,
-            displaced: 0,
-            dropped: Dropped::default(),
-        }
+        Self { limits, ..Self::default() }
     }
 
     /// Returns the number of pending transactions.
@@ -254,7 +239,16 @@ impl Mempool {
     /// Removes a transaction that can no longer be committed, and remembers it as dropped.
     pub fn remove(&mut self, id: TransactionId) -> Option<Transaction> {
         let (account, nonce) = *self.ids.get(&id)?;
-        let waiting = self.change(account, |queue| queue.remove(nonce))??;
+        self.discard(account, |queue| queue.remove(nonce))
+    }
+
+    /// Removes the transaction that `take` takes from an account's queue, and remembers it as dropped.
+    fn discard(
+        &mut self,
+        account: AccountId,
+        take: impl FnOnce(&mut Queue) -> Option<Waiting>,
+    ) -> Option<Transaction> {
+        let waiting = self.change(account, take)??;
         let transaction = waiting.transaction.clone();
         self.forget([waiting]);
         self.dropped.remember(&transaction);

@@ -11,10 +11,8 @@ use quorate_types::transaction::Transaction;
 /// A native transaction with a replacement marker replaces any transaction that has none, or an earlier one. An Ethereum
 /// transaction replaces only another Ethereum transaction, by a higher fee.
 pub(super) fn outranks(new: &Transaction, pending: &Transaction) -> bool {
-    if crate::ethereum::outbids(new, pending) {
-        return true;
-    }
-    new.body().replacement_time() > pending.body().replacement_time()
+    crate::ethereum::outbids(new, pending)
+        || new.body().replacement_time() > pending.body().replacement_time()
 }
 
 impl Mempool {

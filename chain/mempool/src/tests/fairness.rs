@@ -1,7 +1,7 @@
 //! Tests of which transactions a full mempool accepts, and which it evicts.
 
 use super::super::block_selection::{AGAIN_MAX, Eligibility, PASSED_MAX};
-use super::super::eviction_order::Amount;
+use super::super::eviction_order::{Amount, Share};
 use super::super::round_robin::Place;
 use super::*;
 use proptest::prelude::*;
@@ -10,6 +10,11 @@ use quorate_types::instruction::DATA_VALUE_BYTES_MAX;
 use std::sync::LazyLock;
 
 const ANY: Height = Height(1);
+
+/// Returns the number and size of the evictable transactions, summed over all eviction ranks.
+fn evictable(share: &Share) -> Amount {
+    share.behind + share.deferred + share.gapped
+}
 
 fn key(from: u32) -> SecretKey {
     let mut seed = [7; 32];
@@ -336,11 +341,11 @@ impl Model {
         for queue in mempool.accounts.values() {
             assert!(!queue.is_empty() && queue.bytes() <= LIMITS.account_bytes_max());
             (bytes, beside, gapped) =
-                (bytes + queue.bytes(), beside + queue.share().all(), gapped + queue.share().gapped);
+                (bytes + queue.bytes(), beside + evictable(&queue.share()), gapped + queue.share().gapped);
             all += queue.between(Nonce(0), Nonce(u64::MAX)).count();
         }
         assert_eq!((bytes, all), (mempool.bytes(), mempool.len()));
-        assert_eq!((beside, gapped), (mempool.shares.total().all(), mempool.shares.total().gapped));
+        assert_eq!((beside, gapped), (evictable(mempool.shares.total()), mempool.shares.total().gapped));
         assert!(bytes <= LIMITS.bytes_max && all <= LIMITS.transactions_max);
         assert_eq!(mempool.oldest().count(), all - gapped.transactions);
         assert_eq!(mempool.round_robin.order().count(), all - beside.transactions);
