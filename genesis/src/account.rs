@@ -4,7 +4,7 @@ use crate::error::GenesisError;
 use borsh::BorshSerialize;
 use quorate_types::codec::{List, Text};
 use quorate_types::contracts::{ESCROW, REGISTRY, SERVICE};
-use quorate_types::crypto::check_registrable;
+use quorate_types::crypto::{check_key_name, check_registrable};
 use quorate_types::state::{ACCOUNT_KEYS_MAX, AccountKey, Roles, check_keys};
 use quorate_types::validator::NAME_BYTES_MAX;
 use quorate_types::{AccountId, Amount, OrganisationId, PublicKey};
@@ -29,7 +29,7 @@ pub struct GenesisAccount {
     pub roles: Roles,
     /// The keys that can sign for the account, in ascending order. If the list is empty, the address is the
     /// only key.
-    #[serde(default, skip_serializing_if = "no_keys")]
+    #[serde(default, skip_serializing_if = "<[_]>::is_empty")]
     pub keys: List<AccountKey, 0, ACCOUNT_KEYS_MAX>,
     /// The total weight of keys that a transaction's signatures must reach.
     #[serde(default = "one", skip_serializing_if = "is_one")]
@@ -42,10 +42,6 @@ const fn member() -> Roles {
 
 fn is_member(roles: &Roles) -> bool {
     *roles == Roles::MEMBER
-}
-
-fn no_keys(keys: &[AccountKey]) -> bool {
-    keys.is_empty()
 }
 
 const fn one() -> u16 {
@@ -73,9 +69,7 @@ impl GenesisAccount {
 
     pub(crate) fn check(&self, rules: u16) -> Result<(), GenesisError> {
         let address = self.address;
-        let check_name: fn(_) -> _ = check_registrable;
-        let check_name = if rules >= 3 { quorate_types::crypto::check_key_name } else { check_name };
-        // Without the feature, the other kinds of keys are unknown. Only the nodes of such a chain can check them.
+        let check_name: fn(_) -> _ = if rules >= 3 { check_key_name } else { check_registrable };
         self.check_wallet_and_roles(rules)?;
         let unsound = |source| GenesisError::Address { address, source };
         check_name(PublicKey(address.0)).map_err(unsound)?;
@@ -93,6 +87,6 @@ impl GenesisAccount {
         } else {
             return Ok(());
         };
-        Err(GenesisError::NotExact { place: format!("the account {}", self.address), what: what.to_owned() })
+        Err(GenesisError::at(&format!("the account {}", self.address), what))
     }
 }

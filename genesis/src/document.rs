@@ -117,29 +117,22 @@ impl Document {
 
     fn check_contracts(&self) -> Result<(), GenesisError> {
         if self.contracts.is_some() != (self.version >= WITH_CONTRACTS) {
-            return Err(GenesisError::NotExact {
-                place: "document.contracts".to_owned(),
-                what:
-                    "this field is allowed only in a genesis document of version 5 or 6, which must have it"
-                        .to_owned(),
-            });
+            let what =
+                "this field is allowed only in a genesis document of version 5 or 6, which must have it";
+            return Err(GenesisError::at("document.contracts", what));
         }
         let chosen = self.contracts.filter(|settings| *settings != ContractSettings::default());
         Ok(chosen.map_or(Ok(()), |settings| settings.check())?)
     }
 
     fn rules(&self) -> Result<u16, GenesisError> {
-        let invalid_field = |field: &str, what: &str| GenesisError::NotExact {
-            place: format!("document.{field}"),
-            what: what.to_owned(),
-        };
         let implied = IMPLIED.iter().find(|(version, _)| *version == self.version);
         if implied.is_none() && !matches!(self.version, SUCCESSOR | WITH_PROTOCOL_VERSION) {
             return Err(GenesisError::Version(self.version));
         }
         if self.protocol_version.is_some() != (self.version == WITH_PROTOCOL_VERSION) {
             let what = "this field is allowed only in a genesis document of version 6, which must have it";
-            return Err(invalid_field("protocol_version", what));
+            return Err(GenesisError::at("document.protocol_version", what));
         }
         let unsupported = "this release cannot start a chain with this protocol version. Use the same release as the other members";
         match (&self.predecessor, self.version == SUCCESSOR) {
@@ -148,13 +141,13 @@ impl Document {
                 implied
                     .map(|(_, rules)| *rules)
                     .or(named)
-                    .ok_or_else(|| invalid_field("protocol_version", unsupported))
+                    .ok_or_else(|| GenesisError::at("document.protocol_version", unsupported))
             }
             (Some(old), true) if self.accounts.is_empty() => ProtocolVersion::of(old.rules)
                 .map(|_| old.rules)
-                .ok_or_else(|| invalid_field("predecessor", unsupported)),
-            _ => Err(invalid_field(
-                "predecessor",
+                .ok_or_else(|| GenesisError::at("document.predecessor", unsupported)),
+            _ => Err(GenesisError::at(
+                "document.predecessor",
                 "this field is allowed only in a genesis document of version 4, which must have it and \
                  must list no accounts",
             )),
@@ -225,12 +218,9 @@ impl Genesis {
     /// Fails if this release does not support that protocol version, or if an account needs a later one.
     pub fn with_protocol_version(self, rules: u16) -> Result<Self, GenesisError> {
         if ProtocolVersion::of(rules).is_none() {
-            return Err(GenesisError::NotExact {
-                place: "rules".to_owned(),
-                what: format!(
-                    "a new chain cannot start with protocol version {rules}. Use 1 to {RULES_LATEST}"
-                ),
-            });
+            let what =
+                format!("a new chain cannot start with protocol version {rules}. Use 1 to {RULES_LATEST}");
+            return Err(GenesisError::at("rules", &what));
         }
         Self::check(self.document.with_rules(rules))
     }
@@ -285,7 +275,7 @@ impl Genesis {
 
     fn check_exact_form(document: Document, written: &serde_json::Value) -> Result<Self, GenesisError> {
         document.rules()?;
-        unknown_fields::check(written, &serde_json::to_value(&document)?)?;
+        unknown_fields::check("document", written, &serde_json::to_value(&document)?)?;
         Self::check(document)
     }
 
@@ -395,7 +385,7 @@ pub(crate) fn check_reachable(address: &str) -> Result<(), GenesisError> {
         "other nodes cannot connect to the wildcard address {address}. Use the host name or IP address at \
          which they reach this machine"
     );
-    Err(GenesisError::NotExact { place: "a member's address".to_owned(), what: why })
+    Err(GenesisError::at("a member's address", &why))
 }
 
 fn check_accounts(document: &Document) -> Result<(), GenesisError> {

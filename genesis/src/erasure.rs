@@ -1,7 +1,7 @@
 //! Overwrites and removes files that hold secrets, including files that their owner has made read-only.
 
 use crate::error::GenesisError;
-use crate::files::sync_directory;
+use crate::files::sync_parent;
 use std::fs::{self, File, OpenOptions, Permissions};
 use std::io::{self, ErrorKind, Read};
 use std::os::unix::fs::PermissionsExt;
@@ -50,7 +50,7 @@ impl SecretFile {
         match fs::remove_file(path) {
             Err(error) if error.kind() == ErrorKind::NotFound => Ok(()),
             Err(error) => Err(GenesisError::file("erase", path)(error)),
-            Ok(()) => path.parent().map_or(Ok(()), sync_directory),
+            Ok(()) => sync_parent(path),
         }
     }
 }

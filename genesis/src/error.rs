@@ -135,8 +135,13 @@ pub enum GenesisError {
 }
 
 impl GenesisError {
-    /// Converts an error of the strict JSON reader.
-    pub(crate) fn invalid(error: quorate_input::Invalid) -> Self {
-        Self::Json(serde::de::Error::custom(error))
+    /// Creates an error for JSON text whose content is invalid.
+    pub(crate) fn invalid(cause: impl std::fmt::Display) -> Self {
+        Self::Json(serde::de::Error::custom(cause))
+    }
+
+    /// Creates a [`Self::NotExact`].
+    pub(crate) fn at(place: &str, what: &str) -> Self {
+        Self::NotExact { place: place.to_owned(), what: what.to_owned() }
     }
 }

@@ -2,6 +2,7 @@
 
 use crate::{Genesis, GenesisError, KeyFileError};
 use quorate_input::FileKind;
+use quorate_journal::{Disk, FsDisk};
 use std::fs::{DirBuilder, File, OpenOptions};
 use std::io::{ErrorKind, Write};
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
@@ -34,7 +35,7 @@ pub(crate) fn write_new(path: &Path, mode: u32, bytes: &[u8]) -> Result<(), Gene
         let _ = std::fs::remove_file(path);
         return Err(GenesisError::file("write", path)(error));
     }
-    path.parent().map_or(Ok(()), sync_directory)
+    sync_parent(path)
 }
 
 /// Creates a directory and its missing parents, and syncs each new entry in its parent.
@@ -49,14 +50,14 @@ pub(crate) fn create_directory(path: &Path, mode: u32) -> Result<(), GenesisErro
         Err(error) if error.kind() != ErrorKind::AlreadyExists => {
             Err(GenesisError::file("create the directory", path)(error))
         }
-        _ => path.parent().map_or(Ok(()), sync_directory),
+        _ => sync_parent(path),
     }
 }
 
 /// Durably renames a file within its directory.
 pub(crate) fn rename(from: &Path, to: &Path) -> Result<(), GenesisError> {
     std::fs::rename(from, to).map_err(GenesisError::file("rename", from))?;
-    to.parent().map_or(Ok(()), sync_directory)
+    sync_parent(to)
 }
 
 /// Removes a directory and its content. Does nothing if it does not exist.
@@ -64,20 +65,20 @@ pub(crate) fn remove_directory(path: &Path) -> Result<(), GenesisError> {
     match std::fs::remove_dir_all(path) {
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(()),
         Err(error) => Err(GenesisError::file("remove the directory", path)(error)),
-        Ok(()) => path.parent().map_or(Ok(()), sync_directory),
+        Ok(()) => sync_parent(path),
     }
 }
 
-pub(crate) fn sync_directory(path: &Path) -> Result<(), GenesisError> {
-    let path = if path.as_os_str().is_empty() { Path::new(".") } else { path };
-    File::open(path)
-        .and_then(|directory| directory.sync_all())
-        .map_err(GenesisError::file("sync the directory", path))
+/// Syncs the directory that contains `path`, so that the creation, renaming or removal of `path` is durable.
+pub(crate) fn sync_parent(path: &Path) -> Result<(), GenesisError> {
+    let Some(parent) = path.parent() else { return Ok(()) };
+    let parent = if parent.as_os_str().is_empty() { Path::new(".") } else { parent };
+    FsDisk.sync_dir(parent).map_err(GenesisError::file("sync the directory", parent))
 }
 
-/// Reads an open text file within the limits of its kind.
-pub(crate) fn read_text(file: &File, path: &Path, kind: FileKind) -> Result<String, GenesisError> {
-    kind.read_text(file).map_err(GenesisError::file("read", path))
+/// Reads a text file within the limits of its kind.
+pub(crate) fn read_text(path: &Path, kind: FileKind) -> Result<String, GenesisError> {
+    File::open(path).and_then(|file| kind.read_text(&file)).map_err(GenesisError::file("read", path))
 }
 
 impl Genesis {
@@ -86,8 +87,6 @@ impl Genesis {
     /// # Errors
     /// Fails like [`Self::from_json`], with the file's name.
     pub fn load(path: &Path) -> Result<Self, GenesisError> {
-        let file = File::open(path).map_err(GenesisError::file("read", path))?;
-        let json = read_text(&file, path, FileKind::GENESIS)?;
-        Self::from_json(&json).map_err(|error| error.in_file(path))
+        Self::from_json(&read_text(path, FileKind::GENESIS)?).map_err(|error| error.in_file(path))
     }
 }

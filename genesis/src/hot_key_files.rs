@@ -55,8 +55,7 @@ impl HotKeyFiles {
             if let Some(same) = known.find(|keys| keys.consensus.public() == consensus.public()) {
                 let cause =
                     "this file already names the new consensus key. Use a key that was never used before";
-                let error = GenesisError::Json(serde::de::Error::custom(cause));
-                return Err(error.in_file(&same.path(KeyKind::Consensus)));
+                return Err(GenesisError::invalid(cause).in_file(&same.path(KeyKind::Consensus)));
             }
         }
         Self { home: home.to_owned(), id: consensus.vote_record(), consensus, ending: KEY }.write()

@@ -32,8 +32,7 @@ impl HotKeys {
             let cause = "this consensus key is in a PKCS#11 token or behind an external command, which a node never \
                          uses itself. Run `quorate signer` with this directory as --home, and start the node in a \
                          directory of its own with `quorate node --signer ADDRESS`. See docs/operating/hsm.md";
-            let error = GenesisError::Json(serde::de::Error::custom(cause));
-            return Err(error.in_file(&files.path(KeyKind::Consensus)));
+            return Err(GenesisError::invalid(cause).in_file(&files.path(KeyKind::Consensus)));
         };
         Ok(Self { files, consensus })
     }

@@ -122,8 +122,5 @@ fn read_entries(of: &Predecessor, source: &mut impl Read) -> io::Result<BTreeMap
 }
 
 pub(crate) fn invalid_state(what: &str) -> GenesisError {
-    GenesisError::NotExact {
-        place: "the file is not the state that the genesis document names".to_owned(),
-        what: what.to_owned(),
-    }
+    GenesisError::at("the file is not the state that the genesis document names", what)
 }

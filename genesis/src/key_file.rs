@@ -98,7 +98,7 @@ impl KeyFile {
     /// Fails if the file's mode grants any permission to its group or to other users, if it is no key file of
     /// this kind, or if its public and secret keys do not match.
     pub fn load(path: &Path, kind: KeyKind) -> Result<Self, GenesisError> {
-        Self::load_with_mode_check(FORBIDDEN_MODE, path, kind)
+        Self::parse(&read(FORBIDDEN_MODE, path)?.0, path, kind)
     }
 
     /// Reads a key from a file that its group may read, such as the known good copy that `quorate supervise`
@@ -107,11 +107,7 @@ impl KeyFile {
     /// # Errors
     /// Fails like [`Self::load`].
     pub fn load_shared(path: &Path, kind: KeyKind) -> Result<Self, GenesisError> {
-        Self::load_with_mode_check(FORBIDDEN_MODE_IF_SHARED, path, kind)
-    }
-
-    fn load_with_mode_check(forbidden_mode: u32, path: &Path, kind: KeyKind) -> Result<Self, GenesisError> {
-        Self::parse(&read(forbidden_mode, path)?.0, path, kind)
+        Self::parse(&read(FORBIDDEN_MODE_IF_SHARED, path)?.0, path, kind)
     }
 
     /// Parses the text of the key file at `path`.
@@ -123,7 +119,7 @@ impl KeyFile {
                 }
                 _ => "this command needs a key file with an unencrypted secret key",
             };
-            return Err(GenesisError::Json(serde::de::Error::custom(cause)).in_file(path));
+            return Err(GenesisError::invalid(cause).in_file(path));
         }
         let form: Form =
             json::parse_secret(text, FileKind::KEY).map_err(|e| GenesisError::invalid(e).in_file(path))?;
@@ -154,7 +150,8 @@ pub(crate) fn read(forbidden_mode: u32, path: &Path) -> Result<(Zeroizing<String
     if mode & forbidden_mode != 0 {
         return Err(GenesisError::Key(KeyFileError::Readable { path: path.to_owned(), mode }));
     }
-    Ok((Zeroizing::new(files::read_text(&file, path, FileKind::KEY)?), metadata.uid()))
+    let text = FileKind::KEY.read_text(&file).map_err(GenesisError::file("read", path))?;
+    Ok((Zeroizing::new(text), metadata.uid()))
 }
 
 /// Writes and syncs a new key file with mode 0600. A missing directory is created with mode 0700.

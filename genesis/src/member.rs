@@ -16,7 +16,6 @@ use quorate_types::codec::Text;
 use quorate_types::crypto::SecretKey;
 use quorate_types::validator::{ADDRESS_BYTES_MAX, Card, NAME_BYTES_MAX, Validator, ValidatorSet};
 use quorate_types::{OrganisationId, PublicKey};
-use std::fs::File;
 use std::path::{Path, PathBuf};
 
 /// Returns the path of the member's validator descriptor, `card.json`.
@@ -161,8 +160,7 @@ fn refuse_existing(paths: impl Iterator<Item = PathBuf>) -> Result<(), GenesisEr
 /// # Errors
 /// Fails if the file cannot be read or a signature is invalid.
 pub fn load_card(path: &Path) -> Result<Card, GenesisError> {
-    let file = File::open(path).map_err(GenesisError::file("read", path))?;
-    let text = files::read_text(&file, path, FileKind::DESCRIPTOR)?;
+    let text = files::read_text(path, FileKind::DESCRIPTOR)?;
     let card: Card =
         json::parse(&text, FileKind::DESCRIPTOR).map_err(|e| GenesisError::invalid(e).in_file(path))?;
     card.verify().map_err(|e| GenesisError::from(e).in_file(path))?;

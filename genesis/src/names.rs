@@ -5,22 +5,17 @@ use crate::error::GenesisError;
 use quorate_types::text::{is_hidden, shown};
 use unicode_security::skeleton;
 
-fn invalid_name(place: &str, what: String) -> GenesisError {
-    GenesisError::NotExact { place: place.to_owned(), what }
-}
-
 /// Rejects a name with invisible characters, or with white space at either end.
 pub(crate) fn check(what: &str, name: &str) -> Result<(), GenesisError> {
     // The first character that is displayed as an escape. A joiner in a Persian word is not.
     let escaped = name.chars().zip(shown(name).chars()).find(|(written, shown)| written != shown);
     if let Some((hidden, _)) = escaped {
-        return Err(invalid_name(
-            what,
-            format!("{name:?} contains the invisible character U+{:04X}. Remove it", u32::from(hidden)),
-        ));
+        let cause =
+            format!("{name:?} contains the invisible character U+{:04X}. Remove it", u32::from(hidden));
+        return Err(GenesisError::at(what, &cause));
     }
     if name.trim() != name {
-        return Err(invalid_name(what, format!("{name:?} begins or ends with a space. Remove it")));
+        return Err(GenesisError::at(what, &format!("{name:?} begins or ends with a space. Remove it")));
     }
     Ok(())
 }
@@ -38,13 +33,11 @@ pub(crate) fn check_distinct<'a>(names: impl IntoIterator<Item = &'a str>) -> Re
     let mut seen = std::collections::BTreeMap::new();
     for name in names {
         if let Some(other) = seen.insert(skeleton_of(name), name) {
-            return Err(match other == name {
-                true => GenesisError::DuplicateName(name.to_owned()),
-                false => invalid_name(
-                    "two members' names",
-                    format!("{other:?} and {name:?} look alike. Choose names that cannot be confused"),
-                ),
-            });
+            if other == name {
+                return Err(GenesisError::DuplicateName(name.to_owned()));
+            }
+            let cause = format!("{other:?} and {name:?} look alike. Choose names that cannot be confused");
+            return Err(GenesisError::at("two members' names", &cause));
         }
     }
     Ok(())

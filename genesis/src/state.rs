@@ -3,8 +3,9 @@
 use crate::inheritance::{Inheritance, invalid_state};
 use crate::{Genesis, GenesisAccount, GenesisError};
 use quorate_types::codec::List;
+use quorate_types::contracts::{ContractSettings, ContractsEntry};
 use quorate_types::genesis::GenesisState;
-use quorate_types::installation::system_entries;
+use quorate_types::installation::{preinstalled_entries, system_entries};
 use quorate_types::registry::Setting;
 use quorate_types::state::{ADMINS_MAX, Account, Organisation, Roles, RulesEntry, StateKey, StateValue};
 use quorate_types::{Epoch, Height};
@@ -73,13 +74,9 @@ impl Genesis {
         entries.values_mut().for_each(|value| self.carry_over(value));
         for seat in self.validator_set().validators() {
             if entries.insert(StateKey::Seated(seat.consensus), StateValue::Seated(Epoch::ZERO)).is_some() {
-                return Err(GenesisError::NotExact {
-                    place: format!("the validator descriptor of {}", &*seat.name),
-                    what:
-                        "its consensus key was already used on the predecessor chain. Create new keys in a \
-                         new directory with `quorate keys new`"
-                            .to_owned(),
-                });
+                let what = "its consensus key was already used on the predecessor chain. Create new keys in a \
+                            new directory with `quorate keys new`";
+                return Err(GenesisError::at(&format!("the validator descriptor of {}", &*seat.name), what));
             }
         }
         self.add_organisations(&mut entries);
@@ -94,16 +91,13 @@ impl Genesis {
 
     /// Adds the contract settings, and the preinstalled contracts if contracts are enabled.
     fn add_contracts(&self, entries: &mut BTreeMap<StateKey, StateValue>) {
-        use quorate_types::contracts::{ContractSettings, ContractsEntry};
         let Some(settings) = self.contracts().filter(|chosen| *chosen != ContractSettings::default()) else {
             return;
         };
         entries.insert(StateKey::Contracts, StateValue::Contracts(ContractsEntry::new(settings, 0)));
         if settings.is_enabled() {
             let existing = |id| self.accounts().iter().find(|account| account.address == id).map(entry);
-            let Ok(installed) = quorate_types::installation::preinstalled_entries(|id| {
-                Ok::<_, std::convert::Infallible>(existing(id))
-            });
+            let Ok(installed) = preinstalled_entries(|id| Ok::<_, std::convert::Infallible>(existing(id)));
             entries.extend(installed);
         }
     }
@@ -132,8 +126,8 @@ impl Genesis {
             | StateValue::Balance(_)
             | StateValue::Asset(_)
             | StateValue::HoldingNote(_)
-            | StateValue::DataValue(_) => {}
-            StateValue::Contracts(_)
+            | StateValue::DataValue(_)
+            | StateValue::Contracts(_)
             | StateValue::DebitsByOthers(_)
             | StateValue::Contract(_)
             | StateValue::Code(_)

@@ -123,7 +123,7 @@ impl StoredKey {
         if !matches!(kind, KeyKind::Identity | KeyKind::Consensus) || !key_file::names_external_key(&text) {
             return KeyFile::parse(&text, path, kind).map(Self::from);
         }
-        let invalid = |cause: &str| GenesisError::Json(serde::de::Error::custom(cause)).in_file(path);
+        let invalid = |cause: &str| GenesisError::invalid(cause).in_file(path);
         let form: Form =
             json::parse_secret(&text, FileKind::KEY).map_err(|e| GenesisError::invalid(e).in_file(path))?;
         key_file::check_kind(path, form.kind, kind)?;

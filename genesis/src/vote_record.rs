@@ -85,16 +85,6 @@ pub(crate) fn check_in(directory: &Path, id: Option<VoteRecordId>) -> Result<(),
     }
 }
 
-/// Returns the owner id in the journal headers of the first vote log (double-sign protection) in `home`, as
-/// its marker file states it. This does not need the key. If there is no marker file, for example because
-/// `HotKeys::erase` has removed the vote log, the owner's id is all zeros.
-///
-/// # Errors
-/// Fails if the marker file cannot be read.
-pub fn owner(home: &Path) -> Result<Owner, GenesisError> {
-    Ok(Owner::Votes(read(&directory(home, None))?.map_or([0; 16], VoteRecordId::bytes)))
-}
-
 /// Reads the id of a vote log (double-sign protection) from its `RECORD` marker file, if that file exists.
 fn read(directory: &Path) -> Result<Option<VoteRecordId>, GenesisError> {
     let path = mark(directory);
@@ -169,7 +159,7 @@ mod tests {
     }
 
     fn vote(home: &Path) {
-        let owner = owner(home).unwrap();
+        let owner = Owner::Votes(read(&directory(home, None)).unwrap().unwrap().bytes());
         let (mut journal, _) =
             Journal::open(Arc::new(FsDisk), &directory(home, None), owner, Options::votes()).unwrap();
         journal.append(1, b"a vote").unwrap();
