@@ -4,7 +4,7 @@
 //! Decoding rejects trailing bytes, and sets and maps are lists in strictly ascending order. The types
 //! [`List`], [`Bytes`] and [`Text`] reject a length above their limit before they allocate memory for it.
 
-use borsh::io::{Error, ErrorKind, Read, Result as IoResult, Write};
+use borsh::io::{Error, ErrorKind, Read, Result as IoResult};
 use borsh::{BorshDeserialize, BorshSerialize};
 use serde::{Serialize, Serializer};
 use std::ops::Deref;
@@ -43,15 +43,17 @@ pub fn invalid(what: &str) -> Error {
 }
 
 /// A list of `MIN` to `MAX` elements. Decoding checks the length before it reads the elements.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, BorshSerialize, Serialize)]
+#[serde(transparent)]
 pub struct List<T, const MIN: usize, const MAX: usize>(Vec<T>);
 
 /// A byte string of at most `MAX` bytes. Its JSON form is a hexadecimal string.
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, BorshSerialize)]
 pub struct Bytes<const MAX: usize>(Vec<u8>);
 
 /// A UTF-8 string of 1 to `MAX` bytes without control characters.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, BorshSerialize, Serialize)]
+#[serde(transparent)]
 pub struct Text<const MAX: usize>(String);
 
 impl<T, const MIN: usize, const MAX: usize> List<T, MIN, MAX> {
@@ -113,9 +115,7 @@ impl<const MAX: usize> Text<MAX> {
         }
         Ok(Self(text))
     }
-}
 
-impl<const MAX: usize> Text<MAX> {
     /// Creates a text from a string literal that is known to be valid. Only debug builds check it.
     pub(crate) fn literal(text: &'static str) -> Self {
         debug_assert!(
@@ -144,24 +144,6 @@ impl<const MAX: usize> Deref for Text<MAX> {
     type Target = str;
     fn deref(&self) -> &str {
         &self.0
-    }
-}
-
-impl<T: BorshSerialize, const MIN: usize, const MAX: usize> BorshSerialize for List<T, MIN, MAX> {
-    fn serialize<W: Write>(&self, writer: &mut W) -> IoResult<()> {
-        BorshSerialize::serialize(&self.0, writer)
-    }
-}
-
-impl<const MAX: usize> BorshSerialize for Bytes<MAX> {
-    fn serialize<W: Write>(&self, writer: &mut W) -> IoResult<()> {
-        BorshSerialize::serialize(&self.0, writer)
-    }
-}
-
-impl<const MAX: usize> BorshSerialize for Text<MAX> {
-    fn serialize<W: Write>(&self, writer: &mut W) -> IoResult<()> {
-        BorshSerialize::serialize(&self.0, writer)
     }
 }
 
@@ -217,21 +199,9 @@ impl<const MAX: usize> BorshDeserialize for Text<MAX> {
     }
 }
 
-impl<T: Serialize, const MIN: usize, const MAX: usize> Serialize for List<T, MIN, MAX> {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        Serialize::serialize(&self.0, serializer)
-    }
-}
-
 impl<const MAX: usize> Serialize for Bytes<MAX> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.serialize_str(&hex::encode(&self.0))
-    }
-}
-
-impl<const MAX: usize> Serialize for Text<MAX> {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.serialize_str(&self.0)
     }
 }
 

@@ -6,7 +6,7 @@
 
 use crate::codec::List;
 use crate::contracts::ContractSettings;
-use crate::crypto::{Domain, SecretKey, verify_strict};
+use crate::crypto::{Domain, SecretKey, signed_bytes, strict};
 use crate::ids::{AccountId, ChainId, Signature, TimestampMs, ValidatorIndex};
 use crate::injected_bugs::InjectedBug;
 use crate::parameters::{ParameterError, Parameters};
@@ -139,15 +139,19 @@ impl GovernanceProposal<'_> {
         time_ms: TimestampMs,
         identity: &SecretKey,
     ) -> Approval {
-        let signature = match self {
+        Approval { seat, time_ms, signature: identity.sign_bytes(&self.signed_bytes(chain, time_ms)) }
+    }
+
+    /// Returns the message that an approval with this time signs.
+    fn signed_bytes(&self, chain: ChainId, time_ms: TimestampMs) -> Vec<u8> {
+        match self {
             Self::Parameters(parameters, rules) => {
-                identity.sign(Domain::Parameters, chain, &(parameters, rules, time_ms))
+                signed_bytes(Domain::Parameters, chain, &(parameters, rules, time_ms))
             }
-            Self::Admin(account) => identity.sign(Domain::Admin, chain, &(account, time_ms)),
-            Self::Contracts(settings) => identity.sign(Domain::Contracts, chain, &(settings, time_ms)),
-            Self::Seat(change) => identity.sign(Domain::Seat, chain, &change.payload(time_ms)),
-        };
-        Approval { seat, time_ms, signature }
+            Self::Admin(account) => signed_bytes(Domain::Admin, chain, &(account, time_ms)),
+            Self::Contracts(settings) => signed_bytes(Domain::Contracts, chain, &(settings, time_ms)),
+            Self::Seat(change) => signed_bytes(Domain::Seat, chain, &change.payload(time_ms)),
+        }
     }
 
     /// Returns the number of approvals that the proposal needs: one for a key rotation, and otherwise a
@@ -170,20 +174,8 @@ impl GovernanceProposal<'_> {
     /// does not check the approval's time.
     #[must_use]
     pub fn is_approved_by(&self, approval: &Approval, chain: ChainId, set: &ValidatorSet) -> bool {
-        let Approval { seat, time_ms, signature } = approval;
-        let Some(key) = set.get(*seat).map(|validator| validator.identity) else { return false };
-        match self {
-            Self::Parameters(parameters, rules) => {
-                verify_strict(key, Domain::Parameters, chain, &(parameters, rules, time_ms), signature)
-            }
-            Self::Admin(account) => verify_strict(key, Domain::Admin, chain, &(account, time_ms), signature),
-            Self::Contracts(settings) => {
-                verify_strict(key, Domain::Contracts, chain, &(settings, time_ms), signature)
-            }
-            Self::Seat(change) => {
-                verify_strict(key, Domain::Seat, chain, &change.payload(*time_ms), signature)
-            }
-        }
+        let Some(validator) = set.get(approval.seat) else { return false };
+        strict(validator.identity, &self.signed_bytes(chain, approval.time_ms), &approval.signature)
     }
 
     /// Checks that the proposal has the required approvals from `set` in a block with the time `at`. Each

@@ -56,14 +56,8 @@ text! {
     AccountId: "^([0-9a-f]{64}|quorate1[02-9ac-hj-np-z]{58}|0x[0-9a-fA-F]{40})$",
         "The address of an account, which is its first public key, in hexadecimal. Requests can also use \
          the bech32m form (quorate1…), or the Ethereum address of a wallet account.";
-}
-
-text! {
     ServiceId: "^[a-z0-9_-]{1,28}:[0-9]{1,10}$",
         "The name and version of a service, such as kv:1.";
-}
-
-text! {
     Address: "^0x[0-9a-fA-F]{40}$",
         "A 20-byte Ethereum address.";
     Word: "^0x[0-9a-fA-F]{64}$",

@@ -18,8 +18,8 @@ use quorate_types::instruction::Instruction;
 use quorate_types::merkle::MerkleProof;
 use quorate_types::parameters::Parameters;
 use quorate_types::receipt::{Event, Receipt};
-use quorate_types::state::tree::{Prefix, Proof, Summary};
-use quorate_types::state::{StateKey, StateValue, value_hash};
+use quorate_types::state::tree::{Prefix, Proof};
+use quorate_types::state::{Changes, StateKey, StateValue, value_hash};
 use quorate_types::transaction::{TransactionBody, verify_transactions};
 use quorate_types::validator::{Card, Presence};
 use quorate_types::{
@@ -195,7 +195,7 @@ pub fn chain_value(data: &[u8]) {
         12 => drop(
             canonical::<Prefix>(data).map(|prefix| (prefix.range(), prefix.child(1), format!("{prefix}"))),
         ),
-        13 => drop(canonical::<Summary>(data).map(|summary| (summary.digest(), summary.count()))),
+        13 => drop(canonical::<Changes>(data)),
         14 => drop(canonical::<Presence>(data)),
         15 => drop(canonical::<Card>(data).map(|card| card.verify())),
         16 => drop(canonical::<BlockResult>(data).map(|result| result.hash())),

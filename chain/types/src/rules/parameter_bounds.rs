@@ -72,8 +72,7 @@ const QUOTAS: [Bound; 2] = [
             let capacity = new.account_work_max.max(old.account_work_max);
             let allowed = "rates that refill the old and the new account_work_max within a day, so that an \
                 account can still send the next change";
-            let refills = refills(rate, capacity, DEFAULT_RATE);
-            require(refills, "account_work_per_second", rate, allowed)
+            require(refills(rate, capacity), "account_work_per_second", rate, allowed)
         },
         inputs: |of| [of.account_work_per_second, of.account_work_max],
     },
@@ -83,8 +82,7 @@ const QUOTAS: [Bound; 2] = [
             let capacity = new.organisation_work_max.max(old.organisation_work_max);
             let allowed = "rates that refill the old and the new organisation_work_max within a day, so that an \
                 account can still send the next change";
-            let refills = refills(rate, capacity, DEFAULT_RATE);
-            require(refills, "organisation_work_per_second", rate, allowed)
+            require(refills(rate, capacity), "organisation_work_per_second", rate, allowed)
         },
         inputs: |of| [of.organisation_work_per_second, of.organisation_work_max],
     },
@@ -96,8 +94,8 @@ const QUOTAS: [Bound; 2] = [
 /// Spent work stays spent when a quota shrinks, so `capacity` is the larger of the old and the new
 /// size. The default rate is always accepted, which lets every chain return to the defaults in one
 /// step.
-const fn refills(rate: u64, capacity: u64, default_rate: u64) -> bool {
-    rate >= default_rate || rate.saturating_mul(REFILL_SECONDS_MAX) >= capacity
+const fn refills(rate: u64, capacity: u64) -> bool {
+    rate >= DEFAULT_RATE || rate.saturating_mul(REFILL_SECONDS_MAX) >= capacity
 }
 
 const fn require(

@@ -50,18 +50,8 @@ pub fn instruction_work(instruction: &Instruction) -> u64 {
             decision_work(approvals.len())
         }
         Instruction::ChangeSeat { approvals, .. } => decision_work(approvals.len() + JOINING_SIGNATURES),
-        // Version 1 rejects these instructions.
-        Instruction::SetContracts { .. }
-        | Instruction::RequireTimeBefore { .. }
-        | Instruction::RequireTimeFrom { .. }
-        | Instruction::LinkAddress { .. }
-        | Instruction::RequirePrivate { .. }
-        | Instruction::SetVaults { .. }
-        | Instruction::SetCollection { .. }
-        | Instruction::PutPrivate { .. }
-        | Instruction::ErasePrivate { .. }
-        | Instruction::Ethereum { .. }
-        | Instruction::CallContract { .. } => second_instruction_work(instruction),
+        // Version 1 rejects all other instructions.
+        _ => second_instruction_work(instruction),
     }
 }
 
@@ -85,11 +75,10 @@ pub(super) fn second_instruction_work(instruction: &Instruction) -> u64 {
         Instruction::TransferData { .. } | Instruction::AnchorDocument { .. } => 8,
         Instruction::RequireData { .. } => 3,
         Instruction::RequireBalance { .. } | Instruction::RequireHeightBelow { .. } => 2,
-        Instruction::SetParameters { approvals, .. } | Instruction::NameAdmin { approvals, .. } => {
-            decision_work(approvals.len())
-        }
+        Instruction::SetParameters { approvals, .. }
+        | Instruction::NameAdmin { approvals, .. }
+        | Instruction::SetContracts { approvals, .. } => decision_work(approvals.len()),
         Instruction::ChangeSeat { approvals, .. } => decision_work(approvals.len() + JOINING_SIGNATURES),
-        Instruction::SetContracts { approvals, .. } => decision_work(approvals.len()),
         Instruction::RequireTimeBefore { .. } | Instruction::RequireTimeFrom { .. } => 2,
         Instruction::LinkAddress { .. } => 12,
         Instruction::RequirePrivate { .. } => 3,

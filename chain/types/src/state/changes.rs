@@ -4,7 +4,7 @@
 use super::entry::{StateKey, StateValue};
 use super::tree::KeyHash;
 use crate::codec::invalid;
-use borsh::io::{Read, Result as IoResult, Write};
+use borsh::io::{Read, Result as IoResult};
 use borsh::{BorshDeserialize, BorshSerialize};
 use hashbrown::{DefaultHashBuilder, HashTable};
 use std::hash::BuildHasher;
@@ -12,7 +12,7 @@ use std::ops::Deref;
 use std::sync::Arc;
 
 /// A state key and its value.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize)]
 pub struct Entry {
     /// The entry's key.
     pub key: StateKey,
@@ -24,7 +24,7 @@ pub struct Entry {
 /// `None` deletes the entry.
 ///
 /// The encoding is a 4-byte count, followed by the key and the value of each entry.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, BorshSerialize)]
 pub struct Changes(Vec<Entry>);
 
 /// Maximum number of entries for which the decoder allocates memory before it has read any.
@@ -85,15 +85,6 @@ impl FromIterator<(StateKey, Option<StateValue>)> for Changes {
         order.sort_by(|one, other| key(one).cmp(&key(other)));
         order.dedup_by(|one, other| key(one) == key(other));
         Self(order.into_iter().filter_map(|at| entries[at].take()).collect())
-    }
-}
-
-impl BorshSerialize for Changes {
-    fn serialize<W: Write>(&self, writer: &mut W) -> IoResult<()> {
-        let count = u32::try_from(self.0.len())
-            .map_err(|_| invalid("the block has too many state changes to encode"))?;
-        count.serialize(writer)?;
-        self.0.iter().try_for_each(|entry| (&entry.key, &entry.value).serialize(writer))
     }
 }
 

@@ -184,7 +184,7 @@ impl Version {
         let values = changed
             .hashed()
             .map(|(hash, entry)| (*hash, entry.value.as_ref().map(|value| value_hash(&entry.key, value))));
-        let tree = self.0.tree.update_all(source, values.collect())?;
+        let tree = self.0.tree.update_sorted(source, &values.collect::<Vec<_>>())?;
         Ok(Self(Arc::new(Inner { parent: Some(self.clone()), changed, tree })))
     }
 
@@ -261,18 +261,12 @@ impl Version {
         Self(Arc::new(Inner { parent: None, changed, tree }))
     }
 
-    /// Returns this state version's Merkle tree, and releases from memory the leaves that `flushed`, an
-    /// ancestor that the store now holds, changed and that have not changed since.
-    fn without_leaves_of(&self, flushed: &Self) -> Tree {
-        self.0.tree.evict(&flushed.0.tree, flushed.places().iter().map(|(hash, _)| *hash))
-    }
-
     /// Returns this version with `parent` as its new parent, after the store has received its ancestor
     /// `flushed`. This shortens the chain of versions in memory, and releases the leaves that only `flushed`
     /// changed (see [`Tree::evict`]).
     #[must_use]
     pub fn rebased(&self, parent: &Self, flushed: &Self) -> Self {
-        let tree = self.without_leaves_of(flushed);
+        let tree = self.0.tree.evict(&flushed.0.tree, flushed.places().iter().map(|(hash, _)| *hash));
         let changed = Arc::clone(&self.0.changed);
         Self(Arc::new(Inner { parent: Some(parent.clone()), changed, tree }))
     }
@@ -281,12 +275,7 @@ impl Version {
     #[cfg(debug_assertions)]
     #[must_use]
     pub fn rooted_as(&self, other: &Self) -> Self {
-        let Inner { parent, changed, .. } = &*self.0;
-        Self(Arc::new(Inner {
-            parent: parent.clone(),
-            changed: Arc::clone(changed),
-            tree: other.0.tree.clone(),
-        }))
+        Self(Arc::new(Inner { tree: other.0.tree.clone(), ..Inner::clone(&self.0) }))
     }
 
     /// Returns the number of in-memory state versions (one per block) above the one in the store, including

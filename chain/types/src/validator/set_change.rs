@@ -142,17 +142,9 @@ impl ValidatorSetChange<'_> {
         let recent = presence.filter(|presence| presence.time_ms.0.abs_diff(at.0) <= PRESENCE_MS);
         let Presence { time_ms, signature } = recent.ok_or(SetChangeError::Absent)?;
         descriptor.verify()?;
-        if verify_strict(
-            descriptor.validator.consensus,
-            Domain::Seat,
-            chain,
-            &self.payload(*time_ms),
-            signature,
-        ) {
-            Ok(())
-        } else {
-            Err(SetChangeError::Absent)
-        }
+        let key = descriptor.validator.consensus;
+        let is_signed = verify_strict(key, Domain::Seat, chain, &self.payload(*time_ms), signature);
+        if is_signed { Ok(()) } else { Err(SetChangeError::Absent) }
     }
 }
 

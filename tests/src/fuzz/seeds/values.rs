@@ -13,8 +13,8 @@ use quorate_types::instruction::Instruction;
 use quorate_types::instruction::fixture::change_seat;
 use quorate_types::parameters::Parameters;
 use quorate_types::receipt::{Event, ExecutionError, Receipt, ReceiptStatus};
-use quorate_types::state::tree::{KeyHash, Prefix, Tree, ValueHash};
-use quorate_types::state::{Account, DataEntry, StateKey, StateValue};
+use quorate_types::state::tree::{KeyHash, Prefix};
+use quorate_types::state::{Account, Changes, DataEntry, StateKey, StateValue};
 use quorate_types::transaction::TransactionBody;
 use quorate_types::validator::fixture::validator_set;
 use quorate_types::validator::{Card, Presence, Validator};
@@ -120,9 +120,8 @@ pub(super) fn chain_values() -> Vec<Vec<u8>> {
     let account = AccountId([1; 32]);
     let data = DataEntry { owner: account, payer: account, value: Bytes::default(), height: HEIGHT };
     let key = StateKey::Data(account, Bytes::new(b"key".to_vec()).expect("a short key"));
-    let pairs = (0..40u8).map(|i| (KeyHash([i * 6; 32]), ValueHash([i; 32])));
-    let tree = Tree::build(pairs).expect("ascending keys");
-    let root = tree.node(&Prefix::ROOT).expect("a root");
+    let changes =
+        Changes::from_iter([(key.clone(), Some(StateValue::Data(data.clone()))), (StateKey::Admins, None)]);
     let list: Vec<_> = (0..5u8).map(|i| [i; 32]).collect();
     let [success, failed] = receipts();
     let position = Position { segment: 1, offset: 512 };
@@ -144,7 +143,7 @@ pub(super) fn chain_values() -> Vec<Vec<u8>> {
         (9, encode(&StateValue::Validators(EPOCH, validator_set(1)))),
         (10, encode(&merkle::prove(&list, 3))[1..].to_vec()),
         (12, encode(&Prefix::of(&KeyHash([0xab; 32]), 5))),
-        (13, encode(&root)),
+        (13, encode(&changes)),
         (14, encode(&Presence { time_ms: TimestampMs(1), signature: Signature([2; 64]) })),
         (15, encode(&card(0))),
         (16, encode(&certified.result)),

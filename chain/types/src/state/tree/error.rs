@@ -35,16 +35,4 @@ impl Error {
     pub fn source(error: impl std::error::Error + Send + Sync + 'static) -> Self {
         Self::Source(Box::new(error))
     }
-
-    /// Returns whether the error means that a proof is invalid, which is the fault of its sender.
-    #[must_use]
-    pub const fn is_peer_fault(&self) -> bool {
-        matches!(self, Self::ForeignLeaf | Self::WrongRoot)
-    }
-
-    /// Returns whether the same call may succeed later without a repair.
-    #[must_use]
-    pub const fn is_transient(&self) -> bool {
-        matches!(self, Self::Source(_))
-    }
 }

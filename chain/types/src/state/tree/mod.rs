@@ -33,7 +33,6 @@ mod prefix;
 mod proof;
 mod refresh;
 mod saved;
-mod summary;
 #[cfg(test)]
 mod tests;
 mod update;
@@ -45,7 +44,6 @@ pub use error::Error;
 pub use hashes::{Digest, KeyHash, Pair, ValueHash};
 pub use prefix::Prefix;
 pub use proof::{PROOF_BYTES_MAX, Proof};
-pub use summary::Summary;
 pub use versions::ChangedNode;
 
 use crate::parallel::Parallel;
@@ -155,24 +153,16 @@ impl Tree {
         source: &dyn LeafSource,
         changes: &BTreeMap<KeyHash, Option<ValueHash>>,
     ) -> Result<Self, Error> {
-        self.update_all(source, changes.iter().map(|(key, value)| (*key, *value)).collect())
+        let changes: Vec<_> = changes.iter().map(|(key, value)| (*key, *value)).collect();
+        self.update_sorted(source, &changes)
     }
 
-    /// Applies changes in any order, as [`Tree::update`] does. If a key is repeated, its last change wins.
-    pub(super) fn update_all(
-        &self,
-        source: &dyn LeafSource,
-        mut changes: Vec<Change>,
-    ) -> Result<Self, Error> {
-        if !changes.is_sorted_by(|(one, _), (other, _)| one < other) {
-            changes.reverse();
-            changes.sort_by_key(|(key, _)| *key);
-            changes.dedup_by_key(|(key, _)| *key);
-        }
+    /// Applies changes in strictly ascending order of key, as [`Tree::update`] does.
+    pub(super) fn update_sorted(&self, source: &dyn LeafSource, changes: &[Change]) -> Result<Self, Error> {
         if changes.is_empty() {
             return Ok(self.clone());
         }
-        Ok(Self { root: update::apply(&self.root, source, 0, &changes)? })
+        Ok(Self { root: update::apply(&self.root, source, 0, changes)? })
     }
 
     /// Applies changes in strictly ascending order of key, with one job for each subtree below the root.
@@ -251,14 +241,6 @@ impl Tree {
         let pairs = node.pairs(source, &prefix)?.map(|pairs| pairs.to_vec()).unwrap_or_default();
         // A leaf holds at most LEAF_KEYS_MAX pairs, and the paths of different keys diverge before DEPTH_MAX.
         Proof::new(levels, pairs).ok_or(Error::Corrupt { prefix })
-    }
-
-    /// Returns a summary of the node at `prefix`, with which two trees can be compared from the root down.
-    /// Returns `None` if the path ends at a leaf or an empty subtree above `prefix`.
-    #[must_use]
-    pub fn node(&self, prefix: &Prefix) -> Option<Summary> {
-        let (depth, node) = self.descend(&prefix.path(), prefix.depth());
-        (depth == prefix.depth()).then(|| Summary::of(node))
     }
 
     /// Returns the verified (key hash, value hash) pairs of the leaf at `prefix` in ascending order. Returns

@@ -2,9 +2,10 @@
 
 use super::evict::evict_all;
 use super::hashes::KeyHash;
-use super::node::{Node, collect_children};
+use super::node::Node;
 use super::prefix::Prefix;
-use super::{Error, LEAF_KEYS_MAX, RangeSource};
+use super::update::joined;
+use super::{Error, RangeSource};
 
 /// Returns the node at `depth` with the leaves of `keys` read again from the store. `keys` must be
 /// non-empty, in ascending order and under this node.
@@ -23,11 +24,5 @@ pub(super) fn refresh(
         let child = &mut children[group[0].nibble(depth)];
         *child = refresh(child, source, depth + 1, group)?;
     }
-    let count: u64 = children.iter().map(Node::count).sum();
-    if count > LEAF_KEYS_MAX as u64 {
-        return Ok(Node::inner(children));
-    }
-    let mut pairs = Vec::with_capacity(LEAF_KEYS_MAX);
-    collect_children(&children, source, &prefix, &mut pairs)?;
-    Ok(Node::of(pairs, depth).stored())
+    Ok(joined(children, source, &prefix)?.stored())
 }

@@ -50,7 +50,7 @@ pub(super) fn apply_parallel(
 }
 
 /// Returns the node at `prefix` that has these subtrees.
-fn joined(children: [Node; 16], source: &dyn LeafSource, prefix: &Prefix) -> Result<Node, Error> {
+pub(super) fn joined(children: [Node; 16], source: &dyn LeafSource, prefix: &Prefix) -> Result<Node, Error> {
     let count: u64 = children.iter().map(Node::count).sum();
     if count > LEAF_KEYS_MAX as u64 {
         return Ok(Node::inner(children));

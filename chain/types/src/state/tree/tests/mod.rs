@@ -52,6 +52,11 @@ fn updated(
     tree.update(source, &changes.into_iter().collect())
 }
 
+/// Returns the number of keys if the whole tree is one leaf.
+fn root_leaf_keys(tree: &Tree) -> Option<u64> {
+    matches!(tree.root, Node::Loaded(_) | Node::Stored { .. }).then(|| tree.len())
+}
+
 fn loaded(content: &Content) -> Tree {
     updated(&Tree::EMPTY, &NoStore, pairs(content).map(|(key, value)| (key, Some(value)))).unwrap()
 }

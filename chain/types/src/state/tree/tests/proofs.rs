@@ -38,7 +38,7 @@ fn a_proof_is_about_its_place_and_its_root() {
         let (other, value) = pair(i);
         match proof.verify(&tree.root(), &other) {
             Ok(found) => assert_eq!(found, Some(value), "the same leaf proves all its keys"),
-            Err(error) => assert!(error.is_peer_fault()),
+            Err(error) => assert!(matches!(error, Error::ForeignLeaf | Error::WrongRoot)),
         }
     }
     let later = updated(&tree, &NoStore, [(key, None)]).unwrap();
@@ -70,7 +70,8 @@ fn an_inner_node_is_no_leaf_and_a_leaf_no_inner_node() {
     let cut = Proof::new(Vec::new(), Vec::new()).unwrap();
     assert!(cut.verify(&tree.root(), &key).is_err());
     // Reads the two digests that make the root as the pair of a leaf.
-    let Some(Summary::Inner { children, .. }) = tree.node(&Prefix::ROOT) else { panic!("inner") };
+    let Node::Inner(root) = &tree.root else { panic!("inner") };
+    let children = root.child_digests();
     let [upper, ..] = digest::siblings(&children, 0);
     let [lower, ..] = digest::siblings(&children, 15);
     let disguised = Proof::new(Vec::new(), vec![(KeyHash(lower), ValueHash(upper))]).unwrap();

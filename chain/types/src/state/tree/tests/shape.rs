@@ -6,7 +6,7 @@ use super::*;
 #[test]
 fn golden_roots() {
     let root = |n| hex::encode(loaded(&content(n)).root());
-    assert_eq!(Tree::default().root(), EMPTY);
+    assert_eq!(Tree::EMPTY.root(), EMPTY);
     assert_eq!(root(0), hex::encode(b"quorate/state-tree/v1/empty-node"));
     assert_eq!(root(1), "a990aaf347a5f02ea3975c94e22ee8ec231015a23728c64b9a075ccabcf5aa62");
     assert_eq!(root(32), "565562c09ca81bffad1906a183b31632e9fcb06fa8d7b07db2f6f11c08cb4595");
@@ -22,12 +22,12 @@ fn golden_roots() {
 #[test]
 fn one_key_above_a_leaf_splits_it_and_its_deletion_joins_it_again() {
     let full = loaded(&content(32));
-    assert!(matches!(full.node(&Prefix::ROOT), Some(Summary::Leaf { count: 32, .. })));
+    assert_eq!(root_leaf_keys(&full), Some(32));
     let (key, value) = pair(32);
     let split = updated(&full, &NoStore, [(key, Some(value))]).unwrap();
-    assert!(matches!(split.node(&Prefix::ROOT), Some(Summary::Inner { count: 33, .. })));
+    assert_eq!((root_leaf_keys(&split), split.len()), (None, 33));
     let joined = updated(&split, &NoStore, [(key, None)]).unwrap();
-    assert_eq!(joined.node(&Prefix::ROOT), full.node(&Prefix::ROOT));
+    assert_eq!((root_leaf_keys(&joined), joined.root()), (Some(32), full.root()));
     let emptied = updated(&joined, &NoStore, (0..32).map(|i| (pair(i).0, None))).unwrap();
     assert_eq!((emptied.root(), emptied.is_empty()), (EMPTY, true));
 }
@@ -41,7 +41,13 @@ fn keys_ground_into_one_subtree_go_as_deep_as_they_must_and_no_deeper() {
     assert_eq!(tree.prove(&NoStore, &ground(62, 7)).unwrap().depth(), 63);
     assert_eq!(Tree::build(pairs(&deepest)).unwrap().root(), tree.root());
     let few = updated(&tree, &NoStore, (32..=255).map(|i| (ground(62, i), None))).unwrap();
-    assert!(matches!(few.node(&Prefix::ROOT), Some(Summary::Leaf { count: 32, .. })), "63 levels are gone");
+    assert_eq!(root_leaf_keys(&few), Some(32), "63 levels are gone");
+}
+
+/// Returns the node at a prefix, or `None` if the path ends above it.
+fn node_at<'a>(tree: &'a Tree, prefix: &Prefix) -> Option<&'a Node> {
+    let (depth, node) = tree.descend(&prefix.path(), prefix.depth());
+    (depth == prefix.depth()).then_some(node)
 }
 
 #[test]
@@ -51,30 +57,30 @@ fn nodes_are_seen_where_they_are_and_nowhere_else() {
     let mut leaves = Vec::new();
     let mut places = vec![Prefix::ROOT];
     while let Some(place) = places.pop() {
-        let summary = tree.node(&place).unwrap();
-        assert_eq!(summary, crate::codec::decode(&crate::codec::encode(&summary)).unwrap());
-        match &summary {
-            Summary::Inner { children, .. } => {
+        let node = node_at(&tree, &place).unwrap();
+        match node {
+            Node::Inner(inner) => {
+                let children = inner.child_digests();
+                assert_eq!(inner_digest(&children), node.digest());
                 assert_eq!(tree.leaf(&NoStore, &place).unwrap(), None);
                 for nibble in 0..16 {
                     let child = place.child(nibble).unwrap();
-                    assert_eq!(tree.node(&child).unwrap().digest(), children[usize::from(nibble)]);
+                    assert_eq!(node_at(&tree, &child).unwrap().digest(), children[usize::from(nibble)]);
                     places.push(child);
                 }
             }
             _ => {
                 let pairs = tree.leaf(&NoStore, &place).unwrap().unwrap();
-                assert_eq!(pairs.len() as u64, summary.count());
-                assert_eq!(leaf_digest(&pairs), Some(summary.digest()));
-                assert!(tree.node(&place.child(0).unwrap()).is_none());
+                assert_eq!(pairs.len() as u64, node.count());
+                assert_eq!(leaf_digest(&pairs), Some(node.digest()));
+                assert!(tree.leaf(&NoStore, &place.child(0).unwrap()).unwrap().is_none());
                 leaves.extend(pairs);
             }
         }
     }
     leaves.sort();
     assert!(pairs(&content).eq(leaves));
-    assert_eq!(tree.node(&Prefix::ROOT).unwrap().digest(), tree.root());
-    assert_eq!(tree.node(&Prefix::ROOT).unwrap().count(), tree.len());
+    assert_eq!(tree.len(), 2_000);
 }
 
 #[test]

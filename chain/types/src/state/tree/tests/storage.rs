@@ -37,7 +37,7 @@ fn deletions_merge_stored_leaves() {
     let few = updated(&tree, &store, gone.iter().copied()).unwrap();
     apply(&mut store.0, &gone);
     assert_eq!(few.root(), specified_root(&store.0));
-    assert!(matches!(few.node(&Prefix::ROOT), Some(Summary::Leaf { count: 25, .. })));
+    assert_eq!(root_leaf_keys(&few), Some(25));
     assert_eq!(loaded_leaves(&few.evict(&few, keys(&gone)).root), 0);
 }
 
@@ -65,7 +65,7 @@ fn damage_is_found_and_named() {
         assert_eq!(tree.get(damaged, &other).unwrap(), Some(value));
     }
     let unreadable = tree.get(&NoStore, &key).unwrap_err();
-    assert!(unreadable.is_transient() && !unreadable.is_peer_fault());
+    assert!(matches!(unreadable, Error::Source(_)));
 }
 
 #[test]
