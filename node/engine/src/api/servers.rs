@@ -4,7 +4,7 @@ use super::mempool_access::MempoolQueries;
 use super::token_reload;
 use crate::error::EngineError;
 use crate::runtime::failure::Fatal;
-use crate::telemetry::api_monitoring;
+use crate::telemetry::api_monitoring::{self, append_metrics};
 use quorate_access::ServerConfig;
 use quorate_access::audit::{AuditThread, Event};
 use quorate_access::sso::Sso;
@@ -15,7 +15,7 @@ use quorate_governance::disaster_recovery::last_block;
 use quorate_history::{Follower, History, Options};
 use quorate_ledger::Reader;
 use quorate_platform::ErrorContext;
-use quorate_rpc::{Diagnosis, MoreMetrics, NodeView, Recoveries, Server as RpcServer, Sources};
+use quorate_rpc::{Diagnosis, NodeView, Recoveries, Server as RpcServer, Sources};
 use quorate_vault::RunningVault;
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -80,15 +80,6 @@ fn start_index(config: &Arc<NodeConfig>, reader: Reader) -> Result<Follower, Eng
         .map_err(|error| EngineError::Stopped(format!("cannot start the thread of the index: {error}")))
 }
 
-/// Creates the metrics of the Ethereum API and of traces, and makes `/metrics` include them.
-fn add_ethereum_metrics(view: &mut NodeView) -> EthereumMetrics {
-    let metrics = EthereumMetrics::default();
-    let others = view.metrics.clone();
-    let shown = metrics.clone();
-    view.metrics = MoreMetrics(Arc::new(move || (others.0)() + &shown.text()));
-    metrics
-}
-
 /// Returns the API's single sign-on, or else that which a program gave only to the Ethereum port.
 fn single_sign_on(config: &NodeConfig) -> Option<Sso> {
     config.rpc.sso.clone().or_else(|| config.ethereum.as_ref()?.sso.clone())
@@ -98,8 +89,7 @@ fn single_sign_on(config: &NodeConfig) -> Option<Sso> {
 fn start_sso(config: &NodeConfig, view: &mut NodeView, clients: &Handle, mut stopped: watch::Receiver<()>) {
     let Some(sso) = single_sign_on(config) else { return };
     let shown = sso.clone();
-    let others = view.metrics.clone();
-    view.metrics = MoreMetrics(Arc::new(move || (others.0)() + &shown.metrics()));
+    append_metrics(view, move || shown.metrics());
     clients.spawn(async move {
         tokio::select! {
             () = sso.run() => {}
@@ -121,17 +111,17 @@ fn guarded(config: &NodeConfig, server: ServerConfig) -> ServerConfig {
 pub(crate) async fn start(
     config: &Arc<NodeConfig>,
     mut view: NodeView,
-    (recoveries, diagnosis, mempool): (
-        watch::Receiver<Recoveries>,
-        watch::Receiver<Diagnosis>,
-        MempoolQueries,
-    ),
+    recoveries: watch::Receiver<Recoveries>,
+    diagnosis: watch::Receiver<Diagnosis>,
+    mempool: MempoolQueries,
     clients: &Handle,
     fatal: &Fatal,
 ) -> Result<Servers, EngineError> {
     let (stop, stopped) = watch::channel(());
     let ended = |error: tokio::task::JoinError| EngineError::Stopped(error.to_string());
-    let metrics = add_ethereum_metrics(&mut view);
+    let metrics = EthereumMetrics::default();
+    let shown = metrics.clone();
+    append_metrics(&mut view, move || shown.text());
     let (monitor, audit) = api_monitoring::start(config, &mut view)?;
     start_sso(config, &mut view, clients, stopped.clone());
     let (vault, vault_access) = crate::vault::start(config, &mut view, clients).await?;

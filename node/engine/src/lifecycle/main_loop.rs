@@ -149,8 +149,12 @@ impl Run {
         tasks.follow_validator_set(config, admission, held, fatal);
         tokio::spawn(tasks.core.votes.clone().ping());
         let view = tasks.view(config, &self.options, fatal);
-        let sources = (tasks.recovery.recoveries.clone(), tasks.diagnosis.clone(), tasks.mempool.clone());
-        let servers = servers::start(config, view.clone(), sources, &self.clients, fatal).await?;
+        let recoveries = tasks.recovery.recoveries.clone();
+        let diagnosis = tasks.diagnosis.clone();
+        let mempool = tasks.mempool.clone();
+        let servers =
+            servers::start(config, view.clone(), recoveries, diagnosis, mempool, &self.clients, fatal)
+                .await?;
         startup::check_files(config.genesis.members().len() + config.configured.len())?;
         Ok((tasks, view, servers))
     }

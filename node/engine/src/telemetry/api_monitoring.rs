@@ -23,7 +23,12 @@ pub(crate) fn start(
 
     let monitor = ApiMonitor::new(config.audit.clone());
     let shown = monitor.clone();
-    let others = view.metrics.clone();
-    view.metrics = MoreMetrics(Arc::new(move || (others.0)() + &shown.text()));
+    append_metrics(view, move || shown.text());
     Ok((monitor, thread))
+}
+
+/// Makes `/metrics` end with the text that `render` returns at each request.
+pub(crate) fn append_metrics(view: &mut NodeView, render: impl Fn() -> String + Send + Sync + 'static) {
+    let earlier = view.metrics.clone();
+    view.metrics = MoreMetrics(Arc::new(move || (earlier.0)() + &render()));
 }

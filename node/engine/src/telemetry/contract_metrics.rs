@@ -1,10 +1,11 @@
-//! The metrics of contract execution.
+//! The Prometheus metrics of contract execution, and of the operations of a chain's service, which is an application in Rust
+//! that transactions call like a contract.
 
+use super::metric_set::metric_set;
 use prometheus_client::collector::Collector;
 use prometheus_client::encoding::{DescriptorEncoder, EncodeLabelSet, EncodeLabelValue, EncodeMetric};
 use prometheus_client::metrics::counter::{ConstCounter, Counter};
 use prometheus_client::metrics::family::Family;
-use prometheus_client::registry::Registry;
 use quorate_rpc_client::types::movements::{Action, ActionKind};
 use quorate_rpc_client::types::service::reply;
 use quorate_types::Transaction;
@@ -22,12 +23,12 @@ enum Outcome {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, EncodeLabelSet)]
-struct Steps {
+struct OutcomeLabel {
     outcome: Outcome,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, EncodeLabelSet)]
-struct Actions {
+struct ActionLabel {
     action: &'static str,
 }
 
@@ -44,36 +45,32 @@ const ACTIONS: [ActionKind; 9] = [
     ActionKind::AccountLeft,
 ];
 
-/// Counters of the contract calls and deployments in committed blocks. A clone shares them.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct ContractMetrics {
-    gas_used: Counter,
-    steps: Family<Steps, Counter>,
-    operations: Family<Steps, Counter>,
-    actions: Family<Actions, Counter>,
+metric_set! {
+    /// Counters of the contract calls and deployments in committed blocks. Each field's comment is the description of its metric.
+    pub(crate) struct ContractMetrics {
+        /// Gas used by the contract calls and creations in committed blocks
+        gas_used: Counter as "contract_gas_used",
+        /// Contract calls and creations in committed blocks, by outcome (Succeeded, Reverted, Halted, Fault for an engine
+        /// fault, or Failed for another reason such as a quota)
+        steps: Family<OutcomeLabel, Counter> as "contract_steps",
+        /// Operations of the chain's service in committed blocks, by outcome (Succeeded, Reverted for a refusal, Halted
+        /// for too little gas, Fault for a panic, or Failed for another reason)
+        operations: Family<OutcomeLabel, Counter> as "service_operations",
+        /// Actions of protocol version 4 in committed blocks, by action (such as forced_transfer, hold_created or
+        /// hold_refunded)
+        actions: Family<ActionLabel, Counter> as "actions",
+    }
 }
 
 impl ContractMetrics {
-    pub(super) fn register(&self, registry: &mut Registry) {
-        let gas = "Gas used by the contract calls and creations in committed blocks";
-        registry.register("contract_gas_used", gas, self.gas_used.clone());
-        let steps = "Contract calls and creations in committed blocks, by outcome (Succeeded, Reverted, Halted, Fault for an \
-            engine fault, or Failed for another reason such as a quota)";
-        registry.register("contract_steps", steps, self.steps.clone());
-        let operations = "Operations of the chain's service in committed blocks, by outcome (Succeeded, Reverted for a \
-            refusal, Halted for too little gas, Fault for a panic, or Failed for another reason)";
-        registry.register("service_operations", operations, self.operations.clone());
-        let actions = "Actions of protocol version 4 in committed blocks, by action (such as forced_transfer, \
-            hold_created or hold_refunded)";
-        registry.register("actions", actions, self.actions.clone());
-        // Prometheus sees the first increase of a counter only if it has seen the zero before it.
+    /// Creates the counters of rare events. Prometheus sees the first increase of a counter only if it has seen the zero before it.
+    pub(super) fn start_at_zero(&self) {
         for family in [&self.steps, &self.operations] {
-            family.get_or_create(&Steps { outcome: Outcome::Fault }).inc_by(0);
+            family.get_or_create(&OutcomeLabel { outcome: Outcome::Fault }).inc_by(0);
         }
         for kind in ACTIONS {
             self.count_actions(kind, 0);
         }
-        registry.register_collector(Box::new(EngineFaults));
     }
 
     /// Counts the contract calls, deployments and operations of a committed block, and the actions in their logs.
@@ -87,7 +84,7 @@ impl ContractMetrics {
                     } else {
                         &self.steps
                     };
-                    family.get_or_create(&Steps { outcome: outcome(&receipt.status) }).inc();
+                    family.get_or_create(&OutcomeLabel { outcome: outcome(&receipt.status) }).inc();
                     for action in Action::of_logs(event.logs()) {
                         self.count_actions(action.kind, 1);
                     }
@@ -97,7 +94,7 @@ impl ContractMetrics {
     }
 
     fn count_actions(&self, kind: ActionKind, count: u64) {
-        self.actions.get_or_create(&Actions { action: kind.name() }).inc_by(count);
+        self.actions.get_or_create(&ActionLabel { action: kind.name() }).inc_by(count);
     }
 }
 
@@ -122,7 +119,7 @@ const fn outcome(status: &ReceiptStatus) -> Outcome {
 
 /// Reports the counter of internal faults that the EVM keeps for the whole process.
 #[derive(Debug)]
-struct EngineFaults;
+pub(super) struct EngineFaults;
 
 impl Collector for EngineFaults {
     fn encode(&self, mut encoder: DescriptorEncoder<'_>) -> fmt::Result {

@@ -1,49 +1,37 @@
-//! The Prometheus metrics of damage in the ledger, and of the scrub that looks for it.
+//! The Prometheus metrics of damage in the ledger, and of the scrub, which is the background check that looks for damage.
 
+use super::metric_set::metric_set;
 use prometheus_client::metrics::counter::Counter;
 use prometheus_client::metrics::gauge::Gauge;
-use prometheus_client::registry::Registry;
 use quorate_ledger::Reader;
 use std::sync::atomic::Ordering;
 
-/// The metrics of the journal's repair and of the scrub. A clone shares them.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct DamageMetrics {
-    files_found: Counter,
-    damaged_segments: Gauge,
-    repair_blocked: Gauge,
-    set_aside_blocks: Gauge,
-    stopped: Gauge,
-    /// Set by the task that measures the index of lists and history.
-    pub(crate) history_damaged: Gauge,
-    scrub_state_percent: Gauge,
-    scrub_height: Gauge,
-    scrub_passes: Gauge,
+metric_set! {
+    /// The metrics of the journal's repair and of the scrub. Each field's comment is the description of its metric.
+    pub(crate) struct DamageMetrics {
+        /// Journal segments and index files of blocks that were found damaged or missing, including repaired ones
+        files_found: Counter as "ledger_damaged_files",
+        /// Number of journal segments that await their repair from peers
+        damaged_segments: Gauge as "journal_damaged_segments",
+        /// 1 if the last attempt to repair a journal segment has failed
+        repair_blocked: Gauge as "journal_repair_blocked",
+        /// Number of blocks that the ledger has to regain because damage made it start from an earlier block
+        set_aside_blocks: Gauge as "journal_set_aside_blocks",
+        /// 1 if the ledger has stopped because of damage or a failure of the state store
+        stopped: Gauge as "ledger_stopped",
+        /// 1 while the index of lists and history is rebuilt after damage
+        pub(crate) history_damaged: Gauge as "history_index_damaged",
+        /// Share of the state that the current or last pass of the scrub has checked
+        scrub_state_percent: Gauge as "scrub_state_percent",
+        /// Height up to which the current or last pass of the scrub has checked the blocks
+        scrub_height: Gauge as "scrub_height",
+        /// Number of passes of the scrub that have ended since the node started
+        scrub_passes: Gauge as "scrub_passes",
+    }
 }
 
 impl DamageMetrics {
-    pub(super) fn register(&self, registry: &mut Registry) {
-        let help = "Journal segments and index files of blocks that were found damaged or missing, including repaired ones";
-        registry.register("ledger_damaged_files", help, self.files_found.clone());
-        let help = "Number of journal segments that await their repair from peers";
-        registry.register("journal_damaged_segments", help, self.damaged_segments.clone());
-        let help = "1 if the last attempt to repair a journal segment has failed";
-        registry.register("journal_repair_blocked", help, self.repair_blocked.clone());
-        let help = "Number of blocks that the ledger has to regain because damage made it start from an earlier block";
-        registry.register("journal_set_aside_blocks", help, self.set_aside_blocks.clone());
-        let help = "1 if the ledger has stopped because of damage or a failure of the state store";
-        registry.register("ledger_stopped", help, self.stopped.clone());
-        let help = "1 while the index of lists and history is rebuilt after damage";
-        registry.register("history_index_damaged", help, self.history_damaged.clone());
-        let help = "Share of the state that the current or last pass of the scrub has checked";
-        registry.register("scrub_state_percent", help, self.scrub_state_percent.clone());
-        let help = "Height up to which the current or last pass of the scrub has checked the blocks";
-        registry.register("scrub_height", help, self.scrub_height.clone());
-        let help = "Number of passes of the scrub that have ended since the node started";
-        registry.register("scrub_passes", help, self.scrub_passes.clone());
-    }
-
-    /// Records the known damage and the scrub's progress. This does no I/O.
+    /// Records the known damage and the scrub's progress. This does no I/O. The memory monitor sets `history_damaged`.
     pub(crate) fn set(&self, reader: &Reader) {
         let damage = reader.journal_damage();
         let scrub = reader.scrub();

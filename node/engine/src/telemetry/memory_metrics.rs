@@ -1,9 +1,9 @@
 //! The Prometheus metrics of the memory budget.
 
+use super::metric_set::metric_set;
 use prometheus_client::encoding::{EncodeLabelSet, EncodeLabelValue};
 use prometheus_client::metrics::family::Family;
 use prometheus_client::metrics::gauge::Gauge;
-use prometheus_client::registry::{Registry, Unit};
 use quorate_mempool::Limits;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -11,7 +11,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 /// Rounds a size in bytes down to a multiple of 64 MiB, which is 16 times the largest private record. The difference
 /// between two exact readings would reveal a record's size.
 pub(crate) const fn coarse(bytes: u64) -> u64 {
-    bytes >> 26 << 26
+    bytes - bytes % (64 * 1024 * 1024)
 }
 
 /// A part of the node's memory. `docs/operating/memory.md` describes each one.
@@ -22,6 +22,7 @@ pub(crate) enum Part {
     /// The state store's page cache. sled does not report its use, so this part has only a limit.
     StoreCache,
     MerkleTree,
+    /// The committed blocks whose changes are not written to the state store yet.
     Tail,
     RecentStates,
     RecentBlocks,
@@ -39,17 +40,28 @@ struct PartLabel {
     part: Part,
 }
 
-/// The gauges of the memory budget. A clone shares them.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct MemoryMetrics {
-    budget: Gauge,
-    resident: Gauge,
-    used: Family<PartLabel, Gauge>,
-    limits: Family<PartLabel, Gauge>,
-    mempool_bytes: Gauge,
-    mempool_transactions: Gauge,
-    /// Whether the process handles private records.
-    has_vault: Arc<AtomicBool>,
+metric_set! {
+    /// The gauges of the memory budget. Each field's comment is the description of its metric.
+    pub(crate) struct MemoryMetrics {
+        /// Resident memory that the node stays within (memory_bytes)
+        budget: Gauge as "memory_budget" in Bytes,
+        /// Resident memory of the node, which is an estimate if the node is embedded or does not run on Linux. A node
+        /// with a vault rounds it down to a multiple of 64 MiB
+        resident: Gauge as "memory_resident" in Bytes,
+        /// Estimated memory in use, by part (Other is the rest of the resident memory, including the state store's page
+        /// cache)
+        used: Family<PartLabel, Gauge> as "memory_used" in Bytes,
+        /// Current memory limit of each part whose limit follows from the budget
+        limits: Family<PartLabel, Gauge> as "memory_limit" in Bytes,
+        /// Total size of the transactions that the mempool can hold
+        mempool_bytes: Gauge as "mempool_capacity" in Bytes,
+        /// Number of transactions that the mempool can hold
+        mempool_transactions: Gauge as "mempool_capacity_transactions",
+    }
+    unregistered {
+        /// Whether the process handles private records.
+        has_vault: Arc<AtomicBool>,
+    }
 }
 
 fn set(gauge: &Gauge, value: u64) {
@@ -57,24 +69,10 @@ fn set(gauge: &Gauge, value: u64) {
 }
 
 impl MemoryMetrics {
-    pub(super) fn register(&self, registry: &mut Registry) {
-        // A family without samples would be missing until the first measurement.
+    /// Gives each family a sample. Without one, it would be missing from `/metrics` until the first measurement.
+    pub(super) fn start_at_zero(&self) {
         self.set_use(0, &[]);
         self.set_limit(Part::StateCaches, 0);
-        let budget = "Resident memory that the node stays within (memory_bytes)";
-        registry.register_with_unit("memory_budget", budget, Unit::Bytes, self.budget.clone());
-        let resident = "Resident memory of the node, which is an estimate if the node is embedded or does not run on \
-             Linux. A node with a vault rounds it down to a multiple of 64 MiB";
-        registry.register_with_unit("memory_resident", resident, Unit::Bytes, self.resident.clone());
-        let used = "Estimated memory in use, by part (Other is the rest of the resident memory, including the state \
-             store's page cache)";
-        registry.register_with_unit("memory_used", used, Unit::Bytes, self.used.clone());
-        let limits = "Current memory limit of each part whose limit follows from the budget";
-        registry.register_with_unit("memory_limit", limits, Unit::Bytes, self.limits.clone());
-        let bytes = "Total size of the transactions that the mempool can hold";
-        registry.register_with_unit("mempool_capacity", bytes, Unit::Bytes, self.mempool_bytes.clone());
-        let count = "Number of transactions that the mempool can hold";
-        registry.register("mempool_capacity_transactions", count, self.mempool_transactions.clone());
     }
 
     /// Records the budget, and the capacity of the mempool that follows from it.

@@ -2,10 +2,11 @@
 //!
 //! `docs/reference/metrics.md` is generated from this file and from the API server's metrics.
 
-use super::contract_metrics::ContractMetrics;
+use super::contract_metrics::{ContractMetrics, EngineFaults};
 use super::damage_metrics::DamageMetrics;
 use super::memory_metrics::MemoryMetrics;
-use super::network_metrics::NetworkMetrics;
+use super::metric_set::metric_set;
+use super::network_metrics;
 use super::protocol_metrics::ProtocolMetrics;
 use super::store_metrics::StoreMetrics;
 use super::webhook_metrics::WebhookMetrics;
@@ -14,7 +15,7 @@ use prometheus_client::metrics::counter::Counter;
 use prometheus_client::metrics::family::Family;
 use prometheus_client::metrics::gauge::Gauge;
 use prometheus_client::metrics::histogram::{Histogram, exponential_buckets};
-use prometheus_client::registry::{Registry, Unit};
+use prometheus_client::registry::Registry;
 use quorate_ledger::Consumer;
 use quorate_p2p::Network;
 use quorate_types::{Height, Transaction};
@@ -87,58 +88,68 @@ struct Proposals {
     outcome: Reconstruction,
 }
 
-/// Counters, gauges and histograms. A clone shares them.
-#[derive(Clone, Debug)]
-pub(crate) struct Metrics {
-    registry: Arc<Registry>,
-    stages: Family<StageLabel, Histogram, fn() -> Histogram>,
-    incoming: Family<Incoming, Counter>,
-    /// Signatures that were verified.
-    pub(crate) verified: Counter,
-    /// The number of transaction batches from peers, gossiped or not, that were dropped because the peer's
-    /// verification queue was full.
-    pub(crate) unseen: Counter,
-    /// The number of transactions whose signatures had already been verified.
-    pub(crate) known: Counter,
-    proposals: Family<Proposals, Counter>,
-    /// The number of transactions in compact proposals that this node did not have.
-    pub(crate) missing: Counter,
-    /// Transactions that this node requested after a peer had announced their ids.
-    pub(crate) pulled: Counter,
-    /// Client submissions that wait for room on the network links to the validators.
-    pub(crate) held: Gauge,
-    /// Client submissions that were rejected because the network links to the validators had no room.
-    pub(crate) busy: Counter,
-    /// Client submissions that were rejected because they would have waited too long.
-    pub(crate) overloaded: Counter,
-    verify_batch: Histogram,
-    block: Histogram,
-    /// Transactions in committed blocks.
-    pub(crate) committed: Counter,
-    /// Total size of the signed transactions in committed blocks.
-    committed_bytes: Counter,
-    /// Proposals that this node has rejected as invalid.
-    pub(crate) invalid_proposals: Counter,
-    /// The total size of the transactions in the mempool, in bytes.
-    pub(crate) pool_bytes: Gauge,
-    /// The number of transactions in the mempool that wait behind a nonce gap.
-    pub(crate) pool_gapped: Gauge,
-    /// The number of transactions that were evicted from the mempool to make room for others.
-    pub(crate) pool_displaced: Counter,
-    /// The number of pending transactions that their senders have replaced or cancelled.
-    pub(crate) pool_replaced: Counter,
-    /// Free bytes of the disk.
-    pub(crate) disk_free: Gauge,
-    /// The free disk space below which the node pauses, in bytes.
-    pub(crate) disk_reserve: Gauge,
-    consumer_lag: Family<ConsumerLabel, Gauge>,
-    pub(crate) memory: MemoryMetrics,
-    pub(crate) store: StoreMetrics,
-    pub(crate) damage: DamageMetrics,
-    pub(crate) contracts: ContractMetrics,
-    pub(crate) protocol: ProtocolMetrics,
-    /// The status of the webhook targets.
-    pub(crate) webhooks: Monitor,
+metric_set! {
+    /// All metrics of the engine. A clone shares them. Each field's comment is the description of its metric.
+    pub(crate) struct Metrics {
+        /// Duration of each stage of transaction and block processing
+        stages: Family<StageLabel, Histogram> as "stage" in Seconds = Family::new_with_constructor(seconds as fn() -> Histogram),
+        /// Transactions received from clients and peers, by outcome (Taken into the mempool, Refused, or Forged if a
+        /// signature is invalid)
+        incoming: Family<Incoming, Counter> as "incoming_transactions",
+        /// Transaction signatures that this node has verified
+        pub(crate) verified: Counter as "signatures_verified",
+        /// Transactions whose signature check was skipped because this node had verified them before
+        pub(crate) known: Counter as "signatures_known",
+        /// Transaction batches from peers that were dropped unread because the verification queue was full
+        pub(crate) unseen: Counter as "gossip_batches_unseen",
+        /// Compact block proposals received, by outcome (Filled from local transactions, Fetched in part from a peer, or
+        /// Dropped)
+        proposals: Family<Proposals, Counter> as "compact_proposals",
+        /// Transactions that a compact block proposal referenced and this node did not have
+        pub(crate) missing: Counter as "compact_proposals_missing_transactions",
+        /// Number of transactions in each batch of signature verification
+        verify_batch: Histogram as "verify_batch_transactions" = counts(),
+        /// Number of transactions in each committed block
+        block: Histogram as "block_transactions" = counts(),
+        /// Transactions in the blocks that this node has committed
+        pub(crate) committed: Counter as "committed_transactions",
+        /// Total size of the signed transactions in the blocks that this node has committed
+        committed_bytes: Counter as "committed_transaction_bytes",
+        /// Proposed blocks that this node has rejected as invalid
+        pub(crate) invalid_proposals: Counter as "invalid_proposals",
+        /// Total size of the transactions in the mempool
+        pub(crate) pool_bytes: Gauge as "mempool" in Bytes,
+        /// Number of mempool transactions that cannot be executed until an earlier nonce arrives
+        pub(crate) pool_gapped: Gauge as "mempool_gapped",
+        /// Transactions evicted from the full mempool to make room for others
+        pub(crate) pool_displaced: Counter as "mempool_displaced",
+        /// Pending transactions that their senders replaced or cancelled in this mempool
+        pub(crate) pool_replaced: Counter as "mempool_replaced",
+        /// Free space on the disk of the data directory, rounded down to 64 MiB, or 0 if disk_reserve_bytes is 0
+        pub(crate) disk_free: Gauge as "disk_free" in Bytes,
+        /// Free disk space below which the node pauses voting and rejects transactions (disk_reserve_bytes)
+        pub(crate) disk_reserve: Gauge as "disk_reserve" in Bytes,
+        /// Committed blocks that a registered consumer of an embedded node has not acknowledged
+        consumer_lag: Family<ConsumerLabel, Gauge> as "consumer_lag_blocks",
+        /// Transactions that this node lacked, and fetched from a peer that had announced them
+        pub(crate) pulled: Counter as "pulled_transactions",
+        /// Clients' transactions that wait for room on the links to the validators
+        pub(crate) held: Gauge as "held_submissions",
+        /// Clients' transactions that were rejected as busy because the links had no room for them
+        pub(crate) busy: Counter as "congestion_rejections",
+        /// Clients' transactions that were rejected as pool_full because they would have waited too long
+        pub(crate) overloaded: Counter as "overload_rejections",
+    }
+    unregistered {
+        registry: Arc<Registry>,
+        pub(crate) memory: MemoryMetrics,
+        pub(crate) store: StoreMetrics,
+        pub(crate) damage: DamageMetrics,
+        pub(crate) contracts: ContractMetrics,
+        pub(crate) protocol: ProtocolMetrics,
+        /// The status of the webhook targets.
+        pub(crate) webhooks: Monitor,
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, EncodeLabelSet)]
@@ -157,124 +168,21 @@ fn counts() -> Histogram {
 }
 
 impl Metrics {
+    /// Creates the metrics and registers them for [`Self::text`].
     pub(crate) fn new() -> Self {
-        let metrics = Self {
-            registry: Arc::default(),
-            stages: Family::new_with_constructor(seconds as fn() -> Histogram),
-            incoming: Family::default(),
-            verified: Counter::default(),
-            known: Counter::default(),
-            unseen: Counter::default(),
-            proposals: Family::default(),
-            missing: Counter::default(),
-            pulled: Counter::default(),
-            held: Gauge::default(),
-            busy: Counter::default(),
-            overloaded: Counter::default(),
-            verify_batch: counts(),
-            block: counts(),
-            committed: Counter::default(),
-            committed_bytes: Counter::default(),
-            invalid_proposals: Counter::default(),
-            pool_bytes: Gauge::default(),
-            pool_gapped: Gauge::default(),
-            pool_displaced: Counter::default(),
-            pool_replaced: Counter::default(),
-            disk_free: Gauge::default(),
-            disk_reserve: Gauge::default(),
-            consumer_lag: Family::default(),
-            memory: MemoryMetrics::default(),
-            store: StoreMetrics::default(),
-            damage: DamageMetrics::default(),
-            contracts: ContractMetrics::default(),
-            protocol: ProtocolMetrics::default(),
-            webhooks: Monitor::default(),
-        };
-        Self { registry: Arc::new(metrics.registered()), ..metrics }
-    }
-
-    /// Returns a registry of these metrics, with their names and descriptions.
-    fn registered(&self) -> Registry {
+        let metrics = Self::default();
+        metrics.memory.start_at_zero();
+        metrics.contracts.start_at_zero();
         let mut registry = Registry::with_prefix("quorate");
-        registry.register_with_unit(
-            "stage",
-            "Duration of each stage of transaction and block processing",
-            Unit::Seconds,
-            self.stages.clone(),
-        );
-        registry.register(
-            "incoming_transactions",
-            "Transactions received from clients and peers, by outcome (Taken into the mempool, Refused, or \
-             Forged if a signature is invalid)",
-            self.incoming.clone(),
-        );
-        registry.register(
-            "signatures_verified",
-            "Transaction signatures that this node has verified",
-            self.verified.clone(),
-        );
-        let known = "Transactions whose signature check was skipped because this node had verified them \
-             before";
-        registry.register("signatures_known", known, self.known.clone());
-        let unseen = "Transaction batches from peers that were dropped unread because the verification \
-             queue was full";
-        registry.register("gossip_batches_unseen", unseen, self.unseen.clone());
-        let compact = "Compact block proposals received, by outcome (Filled from local transactions, \
-             Fetched in part from a peer, or Dropped)";
-        registry.register("compact_proposals", compact, self.proposals.clone());
-        let missing = "Transactions that a compact block proposal referenced and this node did not have";
-        registry.register("compact_proposals_missing_transactions", missing, self.missing.clone());
-        let batch = "Number of transactions in each batch of signature verification";
-        registry.register("verify_batch_transactions", batch, self.verify_batch.clone());
-        registry.register(
-            "block_transactions",
-            "Number of transactions in each committed block",
-            self.block.clone(),
-        );
-        registry.register(
-            "committed_transactions",
-            "Transactions in the blocks that this node has committed",
-            self.committed.clone(),
-        );
-        let size = "Total size of the signed transactions in the blocks that this node has committed";
-        registry.register("committed_transaction_bytes", size, self.committed_bytes.clone());
-        let invalid = "Proposed blocks that this node has rejected as invalid";
-        registry.register("invalid_proposals", invalid, self.invalid_proposals.clone());
-        let bytes = "Total size of the transactions in the mempool";
-        registry.register_with_unit("mempool", bytes, Unit::Bytes, self.pool_bytes.clone());
-        let gapped = "Number of mempool transactions that cannot be executed until an earlier nonce arrives";
-        registry.register("mempool_gapped", gapped, self.pool_gapped.clone());
-        let displaced = "Transactions evicted from the full mempool to make room for others";
-        registry.register("mempool_displaced", displaced, self.pool_displaced.clone());
-        let replaced = "Pending transactions that their senders replaced or cancelled in this mempool";
-        registry.register("mempool_replaced", replaced, self.pool_replaced.clone());
-        let free = "Free space on the disk of the data directory, rounded down to 64 MiB, or 0 if disk_reserve_bytes is 0";
-        registry.register_with_unit("disk_free", free, Unit::Bytes, self.disk_free.clone());
-        let reserve = "Free disk space below which the node pauses voting and rejects transactions \
-             (disk_reserve_bytes)";
-        registry.register_with_unit("disk_reserve", reserve, Unit::Bytes, self.disk_reserve.clone());
-        let lag = "Committed blocks that a registered consumer of an embedded node has not acknowledged";
-        registry.register("consumer_lag_blocks", lag, self.consumer_lag.clone());
-        self.register_congestion(&mut registry);
-        self.store.register(&mut registry);
-        self.damage.register(&mut registry);
-        self.memory.register(&mut registry);
-        self.protocol.register(&mut registry);
-        self.contracts.register(&mut registry);
-        registry.register_collector(Box::new(WebhookMetrics(self.webhooks.clone())));
-        registry
-    }
-
-    fn register_congestion(&self, registry: &mut Registry) {
-        let pulled = "Transactions that this node lacked, and fetched from a peer that had announced them";
-        registry.register("pulled_transactions", pulled, self.pulled.clone());
-        let held = "Clients' transactions that wait for room on the links to the validators";
-        registry.register("held_submissions", held, self.held.clone());
-        let busy = "Clients' transactions that were rejected as busy because the links had no room for them";
-        registry.register("congestion_rejections", busy, self.busy.clone());
-        let overloaded =
-            "Clients' transactions that were rejected as pool_full because they would have waited too long";
-        registry.register("overload_rejections", overloaded, self.overloaded.clone());
+        metrics.register(&mut registry);
+        metrics.store.register(&mut registry);
+        metrics.damage.register(&mut registry);
+        metrics.memory.register(&mut registry);
+        metrics.protocol.register(&mut registry);
+        metrics.contracts.register(&mut registry);
+        registry.register_collector(Box::new(EngineFaults));
+        registry.register_collector(Box::new(WebhookMetrics(metrics.webhooks.clone())));
+        Self { registry: Arc::new(registry), ..metrics }
     }
 
     /// Records the duration of a stage that started at `began` and has just ended.
@@ -313,14 +221,12 @@ impl Metrics {
         }
     }
 
-    /// Renders the engine's, the network's and the process's metrics in the OpenMetrics text format.
+    /// Renders the engine's and the network's metrics in the OpenMetrics text format.
     pub(crate) fn text(&self, network: Option<&Network>) -> String {
         let mut text = String::new();
         // Writing to a String cannot fail.
         let _ = text::encode_registry(&mut text, &self.registry);
-        let mut network_registry = Registry::with_prefix("quorate");
-        network_registry.register_collector(Box::new(network.map(NetworkMetrics::of).unwrap_or_default()));
-        let _ = text::encode_registry(&mut text, &network_registry);
+        let _ = text::encode_registry(&mut text, &network_metrics::snapshot(network));
         text
     }
 }

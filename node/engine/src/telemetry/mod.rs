@@ -5,6 +5,7 @@ pub(crate) mod commit_latency;
 mod contract_metrics;
 mod damage_metrics;
 pub(crate) mod memory_metrics;
+mod metric_set;
 pub(crate) mod metrics;
 mod network_metrics;
 mod protocol_metrics;

@@ -8,6 +8,7 @@ pub(crate) mod metrics;
 mod notes;
 
 use crate::error::EngineError;
+use crate::telemetry::api_monitoring::append_metrics;
 pub(crate) use access::NodeVault;
 use catch_up::CatchUp;
 use futures::future::BoxFuture;
@@ -15,7 +16,7 @@ use parking_lot::Mutex;
 use quorate_access::audit::{AuditLog, Event};
 use quorate_config::NodeConfig;
 use quorate_config::vault::VaultConfig;
-use quorate_rpc::{MoreMetrics, NodeView};
+use quorate_rpc::NodeView;
 use quorate_types::state::StateReader;
 use quorate_vault::{LedgerHost, RunningVault, Settings, Transfer, VaultError};
 use std::sync::Arc;
@@ -47,9 +48,8 @@ pub(crate) async fn start(
     let handle = running.as_ref().map(RunningVault::vault).map_err(Clone::clone);
     let handle = NodeVault { organisation: vault.organisation, vault: handle };
     let shown = handle.clone();
-    let others = view.metrics.clone();
     let limit = vault.writer_bytes_max;
-    view.metrics = MoreMetrics(Arc::new(move || (others.0)() + &metrics::text(&shown.figures(), limit)));
+    append_metrics(view, move || metrics::text(&shown.figures(), limit));
     Ok((running.ok(), Some(handle)))
 }
 
