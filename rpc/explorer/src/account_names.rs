@@ -1,6 +1,6 @@
 //! The names of accounts, which come from their organisations or from the genesis document.
 
-use crate::error::ExplorerError;
+use crate::error::Result;
 use quorate_rpc_types::account_names::AccountNameView;
 use quorate_types::AccountId;
 use serde::Deserialize;
@@ -29,8 +29,8 @@ impl DirectoryCache {
     pub(crate) async fn get(
         &self,
         now: Instant,
-        read: impl Future<Output = Result<Directory, ExplorerError>>,
-    ) -> Result<Arc<Directory>, ExplorerError> {
+        read: impl Future<Output = Result<Directory>>,
+    ) -> Result<Arc<Directory>> {
         let mut latest = self.0.lock().await;
         if let Some((_, directory)) = latest.as_ref().filter(|(time, _)| now < *time + DIRECTORY_LIFETIME) {
             return Ok(Arc::clone(directory));

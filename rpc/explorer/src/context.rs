@@ -2,9 +2,9 @@
 
 use crate::account_names::Names;
 use crate::components::labels::Labels;
-use crate::decoder::KnownAbis;
+use crate::decoder::{Decoder, KnownAbis};
 use crate::demo_orders::DemoOrders;
-use crate::error::ExplorerError;
+use crate::error::{ExplorerError, Result};
 use crate::latest_transactions::EmptyBlocks;
 use crate::previous_chain::PreviousChain;
 use maud::Html;
@@ -78,29 +78,27 @@ impl Explorer {
 
     /// Returns the names of accounts, organisations and assets for one page. Use [`Self::render`] for a long list.
     pub(crate) fn labels(&self) -> Labels<'_> {
-        Labels::new(self.reader(), &self.names).limited(self.is_limited)
+        Labels::new(self.reader(), &self.names, self.is_limited)
     }
 
     /// Renders a list that may need hundreds of names on a blocking thread.
     pub(crate) async fn render(
         &self,
         render: impl FnOnce(&Labels<'_>) -> Html + Send + 'static,
-    ) -> Result<Html, ExplorerError> {
-        let names = Arc::clone(&self.names);
-        let is_limited = self.is_limited;
-        self.read(move |reader| Ok(render(&Labels::new(reader, &names).limited(is_limited)))).await
+    ) -> Result<Html> {
+        self.render_decoded(Decoder::default(), render).await
     }
 
     /// Renders calls, logs or token amounts on a blocking thread, with the ABIs and tokens in `decoder`.
     pub(crate) async fn render_decoded(
         &self,
-        decoder: crate::decoder::Decoder,
+        decoder: Decoder,
         render: impl FnOnce(&Labels<'_>) -> Html + Send + 'static,
-    ) -> Result<Html, ExplorerError> {
+    ) -> Result<Html> {
         let names = Arc::clone(&self.names);
         let is_limited = self.is_limited;
         self.read(move |reader| {
-            let mut labels = Labels::new(reader, &names).limited(is_limited);
+            let mut labels = Labels::new(reader, &names, is_limited);
             labels.decoder = decoder;
             Ok(render(&labels))
         })
@@ -108,15 +106,12 @@ impl Explorer {
     }
 
     /// Runs an API method that reads public data, within the visitor's account limit.
-    pub(crate) async fn call<C: Call + Sync>(&self, call: &C) -> Result<C::Answer, ExplorerError> {
+    pub(crate) async fn call<C: Call + Sync>(&self, call: &C) -> Result<C::Answer> {
         self.call_with::<C>(serde_json::to_value(call).map_err(unconvertible::<C>)?).await
     }
 
     /// Runs an API method with its parameters in JSON.
-    pub(crate) async fn call_with<C: Call>(
-        &self,
-        params: serde_json::Value,
-    ) -> Result<C::Answer, ExplorerError> {
+    pub(crate) async fn call_with<C: Call>(&self, params: serde_json::Value) -> Result<C::Answer> {
         C::decode_answer(self.call_json(C::METHOD, &params).await?.get().as_bytes())
             .map_err(unconvertible::<C>)
     }
@@ -125,17 +120,13 @@ impl Explorer {
     pub(crate) async fn call_large<C: Call<Answer: Send + 'static> + Sync + 'static>(
         &self,
         call: &C,
-    ) -> Result<C::Answer, ExplorerError> {
+    ) -> Result<C::Answer> {
         let params = serde_json::to_value(call).map_err(unconvertible::<C>)?;
         let json = self.call_json(C::METHOD, &params).await?;
         self.read(move |_| C::decode_answer(json.get().as_bytes()).map_err(unconvertible::<C>)).await
     }
 
-    async fn call_json(
-        &self,
-        method: &str,
-        params: &serde_json::Value,
-    ) -> Result<Box<RawValue>, ExplorerError> {
+    async fn call_json(&self, method: &str, params: &serde_json::Value) -> Result<Box<RawValue>> {
         match self.calls.run_read(self.api.clone(), method, &params.to_string()).await {
             Ok(answer) => Ok(answer),
             Err(error) => Err(self.with_earliest_time(error).await),
@@ -166,8 +157,8 @@ impl Explorer {
     /// Runs a ledger read on a blocking thread.
     pub(crate) async fn read<T: Send + 'static>(
         &self,
-        read: impl FnOnce(&Reader) -> Result<T, ExplorerError> + Send + 'static,
-    ) -> Result<T, ExplorerError> {
+        read: impl FnOnce(&Reader) -> Result<T> + Send + 'static,
+    ) -> Result<T> {
         self.api.reads.run(move |reader| Ok(read(reader))).await?
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::context::Explorer;
 use crate::demo_orders::Order;
-use crate::error::ExplorerError;
+use crate::error::{ExplorerError, Result};
 use quorate_access::DemoAccount;
 use quorate_rpc_types::amount::{self, Unit};
 use quorate_rpc_types::payees::{Payee, check_spendable, no_account};
@@ -20,7 +20,7 @@ const ORDERS_MAX: usize = 64;
 const FIELDS_BYTES_MAX: usize = 1_024;
 
 /// Submits an order's transfer, and returns its id once it is pending. A repeated order returns the same id.
-pub(crate) async fn send(explorer: &Explorer, order: &Order) -> Result<TransactionId, ExplorerError> {
+pub(crate) async fn send(explorer: &Explorer, order: &Order) -> Result<TransactionId> {
     let mut signed = explorer.demo_orders.signed.lock().await;
     let known = signed.iter().find(|(known, _)| known == order).map(|(_, transaction)| transaction.clone());
     let is_repeated = known.is_some();
@@ -57,7 +57,7 @@ fn demo_account<'a>(explorer: &'a Explorer, name: &str) -> Option<&'a DemoAccoun
     explorer.demo_accounts.iter().find(|one| one.name == name)
 }
 
-async fn payee(explorer: &Explorer, text: &str) -> Result<AccountId, ExplorerError> {
+async fn payee(explorer: &Explorer, text: &str) -> Result<AccountId> {
     let demo = demo_account(explorer, text).map(|one| one.key.public().into());
     if let Some(named) = demo.or_else(|| explorer.names.account(text)) {
         return Ok(named);
@@ -69,7 +69,7 @@ async fn payee(explorer: &Explorer, text: &str) -> Result<AccountId, ExplorerErr
     Ok(payee.account)
 }
 
-async fn sign(explorer: &Explorer, order: &Order) -> Result<Transaction, ExplorerError> {
+async fn sign(explorer: &Explorer, order: &Order) -> Result<Transaction> {
     if order.form.is_empty() || order.form.len() + order.to.len() + order.amount.len() > FIELDS_BYTES_MAX {
         return Err(bad("form", "it is incomplete or too long. Check it, and send it again"));
     }

@@ -5,6 +5,8 @@ use quorate_ledger::LedgerError;
 use quorate_rpc::ApiError;
 use quorate_types::Height;
 
+pub(crate) type Result<T, E = ExplorerError> = std::result::Result<T, E>;
+
 /// The reason why a page cannot be shown. Visitors see the message, so it must not contain internal details.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum ExplorerError {

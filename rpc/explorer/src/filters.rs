@@ -2,7 +2,7 @@
 //!
 //! Browsers submit empty form fields, so an empty value counts as absent.
 
-use crate::error::ExplorerError;
+use crate::error::{ExplorerError, Result};
 use quorate_rpc_types::lists::Order;
 use serde::Deserialize;
 use std::collections::BTreeMap;
@@ -33,12 +33,12 @@ impl Filters {
     }
 
     /// Parses a value. The error message starts with the parameter's name.
-    pub(crate) fn parse<T: FromStr<Err: Display>>(&self, name: &str) -> Result<Option<T>, ExplorerError> {
+    pub(crate) fn parse<T: FromStr<Err: Display>>(&self, name: &str) -> Result<Option<T>> {
         let invalid = |error| ExplorerError::BadParameters(format!("{name}: {error}"));
         self.get(name).map(|text| text.parse().map_err(invalid)).transpose()
     }
 
-    pub(crate) fn order(&self) -> Result<Option<Order>, ExplorerError> {
+    pub(crate) fn order(&self) -> Result<Option<Order>> {
         match self.get("order") {
             None => Ok(None),
             Some("asc") => Ok(Some(Order::Asc)),

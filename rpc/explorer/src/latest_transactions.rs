@@ -2,7 +2,7 @@
 //!
 //! The search needs no index. It remembers the runs of empty blocks that it has passed, so that it reads each header once.
 
-use crate::error::ExplorerError;
+use crate::error::Result;
 use parking_lot::Mutex;
 use quorate_ledger::Reader;
 use quorate_rpc_types::block::TransactionAnswer;
@@ -30,11 +30,7 @@ pub(crate) struct LatestTransactions {
 
 impl EmptyBlocks {
     /// Searches the ledger for up to `time`.
-    pub(crate) fn latest_transactions(
-        &self,
-        reader: &Reader,
-        time: Duration,
-    ) -> Result<LatestTransactions, ExplorerError> {
+    pub(crate) fn latest_transactions(&self, reader: &Reader, time: Duration) -> Result<LatestTransactions> {
         let known = || self.0.lock();
         let mut runs = known().clone();
         let latest = search(reader, &mut runs, Instant::now() + time)?;
@@ -43,7 +39,7 @@ impl EmptyBlocks {
     }
 }
 
-fn search(reader: &Reader, runs: &mut Runs, deadline: Instant) -> Result<LatestTransactions, ExplorerError> {
+fn search(reader: &Reader, runs: &mut Runs, deadline: Instant) -> Result<LatestTransactions> {
     let mut found = Vec::new();
     let mut height = reader.tip().height;
     while found.len() < TRANSACTIONS_MAX {
@@ -71,9 +67,9 @@ fn search(reader: &Reader, runs: &mut Runs, deadline: Instant) -> Result<LatestT
 fn skip_empty(
     runs: &mut Runs,
     top: Height,
-    is_empty: impl Fn(Height) -> Result<bool, ExplorerError>,
+    is_empty: impl Fn(Height) -> Result<bool>,
     is_late: impl Fn() -> bool,
-) -> Result<Option<Height>, ExplorerError> {
+) -> Result<Option<Height>> {
     let mut height = top;
     let found = loop {
         if let Some(below) = runs.remove(&height) {

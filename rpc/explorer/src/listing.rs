@@ -4,7 +4,7 @@
 
 use crate::components::pager::{Pager, order_links};
 use crate::context::{Explorer, PER_PAGE};
-use crate::error::ExplorerError;
+use crate::error::{ExplorerError, Result};
 use crate::filters::Filters;
 use maud::{Html, html};
 use quorate_rpc_types::Call;
@@ -43,8 +43,15 @@ pub(crate) struct Listing<T> {
     /// Whether the search continues on a further page.
     pub(crate) has_more: bool,
     /// The links to the list's orders, which go above the items.
-    pub(crate) orders: Html,
-    pub(crate) pager: Pager,
+    orders: Html,
+    pager: Pager,
+}
+
+impl<T> Listing<T> {
+    /// Shows the table of the items, or the sentence `if_empty`, between the links to other orders and to other pages.
+    pub(crate) fn render(&self, if_empty: &str, table: &Html) -> Html {
+        html! { (self.orders) @if self.items.is_empty() { p { (if_empty) } } @else { (table) } (self.pager) }
+    }
 }
 
 impl<T: Send + Sync> List<'_, T> {
@@ -54,7 +61,7 @@ impl<T: Send + Sync> List<'_, T> {
         explorer: &Explorer,
         call: &C,
         filters: &Filters,
-    ) -> Result<Listing<T>, ExplorerError> {
+    ) -> Result<Listing<T>> {
         let order = filters.order()?;
         let cursor = filters.cursor();
         let mut all = fetch(explorer, call, None, None, PER_PAGE_MAX).await?;
@@ -95,17 +102,12 @@ impl<T: Send + Sync> List<'_, T> {
         Ok(Listing { items: page.items, has_more: page.next.is_some(), orders, pager })
     }
 
-    fn sort(&self, parameter: &str) -> Result<&Sort<T>, ExplorerError> {
+    fn sort(&self, parameter: &str) -> Result<&Sort<T>> {
         let unknown = || ExplorerError::BadParameters("sort: this list has no such order".to_owned());
         self.sorts.iter().find(|sort| sort.parameter == parameter).ok_or_else(unknown)
     }
 
-    fn sorted(
-        &self,
-        mut all: Vec<T>,
-        sort: &Sort<T>,
-        filters: &Filters,
-    ) -> Result<Listing<T>, ExplorerError> {
+    fn sorted(&self, mut all: Vec<T>, sort: &Sort<T>, filters: &Filters) -> Result<Listing<T>> {
         all.sort_by(sort.compare);
         let start: u32 = filters.parse("offset")?.unwrap_or(0);
         let url = |start| {
@@ -142,7 +144,7 @@ async fn fetch<C: Call + Sync>(
     order: Option<Order>,
     cursor: Option<String>,
     limit: u32,
-) -> Result<C::Answer, ExplorerError> {
+) -> Result<C::Answer> {
     let mut params = json!(call);
     params["order"] = json!(order);
     params["cursor"] = json!(cursor);

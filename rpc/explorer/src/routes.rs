@@ -1,21 +1,21 @@
 //! Maps the URLs below `/explorer` to page handlers and static files.
 
-use crate::components::error_page::PageError;
 use crate::components::layout;
 use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::extractors::Segment;
+use crate::pages::private_data::{collection, collection_list, record};
 use crate::pages::{
-    account, account_list, api_reference, asset, asset_list, block, block_list, consensus, data_entry,
-    data_list, epochs, login, mempool, network, organisation, organisation_list, overview, own_accounts,
-    parameters, previous_chain, recovery, search, send_transfer, shared_folder, statement, transaction_list,
-    validators, verify,
+    account, account_list, account_tokens, api_reference, asset, asset_list, block, block_list, consensus,
+    contract, data_entry, data_list, epochs, hold, hold_list, login, mempool, network, organisation,
+    organisation_list, overview, own_accounts, parameters, previous_chain, proposals, recovery, search,
+    send_transfer, shared_folder, statement, transaction_list, validators, verify,
 };
 use crate::previous_chain::PreviousChain;
 use crate::security_headers;
 use crate::static_files::{LIVE, MODULE, STYLE, VERIFIER, VERIFY};
 use axum::Router;
-use axum::extract::{MatchedPath, Request, State};
+use axum::extract::{MatchedPath, Request};
 use axum::handler::Handler;
 use axum::http::{Method, StatusCode, Uri};
 use axum::middleware::{Next, from_fn_with_state, map_response};
@@ -91,30 +91,25 @@ fn router(explorer: Explorer) -> Router<Api> {
         .route("/proofs/{method}", get(verify::proof))
         .route("/send", get(send_transfer::page).post(send_transfer::send))
         .route("/api", get(calls_page))
-        .route("/search", get(search::page));
-    {
-        use crate::pages::contract::{holders, logs, overview, source};
-        use crate::pages::private_data::{collection, collection_list, record};
-        use crate::pages::{account_tokens, hold, hold_list, proposals};
-        routes = routes
-            .route("/accounts/{address}/holds", get(hold_list::page))
-            .route("/accounts/{address}/tokens", get(account_tokens::page))
-            .route("/holds/{id}", get(hold::page))
-            .route("/proposals", get(proposals::page))
-            .route("/collections", get(collection_list::page))
-            .route("/collections/{id}", get(collection::page))
-            .route("/collections/{id}/records/{commitment}", get(record::page))
-            .route("/contracts/{address}", get(overview::page))
-            .route("/contracts/{address}/logs", get(logs::logs))
-            .route("/contracts/{address}/transfers", get(logs::transfers))
-            .route("/contracts/{address}/holders", get(holders::page))
-            .route("/contracts/{address}/source", get(source::page));
-        for path in ["/tx/{hash}", "/address/{address}", "/token/{address}"] {
-            routes = routes.route(path, get(search::wallet_link));
-        }
+        .route("/search", get(search::page))
+        .route("/accounts/{address}/holds", get(hold_list::page))
+        .route("/accounts/{address}/tokens", get(account_tokens::page))
+        .route("/holds/{id}", get(hold::page))
+        .route("/proposals", get(proposals::page))
+        .route("/collections", get(collection_list::page))
+        .route("/collections/{id}", get(collection::page))
+        .route("/collections/{id}/records/{commitment}", get(record::page))
+        .route("/contracts/{address}", get(contract::overview::page))
+        .route("/contracts/{address}/logs", get(contract::logs::logs))
+        .route("/contracts/{address}/transfers", get(contract::logs::transfers))
+        .route("/contracts/{address}/holders", get(contract::holders::page))
+        .route("/contracts/{address}/source", get(contract::source::page));
+    for path in ["/tx/{hash}", "/address/{address}", "/token/{address}"] {
+        routes = routes.route(path, get(search::wallet_link));
     }
     for file in [&STYLE, &LIVE, &VERIFY, &VERIFIER, &MODULE] {
-        routes = routes.route(&file.route(), get(async move |Segment(version)| file.response(&version)));
+        routes =
+            routes.route(&file.route(), get(async move |Segment(version): Segment| file.response(&version)));
     }
     routes
         .fallback(unknown_page)
@@ -124,7 +119,7 @@ fn router(explorer: Explorer) -> Router<Api> {
 }
 
 /// Tells the layout who asks, and diverts a visitor who may see only some accounts to [`limited_page`].
-async fn serve(State(explorer): State<Explorer>, request: Request, next: Next) -> Response {
+async fn serve(explorer: Explorer, request: Request, next: Next) -> Response {
     let narrow = request.extensions().get::<Grant>().filter(|grant| grant.limit.is_some());
     let limited_api = narrow.map(|grant| explorer.api.granted(grant));
     let site = layout::Site {
@@ -134,9 +129,8 @@ async fn serve(State(explorer): State<Explorer>, request: Request, next: Next) -
         has_private_data: explorer.has_private_data(),
     };
     let Some(api) = limited_api else { return layout::SITE.scope(site, next.run(request)).await };
-    layout::SITE
-        .scope(site, limited_page(Explorer { api, is_limited: true, ..explorer }, request, next))
-        .await
+    let explorer = Explorer { api, is_limited: true, ..explorer };
+    layout::SITE.scope(site, limited_page(explorer, request, next)).await
 }
 
 /// Serves a visitor who may see only some accounts. Every route that is not listed here is refused. The listed pages
@@ -157,6 +151,6 @@ async fn limited_page(explorer: Explorer, request: Request, next: Next) -> Respo
     }
 }
 
-async fn unknown_page(uri: Uri) -> PageError {
-    PageError(ExplorerError::UnknownPage(format!("page {}", uri.path())))
+async fn unknown_page(uri: Uri) -> ExplorerError {
+    ExplorerError::UnknownPage(format!("page {}", uri.path()))
 }

@@ -1,7 +1,7 @@
 //! Adds up the debits and credits of a statement's whole period, which can span many responses of the API.
 
 use crate::context::Explorer;
-use crate::error::ExplorerError;
+use crate::error::{ExplorerError, Result};
 use quorate_rpc_types::statement::{Line, StatementAnswer, StatementOf};
 use quorate_types::Amount;
 use std::time::{Duration, Instant};
@@ -28,7 +28,7 @@ impl Sums {
         explorer: &Explorer,
         call: &StatementOf,
         shown: &StatementAnswer,
-    ) -> Result<Self, ExplorerError> {
+    ) -> Result<Self> {
         let mut sums = Self::default();
         let mut call = call.clone();
         if call.cursor.take().is_none() {
@@ -52,7 +52,7 @@ impl Sums {
         Err(limit_exceeded("has too many movements"))
     }
 
-    fn add(&mut self, line: &Line) -> Result<(), ExplorerError> {
+    fn add(&mut self, line: &Line) -> Result<()> {
         let sum = if line.credit { &mut self.credits } else { &mut self.debits };
         sum.amount.0 =
             sum.amount.0.checked_add(line.amount.0).ok_or_else(|| limit_exceeded("moves too much"))?;

@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 pub(crate) fn usual_asset(account: &AccountView, recent: &[TransactionRow]) -> AssetId {
     let mut uses = BTreeMap::<AssetId, usize>::new();
     for row in recent {
-        let own = row.movements.iter().filter(|one| [one.from, one.to].contains(&Some(account.address)));
+        let own = row.movements.iter().filter(|one| one.involves(account.address));
         for asset in own.map(|movement| movement.asset).collect::<BTreeSet<_>>() {
             *uses.entry(asset).or_default() += 1;
         }

@@ -6,6 +6,17 @@ use std::fmt::Write;
 /// The height of a chart, in SVG user units.
 const HEIGHT: u64 = 20;
 
+/// Renders a chart of how many of the last `most` blocks a validator signed, with one bar per `each` blocks. `blocks`
+/// starts with the newest block, which the chart has on the right.
+pub(crate) fn signature_chart(blocks: &[bool], most: usize, each: usize) -> Html {
+    let last: Vec<_> = blocks.iter().take(most).rev().copied().collect();
+    let signed = |some: &[bool]| some.iter().filter(|signed| **signed).count() as u64;
+    let all = signed(&last);
+    let values: Vec<_> = last.rchunks(each).rev().map(signed).collect();
+    let label = format!("signed {all} of the last {} blocks", last.len());
+    html! { span.strip { (bars(&label, &values, each as u64)) (all) " of " (last.len()) } }
+}
+
 /// Renders a bar chart whose scale runs from 0 to `most`. `label` describes it for screen readers.
 pub(crate) fn bars(label: &str, values: &[u64], most: u64) -> Html {
     let mut path = String::new();

@@ -1,11 +1,10 @@
 //! Shows whether an account has consented to being managed by its organisation.
 
 use crate::components::labels::Labels;
-use crate::error::ExplorerError;
+use crate::error::Result;
 use maud::{Html, html};
 use quorate_ledger::{Reader, StateAt};
-use quorate_types::state::{StateError, StateReader};
-use quorate_types::state::{explicit_consent, has_consented, is_independent};
+use quorate_types::state::{StateError, StateReader, explicit_consent, has_consented, is_independent};
 use quorate_types::{AccountId, OrganisationId};
 
 /// An account's relation to its organisation in the latest state.
@@ -21,7 +20,7 @@ pub(crate) struct Consent {
 
 impl Consent {
     /// Reads an account's consent, or returns `None` if it has no organisation.
-    pub(crate) fn read(reader: &Reader, id: AccountId) -> Result<Option<Self>, ExplorerError> {
+    pub(crate) fn read(reader: &Reader, id: AccountId) -> Result<Option<Self>> {
         Ok(reader.at_tip(|state| state.convert_read(Self::in_state(state, id)))?)
     }
 

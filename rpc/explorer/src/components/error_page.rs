@@ -1,29 +1,20 @@
 //! Renders an error as an HTML page with the matching HTTP status, or as a notice within a page.
 
 use crate::components::layout;
-use crate::error::ExplorerError;
+use crate::error::{ExplorerError, Result};
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
 use maud::{Html, html};
 
-/// The error type of page handlers.
-pub(crate) struct PageError(pub(crate) ExplorerError);
-
-impl<E: Into<ExplorerError>> From<E> for PageError {
-    fn from(error: E) -> Self {
-        Self(error.into())
-    }
-}
-
-impl IntoResponse for PageError {
+impl IntoResponse for ExplorerError {
     fn into_response(self) -> Response {
-        let status = self.0.status();
+        let status = self.status();
         let title = match status {
             StatusCode::NOT_FOUND => "Not found",
             status if status.is_client_error() => "Cannot process this request",
             _ => "The request failed",
         };
-        (status, layout::message_page(title, &self.0.to_string())).into_response()
+        (status, layout::message_page(title, &self.to_string())).into_response()
     }
 }
 
@@ -41,7 +32,7 @@ pub(crate) fn notice(failure: &str, error: &ExplorerError) -> Html {
 
 /// Returns a section of a page, or a [`notice`] if it failed to load. A missing history index is a
 /// configuration choice, so it gets a plain note instead of an error.
-pub(crate) fn section(failure: &str, part: Result<Html, ExplorerError>) -> Html {
+pub(crate) fn section(failure: &str, part: Result<Html>) -> Html {
     part.unwrap_or_else(|error| match error.status() {
         StatusCode::NOT_IMPLEMENTED => html! { p.note { (failure) ": " (error) "." } },
         _ => notice(failure, &error),
@@ -50,7 +41,7 @@ pub(crate) fn section(failure: &str, part: Result<Html, ExplorerError>) -> Html 
 
 /// Builds a page from its heading and form, followed by the results. After an error the form is still shown, so that the
 /// visitor can correct it, and the response has the error's status.
-pub(crate) fn with_form(title: &str, top: &Html, results: Result<Html, ExplorerError>) -> Response {
+pub(crate) fn with_form(title: &str, top: &Html, results: Result<Html>) -> Response {
     let status = results.as_ref().map_or_else(ExplorerError::status, |_| StatusCode::OK);
     let results = results.unwrap_or_else(|error| notice("Cannot show the results", &error));
     (status, layout::page(title, &html! { (top) (results) })).into_response()

@@ -3,8 +3,11 @@
 use maud::{Html, html};
 use quorate_ledger::Reader;
 use quorate_rpc_types::movements::display_text;
+use quorate_types::crypto::KeyKind;
 use quorate_types::text::{shown, shown_lines};
-use quorate_types::{Amount, Height, PublicKey, TimestampMs, TransactionId, ValidatorIndex, ValidatorSet};
+use quorate_types::{
+    AccountId, Amount, Height, PublicKey, TimestampMs, TransactionId, ValidatorIndex, ValidatorSet,
+};
 
 /// The number of digits shown at each end of a shortened hash.
 const ENDS: usize = 8;
@@ -26,18 +29,15 @@ pub(crate) fn full(hash: &str) -> Html {
 
 /// Shows the name of a key, with its kind unless it is an Ed25519 key.
 pub(crate) fn signing_key(key: PublicKey) -> Html {
-    {
-        use quorate_types::crypto::KeyKind;
-        if let Some(address) = quorate_types::AccountId(key.0).wallet_address() {
-            return html! { (full(&address.checksummed())) " (Ethereum key)" };
-        }
-        match KeyKind::of(key) {
-            KeyKind::P256 => return html! { (full(&key.to_string())) " (P-256 key)" },
-            KeyKind::Passkey => return html! { (full(&key.to_string())) " (passkey)" },
-            _ => {}
-        }
+    if let Some(address) = AccountId(key.0).wallet_address() {
+        return html! { (full(&address.checksummed())) " (Ethereum key)" };
     }
-    full(&key.to_string())
+    let kind = match KeyKind::of(key) {
+        KeyKind::P256 => " (P-256 key)",
+        KeyKind::Passkey => " (passkey)",
+        _ => "",
+    };
+    html! { (full(&key.to_string())) (kind) }
 }
 
 /// Returns both ends of a hash or an address as plain text.
@@ -148,14 +148,9 @@ pub(crate) fn validator(index: ValidatorIndex, set: Option<&ValidatorSet>) -> Ht
 /// Formats bytes as text if they are printable UTF-8, with invisible characters escaped, and otherwise as
 /// hex.
 pub(crate) fn readable(bytes: &[u8]) -> String {
-    let text = match std::str::from_utf8(bytes) {
-        Ok(text)
-            if !text
-                .chars()
-                .any(|character| character.is_control() && !matches!(character, '\n' | '\r' | '\t')) =>
-        {
-            format!("“{}”", shown_lines(text))
-        }
+    let is_unprintable = |character: char| character.is_control() && !matches!(character, '\n' | '\r' | '\t');
+    let text = match str::from_utf8(bytes) {
+        Ok(text) if !text.contains(is_unprintable) => format!("“{}”", shown_lines(text)),
         _ => format!("0x{}", hex::encode(bytes)),
     };
     if text.chars().count() <= SHOWN_MAX {

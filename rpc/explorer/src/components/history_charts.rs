@@ -9,7 +9,7 @@ use crate::components::labels::Labels;
 use crate::components::layout::{number, table, text};
 use maud::{Html, html};
 use quorate_rpc_types::history::{ActivityPoint, BalancePoint, Series};
-use quorate_types::{Amount, AssetId, TimestampMs};
+use quorate_types::{Amount, AssetId, Height, TimestampMs};
 
 /// The height of a chart, in SVG user units.
 const HEIGHT: f64 = 100.0;
@@ -70,15 +70,15 @@ impl Chart {
     }
 }
 
-fn empty_period() -> Html {
-    html! { p { "The chain has no blocks in this period." } }
+fn empty_period(first_block: Option<Height>) -> Html {
+    html! { (missing_history(first_block)) p { "The chain has no blocks in this period." } }
 }
 
 /// Draws a balance as steps. Changes between two points of the series are not visible.
 pub(crate) fn balance(labels: &Labels<'_>, asset: AssetId, series: &Series<BalancePoint>) -> Html {
     let points = &series.points;
     let [first, .., last] = points.as_slice() else {
-        return html! { (missing_history(series.first_block)) (empty_period()) };
+        return empty_period(series.first_block);
     };
     let unit = labels.unit(asset);
     let largest = points.iter().map(|point| point.balance.0).max().unwrap_or(0);
@@ -116,7 +116,7 @@ pub(crate) fn balance(labels: &Labels<'_>, asset: AssetId, series: &Series<Balan
 pub(crate) fn activity(series: &Series<ActivityPoint>) -> Html {
     let points = &series.points;
     let Some((first, last)) = points.first().zip(points.last()) else {
-        return html! { (missing_history(series.first_block)) (empty_period()) };
+        return empty_period(series.first_block);
     };
     let largest = points.iter().map(|point| point.transactions).max().unwrap_or(0);
     let total = count(points.iter().map(|point| point.transactions as usize).sum(), "transaction");

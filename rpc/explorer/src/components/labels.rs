@@ -15,10 +15,9 @@ use quorate_rpc_types::{ascii_look_alikes, display_symbol};
 use quorate_types::codec::Text;
 use quorate_types::contracts::{ESCROW, REGISTRY, SERVICE};
 use quorate_types::genesis::NATIVE_SYMBOL;
-use quorate_types::state::{Asset, StateKey, StateValue, asset_id};
-use quorate_types::state::{StateError, StateReader};
+use quorate_types::state::{Asset, StateError, StateKey, StateReader, StateValue, asset_id};
 use quorate_types::text::shown;
-use quorate_types::{AccountId, Amount, AssetId, OrganisationId};
+use quorate_types::{AccountId, Address, Amount, AssetId, OrganisationId};
 use std::collections::BTreeMap;
 
 /// Looks up names in the latest state while one page is rendered. It reads each state entry once.
@@ -40,12 +39,8 @@ pub(crate) struct Unit {
 }
 
 impl<'a> Labels<'a> {
-    pub(crate) fn new(reader: &'a Reader, names: &'a Names) -> Self {
-        Self { reader, names, entries: Mutex::default(), is_limited: false, decoder: Decoder::default() }
-    }
-
-    pub(crate) fn limited(self, is_limited: bool) -> Self {
-        Self { is_limited, ..self }
+    pub(crate) fn new(reader: &'a Reader, names: &'a Names, is_limited: bool) -> Self {
+        Self { reader, names, entries: Mutex::default(), is_limited, decoder: Decoder::default() }
     }
 
     pub(crate) fn entry(&self, key: StateKey) -> Option<StateValue> {
@@ -69,7 +64,7 @@ impl<'a> Labels<'a> {
     }
 
     /// Returns the name of the system contract at an address, if there is one.
-    pub(crate) fn system_name(&self, address: quorate_types::Address) -> Option<&'static str> {
+    pub(crate) fn system_name(&self, address: Address) -> Option<&'static str> {
         let name = match address {
             REGISTRY => "system registry",
             ESCROW => "system escrow",
@@ -104,7 +99,7 @@ impl<'a> Labels<'a> {
     }
 
     /// Returns the address of an account that is a contract.
-    pub(crate) fn contract(&self, id: AccountId) -> Option<quorate_types::Address> {
+    pub(crate) fn contract(&self, id: AccountId) -> Option<Address> {
         id.wallet_address().filter(|address| self.entry(StateKey::Contract(*address)).is_some())
     }
 
@@ -118,20 +113,13 @@ impl<'a> Labels<'a> {
 
     /// Links to an account under its name and both ends of its address. A wallet or contract shows its Ethereum address.
     pub(crate) fn account(&self, id: AccountId) -> Html {
-        if let Some(address) = id.wallet_address() {
-            let contract = self.contract(id).map(|address| self.system_name(address).unwrap_or("contract"));
-            let name = contract.map(str::to_owned).or_else(|| self.account_name(id));
-            return html! {
-                a href=(self.account_path(id)) {
-                    @if let Some(name) = name { bdi.name { (name) } " " }
-                    (short(&address.checksummed()))
-                }
-            };
-        }
+        let contract_name = self.contract(id).map(|address| self.system_name(address).unwrap_or("contract"));
+        let name = contract_name.map(str::to_owned).or_else(|| self.account_name(id));
+        let address = id.wallet_address().map_or_else(|| visible(id), |address| address.checksummed());
         html! {
-            a href={ "/explorer/accounts/" (id) } {
-                @if let Some(name) = self.account_name(id) { bdi.name { (name) } " " }
-                (short(&visible(id)))
+            a href=(self.account_path(id)) {
+                @if let Some(name) = name { bdi.name { (name) } " " }
+                (short(&address))
             }
         }
     }

@@ -149,11 +149,7 @@ pub(crate) fn call_of(step: &Step) -> Option<(Address, &[u8])> {
 fn payment_request_sponsor(body: &TransactionBody) -> Option<AccountId> {
     let payer = body.sponsor.filter(|payer| *payer != body.account)?;
     let (first, rest) = body.instructions.split_first()?;
-    let is_request =
-        is_deadline(first) && !rest.is_empty() && rest.iter().all(|step| step.actor == Some(payer));
+    let has_deadline = matches!(first.instruction, Instruction::RequireTimeBefore { .. });
+    let is_request = has_deadline && !rest.is_empty() && rest.iter().all(|step| step.actor == Some(payer));
     is_request.then_some(payer)
-}
-
-const fn is_deadline(step: &Step) -> bool {
-    matches!(step.instruction, Instruction::RequireTimeBefore { .. })
 }

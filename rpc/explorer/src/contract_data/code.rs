@@ -1,6 +1,6 @@
 //! Reads a contract's code, and recognises proxies.
 
-use crate::error::ExplorerError;
+use crate::error::Result;
 use quorate_ledger::{Reader, StateAt};
 use quorate_types::state::{ContractReader, StateError};
 use quorate_types::{Address, Word};
@@ -32,7 +32,7 @@ pub(crate) enum Proxy {
 impl Contract {
     /// Returns the contract at `address`, or `None` if there is none. A ledger asset that is linked to an
     /// ERC-20 address does not count as a contract.
-    pub(crate) fn read(reader: &Reader, address: Address) -> Result<Option<Self>, ExplorerError> {
+    pub(crate) fn read(reader: &Reader, address: Address) -> Result<Option<Self>> {
         Ok(reader.at_tip(|state| state.convert_read(Self::in_state(state, address)))?)
     }
 

@@ -1,7 +1,7 @@
 //! Finds a contract's transactions in the index, and reads its creator and its logs from their receipts.
 
 use crate::context::{Explorer, PER_PAGE};
-use crate::error::ExplorerError;
+use crate::error::{ExplorerError, Result};
 use quorate_ledger::{CommittedBlock, Reader};
 use quorate_rpc_types::contract_calls::{contract_address, created_address};
 use quorate_rpc_types::lists::{ListTransactions, Order, Page};
@@ -60,7 +60,7 @@ impl Receipts {
         reader: &Reader,
         page: &mut Page<TransactionRow>,
         mut visit: impl FnMut(&TransactionRow, &Transaction, &Receipt),
-    ) -> Result<(), ExplorerError> {
+    ) -> Result<()> {
         for position in 0..page.items.len() {
             let row = &page.items[position];
             if self.block.as_ref().is_none_or(|block| block.block.header.height != row.height) {
@@ -116,10 +116,7 @@ pub(crate) enum Origin {
 }
 
 /// Looks for the creation of a contract among its first transactions.
-pub(crate) async fn creation(
-    explorer: &Explorer,
-    address: Address,
-) -> Result<Option<Creation>, ExplorerError> {
+pub(crate) async fn creation(explorer: &Explorer, address: Address) -> Result<Option<Creation>> {
     let mut page = explorer.call(&transactions_of(address, Some(Order::Asc), None)).await?;
     explorer
         .read(move |reader| {

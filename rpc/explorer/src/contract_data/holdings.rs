@@ -4,7 +4,7 @@ use super::history::{Receipts, logs_of};
 use super::tokens::{balance_of, describe};
 use crate::context::{Explorer, PER_PAGE};
 use crate::decoder::Token;
-use crate::error::ExplorerError;
+use crate::error::Result;
 use crate::filters::Filters;
 use crate::token_transfers::Transfer;
 use quorate_ledger::Reader;
@@ -36,7 +36,7 @@ pub(crate) struct Holdings {
 }
 
 /// Returns the search for the transactions with an address's token transfers, at the page that `filters` select.
-pub(crate) fn transfers_of(holder: Address, filters: &Filters) -> Result<ListTransactions, ExplorerError> {
+pub(crate) fn transfers_of(holder: Address, filters: &Filters) -> Result<ListTransactions> {
     let mut call = ListTransactions::default();
     call.token_holder = Some(holder);
     call.order = filters.order()?;
@@ -51,11 +51,7 @@ pub(crate) fn transfer_with(holder: Address, log: &Log) -> Option<Transfer> {
 }
 
 /// Finds an address's tokens in its transfers from the page that `filters` select onwards, within the work limit of one request.
-pub(crate) async fn holdings(
-    explorer: &Explorer,
-    holder: Address,
-    filters: &Filters,
-) -> Result<Holdings, ExplorerError> {
+pub(crate) async fn holdings(explorer: &Explorer, holder: Address, filters: &Filters) -> Result<Holdings> {
     let mut call = transfers_of(holder, filters)?;
     call.limit = Some(PER_PAGE_MAX);
     let mut firsts: Vec<Transfer> = Vec::new();

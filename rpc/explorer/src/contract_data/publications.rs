@@ -12,7 +12,7 @@ use super::code::{Contract, Proxy};
 use super::{history, tokens};
 use crate::context::Explorer;
 use crate::decoder::{Decoder, PageAbi, weight_bytes};
-use crate::error::ExplorerError;
+use crate::error::Result;
 use quorate_abi::Abi;
 use quorate_abi::published::{
     Blob, HashCheck, Head, Key, Kind, Metadata, Sources, Value, check_hash, head_key,
@@ -62,7 +62,7 @@ impl Published {
 
     /// Reads the published source files. They are unchecked, and absent if their data entries are missing or
     /// malformed.
-    pub(crate) fn sources(&self, reader: &Reader, contract: &Contract) -> Result<Sources, ExplorerError> {
+    pub(crate) fn sources(&self, reader: &Reader, contract: &Contract) -> Result<Sources> {
         let Some(blob) = self.head.sources else { return Ok(Sources::new()) };
         let json = text(reader, contract, self.publisher, blob)?;
         Ok(json.and_then(|json| serde_json::from_str(&json).ok()).unwrap_or_default())
@@ -94,7 +94,7 @@ impl<'a> PublicationFinder<'a> {
 
     /// Finds a contract's published ABI and sources for a page that shows or links to them. Anybody can copy
     /// matching metadata, so an older copy without the sources must not hide a complete publication.
-    pub(crate) async fn find_source(&mut self, contract: &Contract) -> Result<Found, ExplorerError> {
+    pub(crate) async fn find_source(&mut self, contract: &Contract) -> Result<Found> {
         let mut found = self.find(contract).await?;
         let is_default = |used: &Published| used.matches_hash() && Some(used.publisher) != self.chosen;
         if found.publishers.len() > 1 && found.used.as_ref().is_some_and(is_default) {
@@ -110,7 +110,7 @@ impl<'a> PublicationFinder<'a> {
         Ok(found)
     }
 
-    async fn find(&mut self, contract: &Contract) -> Result<Found, ExplorerError> {
+    async fn find(&mut self, contract: &Contract) -> Result<Found> {
         let mut call = ListPublishers::default();
         call.code_hash = contract.code_hash;
         call.limit = Some(PER_PAGE_MAX);
@@ -147,7 +147,7 @@ impl<'a> PublicationFinder<'a> {
         contract: &Contract,
         publishers: Vec<AccountId>,
         need: Requirement,
-    ) -> Result<Option<Published>, ExplorerError> {
+    ) -> Result<Option<Published>> {
         if publishers.is_empty() {
             return Ok(None);
         }
@@ -248,7 +248,7 @@ fn load(
     publisher: AccountId,
     need: Requirement,
     bytes: &mut usize,
-) -> Result<Option<Published>, ExplorerError> {
+) -> Result<Option<Published>> {
     let must_match = need != Requirement::Abi;
     let head =
         value(reader, publisher, &head_key(contract.code_hash))?.and_then(|value| Head::parse(&value).ok());
@@ -277,16 +277,11 @@ fn load(
     Ok(Some(published))
 }
 
-fn value(reader: &Reader, publisher: AccountId, key: &Key) -> Result<Option<Value>, ExplorerError> {
+fn value(reader: &Reader, publisher: AccountId, key: &Key) -> Result<Option<Value>> {
     Ok(reader.at_tip(|state| state.convert_read(state.data_entry(publisher, key)))?.map(|entry| entry.value))
 }
 
-fn text(
-    reader: &Reader,
-    contract: &Contract,
-    publisher: AccountId,
-    blob: Blob,
-) -> Result<Option<String>, ExplorerError> {
+fn text(reader: &Reader, contract: &Contract, publisher: AccountId, blob: Blob) -> Result<Option<String>> {
     let parts = blob.keys(contract.code_hash).map(|key| value(reader, publisher, &key));
     Ok(blob.join(&parts.collect::<Result<Vec<_>, _>>()?).ok())
 }

@@ -3,7 +3,7 @@
 use super::history::{Receipts, logs_of, transactions_of};
 use crate::context::Explorer;
 use crate::decoder::Token;
-use crate::error::ExplorerError;
+use crate::error::Result;
 use crate::token_transfers::{Balances, Transfer};
 use quorate_abi::Abi;
 use quorate_ledger::Reader;
@@ -63,7 +63,7 @@ pub(crate) struct Holders {
 
 /// Computes a token's balances from its transfers, oldest first, until the work limit of one request is
 /// reached.
-pub(crate) async fn holders(explorer: &Explorer, address: Address) -> Result<Holders, ExplorerError> {
+pub(crate) async fn holders(explorer: &Explorer, address: Address) -> Result<Holders> {
     let mut call = transactions_of(address, Some(Order::Asc), None);
     call.topic = Some(TRANSFER_TOPIC);
     call.limit = Some(PER_PAGE_MAX);

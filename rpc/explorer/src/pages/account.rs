@@ -5,22 +5,19 @@
 
 use crate::components::account_header::account_header;
 use crate::components::consent::Consent;
-use crate::components::error_page::{PageError, notice, section, with_form};
-use crate::components::formatting::{as_of, count, decimal, moment, signing_key};
+use crate::components::error_page::{notice, section, with_form};
+use crate::components::formatting::{as_of, count, decimal, full, moment, signing_key};
 use crate::components::forms::{asset_field, date_field, form, order_field, period_fields, text_field};
-use crate::components::history_charts;
 use crate::components::instructions_and_events::{role_names, status_tag};
 use crate::components::labels::Labels;
 use crate::components::layout::{self, fold, number, table, text};
-use crate::components::{contracts, formatting::full};
+use crate::components::{contracts, history_charts};
 use crate::context::{CHART_INTERVALS, Explorer};
-use crate::error::ExplorerError;
-use crate::extractors::{Segment, UrlQuery, parse_id};
+use crate::error::{ExplorerError, Result};
+use crate::extractors::{Segment, parse_id};
 use crate::filters::Filters;
-use crate::pages::{hold_list, token_balances};
-use crate::pages::{shared_folder, transaction_list, verify};
+use crate::pages::{hold_list, shared_folder, token_balances, transaction_list, verify};
 use crate::usual_asset::usual_asset;
-use axum::extract::State;
 use axum::response::Response;
 use maud::{Html, html};
 use quorate_rpc_types::At;
@@ -29,12 +26,8 @@ use quorate_rpc_types::state::{Account, AccountView, BalanceView, StateAnswer};
 use quorate_types::state::AccountStatus;
 use quorate_types::{AccountId, AssetId, Height};
 
-pub(crate) async fn page(
-    State(explorer): State<Explorer>,
-    Segment(address): Segment,
-    UrlQuery(filters): UrlQuery<Filters>,
-) -> Result<Response, PageError> {
-    let address: AccountId = parse_id("address", &address)?;
+pub(crate) async fn page(explorer: Explorer, Segment(text): Segment, filters: Filters) -> Result<Response> {
+    let address: AccountId = parse_id("address", &text)?;
     let answer = explorer.api.account(Account::new(address)).await?;
     let path = format!("/explorer/accounts/{address}");
     let held = match past_state(&explorer, address, &filters).await {
@@ -105,7 +98,7 @@ async fn past_state(
     explorer: &Explorer,
     address: AccountId,
     filters: &Filters,
-) -> Result<Option<StateAnswer<AccountView>>, ExplorerError> {
+) -> Result<Option<StateAnswer<AccountView>>> {
     let height = filters.parse("height");
     let height =
         height.map_err(|_| ExplorerError::BadParameters("a block height is a whole number".to_owned()))?;
@@ -142,12 +135,7 @@ fn main_balance(labels: &Labels<'_>, account: &AccountView, asset: AssetId) -> H
     }
 }
 
-async fn chart(
-    explorer: &Explorer,
-    address: AccountId,
-    asset: AssetId,
-    filters: &Filters,
-) -> Result<Html, ExplorerError> {
+async fn chart(explorer: &Explorer, address: AccountId, asset: AssetId, filters: &Filters) -> Result<Html> {
     let mut call = BalanceHistory::default();
     call.address = address;
     call.asset = Some(asset);
@@ -174,14 +162,13 @@ async fn chart(
 /// Links to an account's organisation. From protocol version 4, it also shows the account's consent.
 fn organisation(labels: &Labels<'_>, account: &AccountView, consent: Option<Consent>) -> Html {
     let Some(id) = account.organisation else { return html! { "none" } };
-    if let Some(consent) = consent.filter(|_| labels.has_system_contracts()) {
-        return html! {
-            (labels.organisation(id)) " "
-            @if consent.is_given { span.tag.ok { "consent given" } } @else { span.tag.warn { "no consent" } }
+    html! {
+        (labels.organisation(id))
+        @if let Some(consent) = consent.filter(|_| labels.has_system_contracts()) {
+            " " @if consent.is_given { span.tag.ok { "consent given" } } @else { span.tag.warn { "no consent" } }
             " " small.actions { (verify::links("membership", &format!("address={}", account.address))) }
-        };
+        }
     }
-    labels.organisation(id)
 }
 
 fn facts(labels: &Labels<'_>, answer: &StateAnswer<AccountView>, consent: Option<Consent>) -> Html {

@@ -5,11 +5,9 @@ use crate::components::formatting::decimal;
 use crate::components::instructions_and_events::{role_names, status_tag};
 use crate::components::layout::{number, table, text};
 use crate::context::Explorer;
-use crate::error::ExplorerError;
-use crate::extractors::UrlQuery;
+use crate::error::Result;
 use crate::filters::Filters;
 use crate::listing::{List, Sort};
-use axum::extract::State;
 use axum::response::Response;
 use maud::{Html, html};
 use quorate_rpc_types::lists::{AccountRow, ListAccounts};
@@ -21,12 +19,9 @@ const SORTS: [Sort<AccountRow>; 1] = [Sort {
     compare: |one, other| other.balance.cmp(&one.balance),
 }];
 
-pub(crate) async fn page(State(explorer): State<Explorer>, UrlQuery(filters): UrlQuery<Filters>) -> Response {
-    with_form(
-        "Accounts",
-        &html! { h1 { "Accounts" } },
-        list(&explorer, "/explorer/accounts", &filters, None).await,
-    )
+pub(crate) async fn page(explorer: Explorer, filters: Filters) -> Response {
+    let list = list(&explorer, "/explorer/accounts", &filters, None).await;
+    with_form("Accounts", &html! { h1 { "Accounts" } }, list)
 }
 
 /// Shows a page of all accounts or of an organisation's accounts, with the links to the other pages at `path`.
@@ -35,7 +30,7 @@ pub(crate) async fn list(
     path: &str,
     filters: &Filters,
     organisation: Option<OrganisationId>,
-) -> Result<Html, ExplorerError> {
+) -> Result<Html> {
     let mut call = ListAccounts::default();
     call.organisation = organisation;
     let list = List { path, noun: "account", key: "Id", sorts: &SORTS };
@@ -53,11 +48,5 @@ pub(crate) async fn list(
             html! { (decimal(account.balance, native.decimals)) " " (native.symbol) },
         ]
     };
-    Ok(html! {
-        (page.orders)
-        @if page.items.is_empty() { p { "No accounts found." } } @else {
-            (table("", columns, page.items.iter().map(row)))
-        }
-        (page.pager)
-    })
+    Ok(page.render("No accounts found.", &table("", columns, page.items.iter().map(row))))
 }

@@ -3,19 +3,18 @@
 //! A token can be sent to any Ethereum address, so this page also exists for an address without an account.
 
 use crate::components::account_header::account_header;
-use crate::components::error_page::{PageError, with_form};
+use crate::components::error_page::with_form;
 use crate::components::formatting::full;
 use crate::components::forms::missing_history;
 use crate::components::labels::Labels;
 use crate::components::pager::{Pager, time_order_links};
 use crate::context::Explorer;
 use crate::contract_data::holdings::{holdings, transfer_with, transfers_of};
-use crate::error::ExplorerError;
-use crate::extractors::{Segment, UrlQuery, parse_id};
+use crate::error::Result;
+use crate::extractors::{Segment, parse_id};
 use crate::filters::Filters;
 use crate::pages::contract::logs::{groups, transfer_table};
 use crate::pages::token_balances::{balances, decoder_of};
-use axum::extract::State;
 use axum::response::Response;
 use maud::{Html, html};
 use quorate_rpc::ApiError;
@@ -23,12 +22,8 @@ use quorate_rpc_types::state::Account;
 use quorate_types::contracts::account_address;
 use quorate_types::{AccountId, Address};
 
-pub(crate) async fn page(
-    State(explorer): State<Explorer>,
-    Segment(address): Segment,
-    UrlQuery(filters): UrlQuery<Filters>,
-) -> Result<Response, PageError> {
-    let id: AccountId = parse_id("address", &address)?;
+pub(crate) async fn page(explorer: Explorer, Segment(text): Segment, filters: Filters) -> Result<Response> {
+    let id: AccountId = parse_id("address", &text)?;
     let (holder, top) = match (explorer.api.account(Account::new(id)).await, id.wallet_address()) {
         (Ok(_), _) => (account_address(id), account_header(&explorer.labels(), id, "Tokens")),
         (Err(ApiError::NotFound { .. }), Some(holder)) => (holder, header_without_account(holder)),
@@ -46,12 +41,7 @@ fn header_without_account(holder: Address) -> Html {
     }
 }
 
-async fn lists(
-    explorer: &Explorer,
-    path: String,
-    holder: Address,
-    filters: Filters,
-) -> Result<Html, ExplorerError> {
+async fn lists(explorer: &Explorer, path: String, holder: Address, filters: Filters) -> Result<Html> {
     let call = transfers_of(holder, &filters)?;
     let (groups, page) = groups(explorer, &call, move |log| transfer_with(holder, log).is_some()).await?;
     let held = holdings(explorer, holder, &filters).await?;

@@ -1,19 +1,17 @@
 //! The asset page, `/explorer/assets/{id}`, and the list of the asset's holders, `/explorer/assets/{id}/holders`.
 
 use crate::components::contracts;
-use crate::components::error_page::{PageError, with_form};
+use crate::components::error_page::with_form;
 use crate::components::formatting::{as_of, decimal, full};
 use crate::components::forms::{form, order_field, period_fields, text_field};
 use crate::components::instructions_and_events::rules;
 use crate::components::layout::{self, number, table, tabs, text};
 use crate::context::Explorer;
-use crate::error::ExplorerError;
-use crate::extractors::{Segment, UrlQuery, parse_id};
+use crate::error::Result;
+use crate::extractors::{Segment, parse_id};
 use crate::filters::Filters;
 use crate::listing::{List, Sort};
-use crate::pages::asset_controls;
-use crate::pages::{transaction_list, verify};
-use axum::extract::State;
+use crate::pages::{asset_controls, transaction_list, verify};
 use axum::response::Response;
 use maud::{Html, html};
 use quorate_rpc_types::lists::{HolderRow, ListHolders};
@@ -26,11 +24,7 @@ const SORTS: [Sort<HolderRow>; 1] = [Sort {
     compare: |one, other| other.amount.cmp(&one.amount),
 }];
 
-pub(crate) async fn page(
-    State(explorer): State<Explorer>,
-    Segment(id): Segment,
-    UrlQuery(filters): UrlQuery<Filters>,
-) -> Result<Response, PageError> {
+pub(crate) async fn page(explorer: Explorer, Segment(id): Segment, filters: Filters) -> Result<Response> {
     let id: AssetId = parse_id("id", &id)?;
     let answer = explorer.api.clone().state(Asset::new(id)).await?;
     let path = format!("/explorer/assets/{id}");
@@ -47,11 +41,7 @@ pub(crate) async fn page(
     Ok(with_form("Asset", &top, past))
 }
 
-pub(crate) async fn holders(
-    State(explorer): State<Explorer>,
-    Segment(id): Segment,
-    UrlQuery(filters): UrlQuery<Filters>,
-) -> Result<Response, PageError> {
+pub(crate) async fn holders(explorer: Explorer, Segment(id): Segment, filters: Filters) -> Result<Response> {
     let answer = explorer.api.clone().state(Asset::new(parse_id("id", &id)?)).await?;
     let list = holder_list(&explorer, &answer.value, &filters).await;
     Ok(with_form("Holders", &header(&explorer, answer.value.id, "Holders"), list))
@@ -65,7 +55,7 @@ fn header(explorer: &Explorer, id: AssetId, current: &str) -> Html {
     }
 }
 
-async fn details(explorer: &Explorer, answer: &StateAnswer<AssetView>) -> Result<Html, ExplorerError> {
+async fn details(explorer: &Explorer, answer: &StateAnswer<AssetView>) -> Result<Html> {
     let asset = &answer.value;
     let controls = asset_controls::section(explorer, asset.id).await?;
     let labels = explorer.labels();
@@ -73,15 +63,12 @@ async fn details(explorer: &Explorer, answer: &StateAnswer<AssetView>) -> Result
         (decimal(asset.supply, asset.decimals)) " " bdi { (labels.unit(asset.id).symbol) }
         @if let Some(most) = asset.supply_max { ", capped at " (decimal(most, asset.decimals)) }
     };
+    let issuer =
+        asset.issuer.map_or_else(|| html! { "none (created at genesis)" }, |issuer| labels.account(issuer));
     let rows = [
         ("Asset id", full(&asset.id.to_string())),
-        (
-            // Only the office has power over a controlled asset, and it can change hands.
-            if controls.is_some() { "First issuer" } else { "Issuer" },
-            asset
-                .issuer
-                .map_or_else(|| html! { "none (created at genesis)" }, |issuer| labels.account(issuer)),
-        ),
+        // The powers over an asset with controls belong to a role, which its issuer can hand to another account.
+        (if controls.is_some() { "First issuer" } else { "Issuer" }, issuer),
         ("Total supply", supply),
         ("Decimals", html! { (asset.decimals) }),
         ("Properties", html! { (rules(asset.rules)) }),
@@ -98,11 +85,7 @@ async fn details(explorer: &Explorer, answer: &StateAnswer<AssetView>) -> Result
     })
 }
 
-async fn holder_list(
-    explorer: &Explorer,
-    asset: &AssetView,
-    filters: &Filters,
-) -> Result<Html, ExplorerError> {
+async fn holder_list(explorer: &Explorer, asset: &AssetView, filters: &Filters) -> Result<Html> {
     let mut call = ListHolders::default();
     call.id = asset.id;
     let path = format!("/explorer/assets/{}/holders", asset.id);
@@ -119,11 +102,5 @@ async fn holder_list(
             html! { a href={ "/explorer/accounts/" (holder.address) "/statement?asset=" (asset.id) } { "Show statement" } },
         ]
     };
-    Ok(html! {
-        (page.orders)
-        @if page.items.is_empty() { p { "No holders found." } } @else {
-            (table("", columns, page.items.iter().map(row)))
-        }
-        (page.pager)
-    })
+    Ok(page.render("No holders found.", &table("", columns, page.items.iter().map(row))))
 }

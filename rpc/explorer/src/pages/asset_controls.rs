@@ -5,7 +5,7 @@ use crate::components::holds::party;
 use crate::components::labels::Labels;
 use crate::components::layout::{facts, number, table, text};
 use crate::context::Explorer;
-use crate::error::ExplorerError;
+use crate::error::{ExplorerError, Result};
 use crate::pages::verify;
 use maud::{Html, html};
 use quorate_rpc_types::system_state::{AssetControls, AssetControlsView, DelegateView};
@@ -21,7 +21,7 @@ const MEANINGS: [(Power, &str); 5] = [
 ];
 
 /// Renders an asset's controls, or returns `None` if it has none.
-pub(super) async fn section(explorer: &Explorer, id: AssetId) -> Result<Option<Html>, ExplorerError> {
+pub(super) async fn section(explorer: &Explorer, id: AssetId) -> Result<Option<Html>> {
     if !explorer.labels().has_system_contracts() {
         return Ok(None);
     }

@@ -7,11 +7,9 @@ use crate::components::instructions_and_events::rules;
 use crate::components::labels::Labels;
 use crate::components::layout::{number, table, text};
 use crate::context::Explorer;
-use crate::error::ExplorerError;
-use crate::extractors::UrlQuery;
+use crate::error::Result;
 use crate::filters::Filters;
 use crate::listing::{List, Listing, Sort};
-use axum::extract::State;
 use axum::response::Response;
 use maud::{Html, html};
 use quorate_rpc_types::lists::ListAssets;
@@ -24,7 +22,7 @@ const SORTS: [Sort<AssetView>; 1] = [Sort {
     compare: |one, other| one.symbol.to_lowercase().cmp(&other.symbol.to_lowercase()),
 }];
 
-pub(crate) async fn page(State(explorer): State<Explorer>, UrlQuery(filters): UrlQuery<Filters>) -> Response {
+pub(crate) async fn page(explorer: Explorer, filters: Filters) -> Response {
     let top =
         html! { h1 { "Assets" } (form(PATH, "Filter", &text_field(&filters, "symbol", "Symbol", "EUR"))) };
     let found = load(&explorer, &filters).await;
@@ -32,10 +30,7 @@ pub(crate) async fn page(State(explorer): State<Explorer>, UrlQuery(filters): Ur
 }
 
 /// Loads the page of assets that `filters` select.
-pub(crate) async fn load(
-    explorer: &Explorer,
-    filters: &Filters,
-) -> Result<Listing<AssetView>, ExplorerError> {
+pub(crate) async fn load(explorer: &Explorer, filters: &Filters) -> Result<Listing<AssetView>> {
     let mut call = ListAssets::default();
     call.symbol = filters.get("symbol").map(str::to_owned);
     List { path: PATH, noun: "asset", key: "Id", sorts: &SORTS }.load(explorer, &call, filters).await
@@ -53,11 +48,6 @@ pub(crate) fn results(labels: &Labels<'_>, page: &Listing<AssetView>) -> Html {
             html! { a href={ (PATH) "/" (asset.id) "/holders" } { "Show holders" } },
         ]
     };
-    html! {
-        (page.orders)
-        @if page.items.is_empty() { p { "No assets found." } } @else {
-            (table("Different issuers can use the same symbol.", columns, page.items.iter().map(row)))
-        }
-        (page.pager)
-    }
+    let caption = "Different issuers can use the same symbol.";
+    page.render("No assets found.", &table(caption, columns, page.items.iter().map(row)))
 }

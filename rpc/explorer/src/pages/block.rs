@@ -2,16 +2,14 @@
 //!
 //! It shows the block's header, commit certificate, execution result and transactions.
 
-use crate::components::error_page::PageError;
 use crate::components::formatting::{block_link, count, full, short, time, validator};
 use crate::components::layout;
 use crate::components::transaction_table::Summary;
 use crate::context::Explorer;
-use crate::error::ExplorerError;
+use crate::error::{ExplorerError, Result};
 use crate::extractors::Segment;
 use crate::pages::transaction_list::decoded;
 use crate::pages::{epochs, verify};
-use axum::extract::State;
 use maud::{Html, html};
 use quorate_ledger::CommittedBlock;
 use quorate_rpc_types::At;
@@ -24,7 +22,7 @@ use std::sync::Arc;
 /// The maximum number of transactions that a block's page lists. The API returns all.
 const TRANSACTIONS_MAX: usize = 500;
 
-pub(crate) async fn page(State(explorer): State<Explorer>, Segment(at): Segment) -> Result<Html, PageError> {
+pub(crate) async fn page(explorer: Explorer, Segment(at): Segment) -> Result<Html> {
     let at: At = at.parse().map_err(ExplorerError::BadParameters)?;
     let committed = explorer.api.committed_block(at).await?;
     let tip = explorer.reader().tip();
@@ -107,7 +105,7 @@ fn result(committed: &CommittedBlock) -> Html {
     ])
 }
 
-async fn transactions(explorer: &Explorer, committed: Arc<CommittedBlock>) -> Result<Html, ExplorerError> {
+async fn transactions(explorer: &Explorer, committed: Arc<CommittedBlock>) -> Result<Html> {
     let total = committed.block.transactions.len();
     if total == 0 {
         return Ok(

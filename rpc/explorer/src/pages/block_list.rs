@@ -6,17 +6,15 @@ use crate::components::forms::{form, missing_history, order_field, period_fields
 use crate::components::layout::{number, table, text};
 use crate::components::pager::Pager;
 use crate::context::{Explorer, PER_PAGE};
-use crate::error::ExplorerError;
-use crate::extractors::UrlQuery;
+use crate::error::Result;
 use crate::filters::Filters;
-use axum::extract::State;
 use axum::response::Response;
 use maud::{Html, html};
 use quorate_rpc_types::lists::{BlockRow, ListBlocks};
 
 const PATH: &str = "/explorer/blocks";
 
-pub(crate) async fn page(State(explorer): State<Explorer>, UrlQuery(filters): UrlQuery<Filters>) -> Response {
+pub(crate) async fn page(explorer: Explorer, filters: Filters) -> Response {
     let top = html! {
         h1 { "Blocks" }
         (form(PATH, "Filter", &html! { (period_fields(&filters)) (order_field(&filters)) }))
@@ -24,7 +22,7 @@ pub(crate) async fn page(State(explorer): State<Explorer>, UrlQuery(filters): Ur
     with_form("Blocks", &top, list(&explorer, &filters).await)
 }
 
-async fn list(explorer: &Explorer, filters: &Filters) -> Result<Html, ExplorerError> {
+async fn list(explorer: &Explorer, filters: &Filters) -> Result<Html> {
     let mut call = ListBlocks::default();
     call.from = filters.parse("from")?;
     call.to = filters.parse("to")?;

@@ -2,13 +2,11 @@
 //!
 //! This live page shows the current view, the votes that this node holds for uncommitted heights, and recent view changes.
 
-use crate::components::error_page::PageError;
 use crate::components::formatting::{count, short, time, validator};
 use crate::components::health::voting;
 use crate::components::layout::{self, number, part, table, text};
 use crate::context::Explorer;
-use crate::error::ExplorerError;
-use axum::extract::State;
+use crate::error::Result;
 use axum::response::Response;
 use maud::{Html, html};
 use quorate_ledger::Tip;
@@ -17,20 +15,17 @@ use quorate_rpc_types::node::{ConsensusView, EnteredView, InFlightView};
 use quorate_types::ValidatorIndex;
 use quorate_types::validator::ValidatorSet;
 
-pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Response, PageError> {
-    Ok(layout::live_page("Consensus", &parts(&explorer).await?))
-}
-
-async fn parts(explorer: &Explorer) -> Result<Html, ExplorerError> {
+pub(crate) async fn page(explorer: Explorer) -> Result<Response> {
     let (node, tip) = explorer.api.view.status_with_tip();
     let seen = explorer.api.clone().consensus_state().await?;
     let sets = explorer.api.validator_sets(seen.views.iter().map(|view| view.epoch).collect()).await?;
-    Ok(html! {
+    let parts = html! {
         (part("view", "Current view", &view(&seen, &tip, node.me)))
         (part("flight", "Blocks being voted on", &in_flight(&seen, &tip.validators)))
-        (part("changes", "View changes", &changes(&seen.views, &sets, VIEWS_MAX)))
+        (part("changes", "View changes", &changes(&seen.views, &sets)))
         p.neighbours { a href="/v1/consensus_state" { "JSON" } }
-    })
+    };
+    Ok(layout::live_page("Consensus", &parts))
 }
 
 fn view(seen: &ConsensusView, tip: &Tip, me: Option<ValidatorIndex>) -> Html {
@@ -77,7 +72,7 @@ fn votes(of: &[ValidatorIndex], quorum: u32, set: &ValidatorSet) -> Html {
     }
 }
 
-fn changes(views: &[EnteredView], sets: &ValidatorSets, views_kept: usize) -> Html {
+fn changes(views: &[EnteredView], sets: &ValidatorSets) -> Html {
     let row = |one: &EnteredView| {
         let set = sets.get(&one.epoch);
         [time(one.since_ms), html! { (one.epoch) }, html! { (one.view) }, validator(one.primary, set)]
@@ -86,7 +81,7 @@ fn changes(views: &[EnteredView], sets: &ValidatorSets, views_kept: usize) -> Ht
     html! {
         p {
             "A view is the period in which one validator, the primary, proposes blocks. The validators change to a new view "
-            "when the primary is unreachable, is too slow or leaves out transactions. The table lists up to " (views_kept)
+            "when the primary is unreachable, is too slow or leaves out transactions. The table lists up to " (VIEWS_MAX)
             " of the latest views since this node started."
         }
         (table("Views that this node has entered, newest first", columns, views.iter().map(row)))

@@ -2,17 +2,14 @@
 //!
 //! It shows the entry's value, owner and history. The key in the URL is hex-encoded and may be empty.
 
-use crate::components::error_page::PageError;
 use crate::components::formatting::{as_of, readable};
 use crate::components::layout;
 use crate::context::Explorer;
-use crate::error::ExplorerError;
-use crate::extractors::{UrlQuery, malformed_url, parse_hex, parse_id};
+use crate::error::{ExplorerError, Result};
+use crate::extractors::{Segment, parse_hex, parse_id};
 use crate::filters::Filters;
 use crate::pages::transaction_list::query_results;
 use crate::pages::verify;
-use axum::extract::rejection::PathRejection;
-use axum::extract::{Path, State};
 use maud::{Html, html};
 use quorate_rpc::ApiError;
 use quorate_rpc_types::state::Data;
@@ -21,19 +18,18 @@ use quorate_types::codec::Bytes;
 
 /// Serves the page of the data entry whose key is empty.
 pub(crate) async fn page_for_empty_key(
-    explorer: State<Explorer>,
-    path: Result<Path<String>, PathRejection>,
-    query: UrlQuery<Filters>,
-) -> Result<Html, PageError> {
-    page(explorer, path.map(|Path(namespace)| Path((namespace, String::new()))), query).await
+    explorer: Explorer,
+    Segment(text): Segment,
+    query: Filters,
+) -> Result<Html> {
+    page(explorer, Segment((text, String::new())), query).await
 }
 
 pub(crate) async fn page(
-    State(explorer): State<Explorer>,
-    path: Result<Path<(String, String)>, PathRejection>,
-    UrlQuery(query): UrlQuery<Filters>,
-) -> Result<Html, PageError> {
-    let Path((namespace, key)) = path.map_err(|_| malformed_url())?;
+    explorer: Explorer,
+    Segment((namespace, key)): Segment<(String, String)>,
+    query: Filters,
+) -> Result<Html> {
     let namespace: AccountId = parse_id("namespace", &namespace)?;
     let bytes = parse_hex("key", &key)?;
     let shown = readable(&bytes);

@@ -1,28 +1,23 @@
 //! The list of the data entries in an account's namespace, `/explorer/accounts/{address}/data?prefix=`.
 
 use crate::components::account_header::account_header;
-use crate::components::error_page::{PageError, with_form};
+use crate::components::error_page::with_form;
 use crate::components::formatting::{as_of, count, readable};
 use crate::components::forms::{form, text_field};
 use crate::components::layout::{number, table, text};
 use crate::context::Explorer;
-use crate::error::ExplorerError;
-use crate::extractors::{Segment, UrlQuery, parse_hex, parse_id};
+use crate::error::{ExplorerError, Result};
+use crate::extractors::{Segment, parse_hex, parse_id};
 use crate::filters::Filters;
 use crate::listing::List;
-use axum::extract::State;
 use axum::response::Response;
 use maud::{Html, html};
 use quorate_rpc_types::lists::{DataRow, ListData};
 use quorate_types::AccountId;
 use quorate_types::codec::Bytes;
 
-pub(crate) async fn page(
-    State(explorer): State<Explorer>,
-    Segment(address): Segment,
-    UrlQuery(filters): UrlQuery<Filters>,
-) -> Result<Response, PageError> {
-    let address: AccountId = parse_id("address", &address)?;
+pub(crate) async fn page(explorer: Explorer, Segment(text): Segment, filters: Filters) -> Result<Response> {
+    let address: AccountId = parse_id("address", &text)?;
     let path = format!("/explorer/accounts/{address}/data");
     let list = list(&explorer, &path, address, &filters).await;
     let top = html! {
@@ -32,12 +27,7 @@ pub(crate) async fn page(
     Ok(with_form("Data entries", &top, list))
 }
 
-async fn list(
-    explorer: &Explorer,
-    path: &str,
-    namespace: AccountId,
-    filters: &Filters,
-) -> Result<Html, ExplorerError> {
+async fn list(explorer: &Explorer, path: &str, namespace: AccountId, filters: &Filters) -> Result<Html> {
     let invalid = |cause: String| ExplorerError::BadParameters(format!("prefix: {cause}"));
     let prefix = match filters.raw("prefix").strip_prefix("0x") {
         Some(digits) => parse_hex("prefix", digits)?,
@@ -58,13 +48,7 @@ async fn list(
             html! { (count(entry.size as usize, "byte")) },
         ]
     };
-    Ok(html! {
-        (page.orders)
-        @if page.items.is_empty() {
-            p { "No data entries found" @if page.has_more { " among the keys examined so far" } "." }
-        } @else {
-            (table("Data entries by key", columns, page.items.iter().map(row)))
-        }
-        (page.pager)
-    })
+    let scope = if page.has_more { " among the keys examined so far" } else { "" };
+    let table = table("Data entries by key", columns, page.items.iter().map(row));
+    Ok(page.render(&format!("No data entries found{scope}."), &table))
 }

@@ -2,14 +2,12 @@
 //!
 //! The validators page embeds the first page of this list.
 
-use crate::components::error_page::PageError;
 use crate::components::formatting::{block_link, moment, short};
 use crate::components::layout::{self, number, table, text};
 use crate::components::pager::Pager;
 use crate::context::Explorer;
-use crate::error::ExplorerError;
+use crate::error::Result;
 use crate::extractors::UrlQuery;
-use axum::extract::State;
 use maud::{Html, html};
 use quorate_rpc_types::epochs::{EpochView, Epochs};
 use quorate_types::Epoch;
@@ -28,10 +26,7 @@ pub(crate) fn page_path(epoch: Epoch) -> String {
     format!("epochs?before={}", epoch.next())
 }
 
-pub(crate) async fn page(
-    State(explorer): State<Explorer>,
-    UrlQuery(query): UrlQuery<EpochsQuery>,
-) -> Result<Html, PageError> {
+pub(crate) async fn page(explorer: Explorer, UrlQuery(query): UrlQuery<EpochsQuery>) -> Result<Html> {
     let history = history(&explorer, query.before).await?;
     let content = html! {
         h1 { "Validator set changes" }
@@ -42,7 +37,7 @@ pub(crate) async fn page(
 }
 
 /// Renders a page of the epochs below `before`, or of the latest ones, with links to the other pages.
-pub(crate) async fn history(explorer: &Explorer, before: Option<Epoch>) -> Result<Html, ExplorerError> {
+pub(crate) async fn history(explorer: &Explorer, before: Option<Epoch>) -> Result<Html> {
     let found = explorer.api.clone().epochs(Epochs { before, per_page: EPOCHS_MAX }).await?;
     let columns = [
         number("Epoch"),

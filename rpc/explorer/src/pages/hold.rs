@@ -1,16 +1,14 @@
 //! The page of a hold (an amount in the escrow), `/explorer/holds/{id}`.
 
-use crate::components::error_page::PageError;
 use crate::components::formatting::{as_of, full, moment};
 use crate::components::holds::{deadline, party, state_tag};
 use crate::components::labels::Labels;
 use crate::components::layout;
 use crate::context::Explorer;
-use crate::error::ExplorerError;
-use crate::extractors::{Segment, UrlQuery, parse_id};
+use crate::error::{ExplorerError, Result};
+use crate::extractors::{Segment, parse_id};
 use crate::filters::Filters;
 use crate::pages::{transaction_list, verify};
-use axum::extract::State;
 use axum::http::StatusCode;
 use maud::{Html, html};
 use quorate_rpc_types::state::StateAnswer;
@@ -19,10 +17,10 @@ use quorate_types::state::HoldState;
 use quorate_types::{TimestampMs, Word};
 
 pub(crate) async fn page(
-    State(explorer): State<Explorer>,
+    explorer: Explorer,
     Segment(id): Segment,
-    UrlQuery(filters): UrlQuery<Filters>,
-) -> Result<(StatusCode, Html), PageError> {
+    filters: Filters,
+) -> Result<(StatusCode, Html)> {
     let id: Word = parse_id("id", &id)?;
     let (status, content) = match explorer.call(&HoldOf::new(id)).await {
         Ok(answer) => (StatusCode::OK, details(&explorer.labels(), &answer)),
@@ -34,7 +32,7 @@ pub(crate) async fn page(
                 "after it became empty."
             } },
         ),
-        Err(error) => return Err(error.into()),
+        Err(error) => return Err(error),
     };
     let path = format!("/explorer/holds/{id}");
     let found = transaction_list::search(&explorer, &filters.clone().with("hold", id)).await;

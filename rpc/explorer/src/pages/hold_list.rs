@@ -1,18 +1,17 @@
 //! The open holds of an account, `/explorer/accounts/{address}/holds`, and their preview on the account's page.
 
 use crate::components::account_header::account_header;
-use crate::components::error_page::{PageError, section, with_form};
+use crate::components::error_page::{section, with_form};
 use crate::components::formatting::as_of;
 use crate::components::holds::{deadline, hold_link, party, state_tag};
 use crate::components::labels::Labels;
 use crate::components::layout::{number, table, text};
 use crate::components::pager::Pager;
 use crate::context::Explorer;
-use crate::error::ExplorerError;
-use crate::extractors::{Segment, UrlQuery, parse_id};
+use crate::error::Result;
+use crate::extractors::{Segment, parse_id};
 use crate::filters::Filters;
 use crate::pages::verify;
-use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::Response;
 use maud::{Html, html};
@@ -24,12 +23,8 @@ use quorate_types::{AccountId, Height};
 /// The number of holds that the account's own page shows.
 const PREVIEW_HOLDS: usize = 5;
 
-pub(crate) async fn page(
-    State(explorer): State<Explorer>,
-    Segment(address): Segment,
-    UrlQuery(filters): UrlQuery<Filters>,
-) -> Result<Response, PageError> {
-    let address: AccountId = parse_id("address", &address)?;
+pub(crate) async fn page(explorer: Explorer, Segment(text): Segment, filters: Filters) -> Result<Response> {
+    let address: AccountId = parse_id("address", &text)?;
     let list = list(&explorer, address, &filters).await;
     Ok(with_form("Holds", &account_header(&explorer.labels(), address, "Holds"), list))
 }
@@ -52,7 +47,7 @@ pub(super) async fn preview(explorer: &Explorer, address: AccountId) -> Html {
     section("Cannot load the holds", preview)
 }
 
-async fn list(explorer: &Explorer, address: AccountId, filters: &Filters) -> Result<Html, ExplorerError> {
+async fn list(explorer: &Explorer, address: AccountId, filters: &Filters) -> Result<Html> {
     let latest = HoldsOf::new(address, filters.parse("offset")?.unwrap_or(0));
     // The order changes when a hold leaves the list, so later pages are read at the height of the first.
     let mut pinned = latest.clone();

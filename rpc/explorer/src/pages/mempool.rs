@@ -2,16 +2,14 @@
 //!
 //! It lists pending transactions, oldest first. Only the first page is updated live.
 
-use crate::components::error_page::PageError;
 use crate::components::formatting::count;
 use crate::components::layout::{self, part};
 use crate::components::pager::Pager;
 use crate::components::transaction_table::Summary;
 use crate::context::Explorer;
-use crate::error::ExplorerError;
+use crate::error::Result;
 use crate::extractors::UrlQuery;
 use crate::pages::transaction_list::decoded;
-use axum::extract::State;
 use axum::response::{IntoResponse, Response};
 use maud::{Html, html};
 use quorate_rpc_types::node::UnconfirmedTxs;
@@ -25,10 +23,7 @@ pub(crate) struct PageQuery {
     page: Option<u32>,
 }
 
-pub(crate) async fn page(
-    State(explorer): State<Explorer>,
-    UrlQuery(query): UrlQuery<PageQuery>,
-) -> Result<Response, PageError> {
+pub(crate) async fn page(explorer: Explorer, UrlQuery(query): UrlQuery<PageQuery>) -> Result<Response> {
     match query.page.unwrap_or(1) {
         0 | 1 => Ok(layout::live_page("Mempool", &parts(&explorer, 1).await?)),
         // Later pages change too fast for live updates to be useful.
@@ -37,7 +32,7 @@ pub(crate) async fn page(
     }
 }
 
-async fn parts(explorer: &Explorer, page: u32) -> Result<Html, ExplorerError> {
+async fn parts(explorer: &Explorer, page: u32) -> Result<Html> {
     let waiting = explorer.api.clone().unconfirmed(UnconfirmedTxs { page, per_page: PER_PAGE }).await?;
     let summaries = waiting.transactions.iter().map(Summary::pending).collect();
     let table = decoded(explorer, "Pending transactions, oldest first", None, summaries).await?;

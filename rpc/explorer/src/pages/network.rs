@@ -5,18 +5,13 @@
 use crate::components::formatting::{count, short, validator};
 use crate::components::layout::{self, number, part, table, text};
 use crate::context::Explorer;
-use axum::extract::State;
 use axum::response::Response;
 use maud::{Html, html};
 use quorate_rpc_types::links::{LinkView, LinksView, describe_tolerance};
 use quorate_rpc_types::node::PeerView;
 use quorate_types::ValidatorSet;
 
-pub(crate) async fn page(State(explorer): State<Explorer>) -> Response {
-    layout::live_page("Network", &parts(&explorer))
-}
-
-fn parts(explorer: &Explorer) -> Html {
+pub(crate) async fn page(explorer: Explorer) -> Response {
     let peers = explorer.api.net_info().peers;
     let (_, tip) = explorer.api.view.status_with_tip();
     let row = |peer: &PeerView| {
@@ -53,7 +48,10 @@ fn parts(explorer: &Explorer) -> Html {
         explorer.api.sync().rows().into_iter().map(|(name, text)| (name, html! { (text) })).collect();
     let kept = html! { (layout::facts(&rows)) p.neighbours { a href="/v1/sync" { "JSON" } } };
     let links = links(&explorer.api.links(), &tip.validators);
-    html! { (part("peers", "Peers", &body)) (part("links", "Links", &links)) (part("sync", "Sync status and stored data", &kept)) }
+    let parts = html! {
+        (part("peers", "Peers", &body)) (part("links", "Links", &links)) (part("sync", "Sync status and stored data", &kept))
+    };
+    layout::live_page("Network", &parts)
 }
 
 fn links(view: &LinksView, validators: &ValidatorSet) -> Html {

@@ -3,28 +3,24 @@
 //! It shows the organisation's status, validators and use of state, its activity over time, its accounts, and its vaults and
 //! collections.
 
-use crate::components::error_page::{PageError, section};
+use crate::components::error_page::section;
 use crate::components::formatting::{as_of, full};
 use crate::components::forms::{form, period_fields};
 use crate::components::history_charts;
 use crate::components::instructions_and_events::status_tag;
 use crate::components::layout;
 use crate::context::{CHART_INTERVALS, Explorer};
-use crate::extractors::{Segment, UrlQuery, parse_id};
+use crate::error::Result;
+use crate::extractors::{Segment, parse_id};
 use crate::filters::Filters;
 use crate::pages::{account_list, organisation_list, verify};
-use axum::extract::State;
 use maud::{Html, html};
 use quorate_rpc::ApiError;
 use quorate_rpc_types::state::Organisation;
 use quorate_types::OrganisationId;
 use quorate_types::text::shown;
 
-pub(crate) async fn page(
-    State(explorer): State<Explorer>,
-    Segment(id): Segment,
-    UrlQuery(filters): UrlQuery<Filters>,
-) -> Result<Html, PageError> {
+pub(crate) async fn page(explorer: Explorer, Segment(id): Segment, filters: Filters) -> Result<Html> {
     let id: OrganisationId = parse_id("id", &id)?;
     let tip = explorer.reader().tip();
     let seats = tip.validators.validators().iter().filter(|seat| seat.organisation == id);

@@ -7,11 +7,9 @@ use crate::components::forms::{form, missing_history, period_fields};
 use crate::components::instructions_and_events::status_tag;
 use crate::components::layout::{number, table, text};
 use crate::context::Explorer;
-use crate::error::ExplorerError;
-use crate::extractors::UrlQuery;
+use crate::error::{ExplorerError, Result};
 use crate::filters::Filters;
 use crate::listing::{List, Sort};
-use axum::extract::State;
 use axum::response::Response;
 use maud::{Html, html};
 use quorate_rpc_types::history::{ActivityPoint, OrganisationActivity, Series};
@@ -28,7 +26,7 @@ const SORTS: [Sort<OrganisationView>; 1] = [Sort {
     compare: |one, other| one.name.to_lowercase().cmp(&other.name.to_lowercase()),
 }];
 
-pub(crate) async fn page(State(explorer): State<Explorer>, UrlQuery(filters): UrlQuery<Filters>) -> Response {
+pub(crate) async fn page(explorer: Explorer, filters: Filters) -> Response {
     let top = html! { h1 { "Organisations" } (form(PATH, "Show activity", &period_fields(&filters))) };
     with_form("Organisations", &top, list(&explorer, &filters).await)
 }
@@ -39,7 +37,7 @@ pub(crate) async fn activity(
     id: OrganisationId,
     filters: &Filters,
     intervals: u32,
-) -> Result<Series<ActivityPoint>, ExplorerError> {
+) -> Result<Series<ActivityPoint>> {
     let mut call = OrganisationActivity::default();
     call.id = id;
     call.from = filters.parse("from")?;
@@ -52,7 +50,7 @@ async fn activities(
     explorer: &Explorer,
     organisations: &[OrganisationView],
     filters: &Filters,
-) -> Result<Vec<Series<ActivityPoint>>, ExplorerError> {
+) -> Result<Vec<Series<ActivityPoint>>> {
     let mut all = Vec::new();
     for organisation in organisations {
         all.push(activity(explorer, organisation.id, filters, BARS).await?);
@@ -60,7 +58,7 @@ async fn activities(
     Ok(all)
 }
 
-async fn list(explorer: &Explorer, filters: &Filters) -> Result<Html, ExplorerError> {
+async fn list(explorer: &Explorer, filters: &Filters) -> Result<Html> {
     let list = List { path: PATH, noun: "organisation", key: "Id", sorts: &SORTS };
     let page = list.load(explorer, &ListOrganisations::default(), filters).await?;
     let (series, note) = match activities(explorer, &page.items, filters).await {
@@ -91,12 +89,6 @@ async fn list(explorer: &Explorer, filters: &Filters) -> Result<Html, ExplorerEr
         ]
     };
     let columns = [text("Organisation"), text("Status"), text("Activity"), number("Transactions")];
-    Ok(html! {
-        (note)
-        (page.orders)
-        @if page.items.is_empty() { p { "No organisations found." } } @else {
-            (table(&caption, columns, page.items.iter().enumerate().map(row)))
-        }
-        (page.pager)
-    })
+    let table = table(&caption, columns, page.items.iter().enumerate().map(row));
+    Ok(html! { (note) (page.render("No organisations found.", &table)) })
 }

@@ -3,18 +3,17 @@
 //! This live page shows the chain's health, latest transactions, throughput, commit latency, validators and latest blocks.
 
 use crate::components::block_table;
-use crate::components::charts::bars;
-use crate::components::error_page::{PageError, section};
+use crate::components::charts::{bars, signature_chart};
+use crate::components::error_page::section;
 use crate::components::formatting::{count, full, moment, oldest_block_note, validator, with_commands};
 use crate::components::health::voting;
 use crate::components::labels::Labels;
 use crate::components::layout::{self, part, table, text};
 use crate::components::transaction_table::Summary;
 use crate::context::Explorer;
-use crate::error::ExplorerError;
+use crate::error::Result;
 use crate::pages::previous_chain;
 use crate::pages::transaction_list::decoded;
-use axum::extract::State;
 use axum::response::Response;
 use maud::{Html, html};
 use quorate_ledger::{CommittedBlock, Reader, Tip};
@@ -30,7 +29,7 @@ const BLOCKS_MAX: u64 = 10;
 /// The number of recent blocks for which the home page shows each validator's signatures.
 const SIGNED_MAX: usize = 50;
 
-pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Response, PageError> {
+pub(crate) async fn page(explorer: Explorer) -> Result<Response> {
     let (tip, blocks) = latest(explorer.reader())?;
     let sets = explorer.api.validator_sets(blocks.iter().map(|one| one.block.header.epoch).collect()).await?;
     let transactions = section("Cannot load the transactions", transactions(&explorer).await);
@@ -52,7 +51,7 @@ pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Response, P
 }
 
 /// Reads the tip and the latest blocks, newest first.
-fn latest(reader: &Reader) -> Result<(Arc<Tip>, Vec<Arc<CommittedBlock>>), ExplorerError> {
+fn latest(reader: &Reader) -> Result<(Arc<Tip>, Vec<Arc<CommittedBlock>>)> {
     let tip = reader.tip();
     let lowest = tip.height.0.saturating_sub(BLOCKS_MAX) + 1;
     let mut blocks = Vec::new();
@@ -101,15 +100,12 @@ fn validators(explorer: &Explorer, health: &Health, tip: &Tip, labels: &Labels<'
     let columns = [text("Validator"), text("Organisation"), text("Status"), text("Blocks signed")];
     let row = |(index, seat): (ValidatorIndex, &Validator)| {
         let absent = health.absent.iter().any(|absent| absent.validator == index);
-        // Oldest first, as in all charts.
-        let signed: Vec<_> = blocks.iter().rev().map(|block| u64::from(block.has(index))).collect();
-        let count = signed.iter().sum::<u64>();
-        let label = format!("signed {count} of the last {} blocks", signed.len());
+        let signed: Vec<_> = blocks.iter().map(|block| block.has(index)).collect();
         [
             html! { (shown(&seat.name)) },
             labels.organisation(seat.organisation),
             voting(!absent),
-            html! { span.strip { (bars(&label, &signed, 1)) (count) " of " (signed.len()) } },
+            signature_chart(&signed, SIGNED_MAX, 1),
         ]
     };
     html! {
@@ -122,10 +118,9 @@ fn validators(explorer: &Explorer, health: &Health, tip: &Tip, labels: &Labels<'
     }
 }
 
-async fn transactions(explorer: &Explorer) -> Result<Html, ExplorerError> {
+async fn transactions(explorer: &Explorer) -> Result<Html> {
     let empty = Arc::clone(&explorer.empty_blocks);
-    let time = SEARCH_TIME_MAX;
-    let latest = explorer.read(move |reader| empty.latest_transactions(reader, time)).await?;
+    let latest = explorer.read(move |reader| empty.latest_transactions(reader, SEARCH_TIME_MAX)).await?;
     let summaries = latest.found.iter().map(Summary::from).collect();
     let table = decoded(explorer, "Transactions, newest first", None, summaries).await?;
     Ok(html! {

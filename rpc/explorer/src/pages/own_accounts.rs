@@ -4,7 +4,7 @@
 
 use crate::components::account_header::account_header;
 use crate::components::actions;
-use crate::components::error_page::{PageError, notice, with_form};
+use crate::components::error_page::{notice, with_form};
 use crate::components::formatting::{full, moment};
 use crate::components::forms::{asset_field, form, order_field, period_fields};
 use crate::components::instructions_and_events::status_tag;
@@ -12,10 +12,10 @@ use crate::components::labels::Labels;
 use crate::components::layout;
 use crate::components::transaction_table::{movements, unmoved_amounts};
 use crate::context::Explorer;
-use crate::extractors::{Segment, UrlQuery, parse_id};
+use crate::error::Result;
+use crate::extractors::{Segment, parse_id};
 use crate::filters::{Filters, PAGE, TRAIL};
 use crate::pages::{account, account_list, transaction_list};
-use axum::extract::State;
 use axum::response::Response;
 use maud::{Html, html};
 use quorate_rpc_types::block::{TransactionAnswer, Tx};
@@ -27,19 +27,15 @@ use serde_json::json;
 const TITLE: &str = "Your accounts";
 
 /// Lists the visitor's accounts, in place of the overview.
-pub(crate) async fn list(State(explorer): State<Explorer>, UrlQuery(filters): UrlQuery<Filters>) -> Response {
+pub(crate) async fn list(explorer: Explorer, filters: Filters) -> Response {
     let top =
         html! { h1 { (TITLE) } p { "Choose an account to see its balances, transactions and statements." } };
     with_form(TITLE, &top, account_list::list(&explorer, "/explorer", &filters, None).await)
 }
 
 /// Shows the balances and the transaction history of one of the visitor's accounts.
-pub(crate) async fn one(
-    State(explorer): State<Explorer>,
-    Segment(address): Segment,
-    UrlQuery(filters): UrlQuery<Filters>,
-) -> Result<Html, PageError> {
-    let address: AccountId = parse_id("address", &address)?;
+pub(crate) async fn one(explorer: Explorer, Segment(text): Segment, filters: Filters) -> Result<Html> {
+    let address: AccountId = parse_id("address", &text)?;
     let answer = explorer.call(&Account::new(address)).await?;
     let status = answer.value.status;
     let balances = explorer.render(move |labels| account::balances(labels, &answer)).await?;
@@ -68,10 +64,7 @@ pub(crate) async fn one(
 }
 
 /// Shows the part of a transaction that concerns the visitor's accounts.
-pub(crate) async fn transaction(
-    State(explorer): State<Explorer>,
-    Segment(id): Segment,
-) -> Result<Html, PageError> {
+pub(crate) async fn transaction(explorer: Explorer, Segment(id): Segment) -> Result<Html> {
     let answer = explorer.call_with::<Tx>(json!({ "id": id })).await?.value;
     let body = explorer.render(move |labels| describe(labels, &answer)).await?;
     Ok(layout::page("Transaction", &body))

@@ -3,17 +3,18 @@
 //! It shows the protocol version, the settings and every parameter. The parameters' descriptions come from the doc comments
 //! of `Parameters`.
 
-use crate::components::error_page::PageError;
 use crate::components::formatting::as_of;
 use crate::components::layout::{self, number, table, text};
 use crate::context::Explorer;
+use crate::error::Result;
 use crate::pages::verify;
-use axum::extract::State;
 use maud::{Html, html};
 use quorate_rpc_types::schemas::parameter_descriptions;
 use quorate_rpc_types::state::{ConsensusParams, Rules};
+use quorate_rpc_types::system_state::RegistrySettings;
+use quorate_types::contracts::{ESCROW, REGISTRY};
 
-pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Html, PageError> {
+pub(crate) async fn page(explorer: Explorer) -> Result<Html> {
     let answer = explorer.api.clone().state(ConsensusParams::new()).await?;
     let rules = explorer.api.clone().state(Rules::new()).await?.value;
     let values = serde_json::json!(answer.value);
@@ -48,9 +49,7 @@ pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Html, PageE
 }
 
 /// Describes the contract settings, and the registry's settings from protocol version 4.
-async fn settings(explorer: &Explorer) -> Result<Html, PageError> {
-    use quorate_rpc_types::system_state::RegistrySettings;
-    use quorate_types::contracts::{ESCROW, REGISTRY};
+async fn settings(explorer: &Explorer) -> Result<Html> {
     let labels = explorer.labels();
     let contracts = crate::components::contracts::current_settings(&labels);
     if !labels.has_system_contracts() {

@@ -2,19 +2,17 @@
 //!
 //! They show where the previous chain ended, and read its blocks and transactions from the `genesis.history` file.
 
-use crate::components::error_page::PageError;
 use crate::components::formatting::{count, full, moment, short, time};
 use crate::components::labels::Labels;
 use crate::components::layout::{self, number, table, text};
 use crate::components::pager::Pager;
 use crate::components::transaction_table::{Summary, transactions};
 use crate::context::Explorer;
-use crate::error::ExplorerError;
+use crate::error::{ExplorerError, Result};
 use crate::extractors::{Segment, UrlQuery, parse_id};
 use crate::filters::Filters;
 use crate::pages::transaction;
 use crate::previous_chain::PreviousChain;
-use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Redirect, Response};
 use maud::{Html, html};
@@ -36,7 +34,7 @@ pub(crate) struct PageQuery {
     from: Option<u64>,
 }
 
-fn predecessor(explorer: &Explorer) -> Result<&Arc<PreviousChain>, ExplorerError> {
+fn predecessor(explorer: &Explorer) -> Result<&Arc<PreviousChain>> {
     explorer
         .previous_chain
         .as_ref()
@@ -49,7 +47,7 @@ fn predecessor(explorer: &Explorer) -> Result<&Arc<PreviousChain>, ExplorerError
 async fn read<T: Send + 'static>(
     explorer: &Explorer,
     read: impl FnOnce(&History) -> Result<T, HistoryError> + Send + 'static,
-) -> Result<Result<T, String>, ExplorerError> {
+) -> Result<Result<T, String>> {
     let chain = Arc::clone(predecessor(explorer)?);
     let open_and_read = move || read(&*chain.history()?).map_err(Arc::new);
     let found = explorer.previous_chain_reads.run(move |_| Ok(open_and_read())).await?;
@@ -98,10 +96,7 @@ fn block_link(height: Height) -> Html {
     html! { a href={ "/explorer/before/blocks/" (height) } { (height) } }
 }
 
-pub(crate) async fn page(
-    State(explorer): State<Explorer>,
-    UrlQuery(query): UrlQuery<PageQuery>,
-) -> Result<Html, PageError> {
+pub(crate) async fn page(explorer: Explorer, UrlQuery(query): UrlQuery<PageQuery>) -> Result<Html> {
     let before = predecessor(&explorer)?;
     let last = before.last;
     let headers =
@@ -179,10 +174,10 @@ fn answer(title: &str, body: Result<Option<Html>, String>) -> Response {
 }
 
 pub(crate) async fn block(
-    State(explorer): State<Explorer>,
+    explorer: Explorer,
     Segment(height): Segment,
     UrlQuery(query): UrlQuery<PageQuery>,
-) -> Result<Response, PageError> {
+) -> Result<Response> {
     let height = height
         .parse()
         .map(Height)
@@ -195,12 +190,8 @@ pub(crate) async fn block(
     Ok(answer(&format!("Block {height} of the previous chain"), body))
 }
 
-fn block_body(
-    labels: &Labels<'_>,
-    PastBlock { block, result, receipts }: &PastBlock,
-    last: Height,
-    from: usize,
-) -> Html {
+fn block_body(labels: &Labels<'_>, past: &PastBlock, last: Height, from: usize) -> Html {
+    let PastBlock { block, result, receipts } = past;
     let header = &block.header;
     let height = block.header.height;
     let facts = layout::facts(&[
@@ -228,10 +219,7 @@ fn block_body(
     }
 }
 
-pub(crate) async fn old_transaction(
-    State(explorer): State<Explorer>,
-    Segment(id): Segment,
-) -> Result<Response, PageError> {
+pub(crate) async fn old_transaction(explorer: Explorer, Segment(id): Segment) -> Result<Response> {
     let id: TransactionId = parse_id("id", &id)?;
     let shared = explorer.clone();
     let body = move |PastBlock { block, receipts, .. }| {
@@ -239,29 +227,23 @@ pub(crate) async fn old_transaction(
         let at = block.header.timestamp_ms;
         let mut all = (0..).zip(block.transactions.into_inner().into_iter().zip(receipts));
         let (index, (transaction, receipt)) = all.find(|(_, (transaction, _))| transaction.id() == id)?;
-        Some(transaction::body(
-            &shared.labels(),
-            &TransactionRecord { height, index, transaction, receipt },
-            Some(at),
-            block_link,
-        ))
+        let record = TransactionRecord { height, index, transaction, receipt };
+        Some(transaction::body(&shared.labels(), &record, Some(at), block_link))
     };
-    Ok(answer(
-        "Transaction of the previous chain",
-        read(&explorer, move |history| Ok(history.find(id.0)?.and_then(body))).await?,
-    ))
+    let body = read(&explorer, move |history| Ok(history.find(id.0)?.and_then(body))).await?;
+    Ok(answer("Transaction of the previous chain", body))
 }
 
 /// Serves the page of a transaction. If only the previous chain, which this one replaced in a disaster
 /// recovery, has it, the response redirects to its page there.
 pub(crate) async fn any_transaction(
-    State(explorer): State<Explorer>,
+    explorer: Explorer,
     Segment(id): Segment,
-    UrlQuery(filters): UrlQuery<Filters>,
-) -> Result<Response, PageError> {
+    filters: Filters,
+) -> Result<Response> {
     let sought = transaction::parse_id_or_hash(&id)?;
-    match transaction::page(State(explorer.clone()), Segment(id), &filters).await {
-        Ok(page) => Ok(page.into_response()),
+    match transaction::page(&explorer, sought, &filters).await {
+        Ok(page) => Ok(page),
         Err(error) => {
             let place = page_path(&explorer, sought.0).await.ok_or(error)?;
             Ok(Redirect::to(&format!("/explorer/{place}")).into_response())

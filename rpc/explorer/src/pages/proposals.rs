@@ -1,16 +1,15 @@
 //! The pending governance proposals, `/explorer/proposals`.
 
-use crate::components::error_page::{PageError, notice};
+use crate::components::error_page::notice;
 use crate::components::formatting::{full, time, with_commands};
 use crate::components::layout::{self, facts};
 use crate::context::Explorer;
-use crate::error::ExplorerError;
-use axum::extract::State;
+use crate::error::{ExplorerError, Result};
 use maud::{Html, html};
 use quorate_rpc_types::proposals::{ListProposals, PendingProposal};
 use quorate_types::text::shown;
 
-pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Html, PageError> {
+pub(crate) async fn page(explorer: Explorer) -> Result<Html> {
     let found = explorer.call_large(&ListProposals::default()).await?;
     let instructions = found.proposals.iter().map(|proposal| proposal.instruction.clone()).collect();
     let (warnings, failure) = match explorer.api.proposal_warnings(instructions).await {
@@ -38,7 +37,7 @@ pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Html, PageE
     Ok(layout::page("Proposals", &content))
 }
 
-fn section(proposal: &PendingProposal, warnings: Result<Vec<String>, ExplorerError>) -> Html {
+fn section(proposal: &PendingProposal, warnings: Result<Vec<String>>) -> Html {
     let id = proposal.short_id();
     let names = |names: &[String]| html! { (shown(&names.join(", "))) };
     let effect = html! {

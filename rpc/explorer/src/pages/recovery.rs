@@ -4,33 +4,26 @@
 //! key rotation). It also shows the window of vulnerability, which is the period within which at most f
 //! validators may be compromised.
 
-use crate::components::error_page::PageError;
 use crate::components::formatting::count;
 use crate::components::health::voting;
 use crate::components::layout::{self, part};
 use crate::context::Explorer;
-use crate::error::ExplorerError;
-use axum::extract::State;
+use crate::error::Result;
 use axum::response::Response;
 use maud::{Html, html};
 use quorate_rpc_types::recovery::{RecoveryView, SeatRecovery, span};
 use quorate_types::TimestampMs;
 use quorate_types::text::shown;
 
-pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Response, PageError> {
-    Ok(layout::live_page("Recovery", &parts(&explorer)?))
-}
-
-fn parts(explorer: &Explorer) -> Result<Html, ExplorerError> {
+pub(crate) async fn page(explorer: Explorer) -> Result<Response> {
     let view = explorer.api.recovery()?;
     let seats = html! {
         p.note { "Key ages come from the ledger. All other values are reported by each validator and are not verified." }
         @for one in &view.seats { (seat(one, view.time_ms)) }
         p.neighbours { a href="/v1/recovery" { "JSON" } }
     };
-    Ok(
-        html! { (part("window", "Window of vulnerability", &window(&view))) (part("seats", "Validators", &seats)) },
-    )
+    let parts = html! { (part("window", "Window of vulnerability", &window(&view))) (part("seats", "Validators", &seats)) };
+    Ok(layout::live_page("Recovery", &parts))
 }
 
 fn window(view: &RecoveryView) -> Html {

@@ -3,24 +3,26 @@
 //! It resolves a height, hash, address or name and redirects to the matching page. If several items match, it lists them.
 
 use crate::account_names::Names;
-use crate::components::error_page::PageError;
 use crate::components::formatting::{clipped, oldest_block_note};
 use crate::components::layout;
 use crate::context::Explorer;
-use crate::error::ExplorerError;
-use crate::extractors::UrlQuery;
+use crate::error::Result;
+use crate::extractors::{Segment, UrlQuery};
+use crate::filters::Filters;
 use crate::pages::search_results::Results;
 use crate::pages::{epochs, previous_chain, transaction_list, uncommitted_transaction};
-use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Redirect, Response};
 use maud::html;
 use quorate_ledger::{LedgerError, Reader};
 use quorate_rpc::SEARCH_TIME_MAX;
+use quorate_rpc_types::contracts::{AnyAddress, EthereumAddressView};
 use quorate_types::codec::Text;
-use quorate_types::state::{StateKey, StateValue, asset_id};
+use quorate_types::state::{Hold, StateKey, StateValue, asset_id};
 use quorate_types::validator::Validator;
-use quorate_types::{AccountId, AssetId, BlockHash, Digest, Epoch, Height, OrganisationId, TransactionId};
+use quorate_types::{
+    AccountId, AssetId, BlockHash, CollectionId, Digest, Epoch, Height, OrganisationId, TransactionId, Word,
+};
 use serde::Deserialize;
 use std::time::{Duration, Instant};
 
@@ -33,19 +35,15 @@ pub(crate) struct SearchQuery {
     q: String,
 }
 
-pub(crate) async fn page(
-    State(explorer): State<Explorer>,
-    UrlQuery(query): UrlQuery<SearchQuery>,
-) -> Result<Response, PageError> {
+pub(crate) async fn page(explorer: Explorer, UrlQuery(query): UrlQuery<SearchQuery>) -> Result<Response> {
     let text = query.q.trim().to_owned();
     let sought = text.clone();
     let shared = explorer.clone();
-    let mut found =
-        explorer.read(move |reader| find(reader, &shared.names, &sought, SEARCH_TIME_MAX)).await?;
+    let mut found = explorer.read(move |reader| find(reader, &shared.names, &sought)).await?;
     if let (None, Ok(Digest(hash))) = (&found, text.to_ascii_lowercase().parse()) {
         found = match uncommitted_transaction::status(&explorer, TransactionId(hash)).await {
             Ok(Some(_)) => Some(format!("transactions/{}", Digest(hash))),
-            Err(error) if error.status() == StatusCode::SERVICE_UNAVAILABLE => return Err(error.into()),
+            Err(error) if error.status() == StatusCode::SERVICE_UNAVAILABLE => return Err(error),
             _ => previous_chain::page_path(&explorer, hash).await,
         };
     }
@@ -108,8 +106,8 @@ pub(crate) async fn page(
 }
 
 /// Serves the paths with which wallets link to an explorer (EIP-3091), such as `/tx/{hash}`.
-pub(crate) async fn wallet_link(crate::extractors::Segment(text): crate::extractors::Segment) -> Redirect {
-    Redirect::to(&crate::filters::Filters::default().with("q", text).url("/explorer/search"))
+pub(crate) async fn wallet_link(Segment(text): Segment) -> Redirect {
+    Redirect::to(&Filters::default().with("q", text).url("/explorer/search"))
 }
 
 /// Describes the item whose page is at `place`.
@@ -125,7 +123,7 @@ fn kind(place: &str) -> &'static str {
 }
 
 /// Returns the path of the page for the item that a search text identifies, if there is one.
-fn find(reader: &Reader, names: &Names, text: &str, time: Duration) -> Result<Option<String>, ExplorerError> {
+fn find(reader: &Reader, names: &Names, text: &str) -> Result<Option<String>> {
     // An id can consist of decimal digits, as that of the native asset does.
     if let Ok(height) = text.parse()
         && text.parse::<Digest>().is_err()
@@ -137,14 +135,13 @@ fn find(reader: &Reader, names: &Names, text: &str, time: Duration) -> Result<Op
         return Ok(Some(place));
     }
     if let Ok(account) = text.to_ascii_lowercase().parse::<AccountId>() {
-        return by_hash(reader, Digest(account.0), time);
+        return by_hash(reader, Digest(account.0), SEARCH_TIME_MAX);
     }
-    by_name(reader, names, text, time)
+    by_name(reader, names, text)
 }
 
 /// Finds the owner of a `0x` address, or the transaction or block with a `0x` hash.
-fn by_ethereum_form(reader: &Reader, text: &str) -> Result<Option<String>, ExplorerError> {
-    use quorate_rpc_types::contracts::{AnyAddress, EthereumAddressView};
+fn by_ethereum_form(reader: &Reader, text: &str) -> Result<Option<String>> {
     if let Ok(address) = text.parse() {
         let owner = EthereumAddressView::read(&reader.latest()?, AnyAddress::Ethereum(address));
         let owner = owner.map_err(LedgerError::from)?;
@@ -159,12 +156,10 @@ fn by_ethereum_form(reader: &Reader, text: &str) -> Result<Option<String>, Explo
         {
             return Ok(Some(format!("accounts/{}/tokens", address.account())));
         }
-        return Ok(owner
-            .asset
-            .map(|id| format!("assets/{id}"))
-            .or(owner.account.map(|id| format!("accounts/{id}"))));
+        let asset = owner.asset.map(|id| format!("assets/{id}"));
+        return Ok(asset.or(owner.account.map(|id| format!("accounts/{id}"))));
     }
-    let Ok(hash) = text.parse::<quorate_types::Word>() else { return Ok(None) };
+    let Ok(hash) = text.parse::<Word>() else { return Ok(None) };
     match reader.ethereum_transaction(hash) {
         Ok(Some(found)) => Ok(Some(format!("transactions/{}", found.transaction.id()))),
         Ok(None) | Err(LedgerError::NotIndexed { .. }) => by_hash(reader, Digest(hash.0), Duration::ZERO),
@@ -173,7 +168,7 @@ fn by_ethereum_form(reader: &Reader, text: &str) -> Result<Option<String>, Explo
 }
 
 /// Looks up a 32-byte value as each kind of hash, id and address, because they all look alike.
-fn by_hash(reader: &Reader, hash: Digest, time: Duration) -> Result<Option<String>, ExplorerError> {
+fn by_hash(reader: &Reader, hash: Digest, time: Duration) -> Result<Option<String>> {
     if let Some(committed) = reader.block_by_hash(BlockHash(hash.0))? {
         return Ok(Some(format!("blocks/{}", committed.block.header.height)));
     }
@@ -189,30 +184,23 @@ fn by_hash(reader: &Reader, hash: Digest, time: Duration) -> Result<Option<Strin
         (StateKey::Account(AccountId(hash.0)), "accounts"),
         (StateKey::Asset(AssetId(hash.0)), "assets"),
         (StateKey::Organisation(OrganisationId(hash.0)), "organisations"),
-        (StateKey::Collection(quorate_types::CollectionId(hash.0)), "collections"),
+        (StateKey::Collection(CollectionId(hash.0)), "collections"),
     ];
     for (key, kind) in entries {
         if reader.get(&key)?.is_some() {
             return Ok(Some(format!("{kind}/{hash}")));
         }
     }
-    {
-        let id = quorate_types::Word(hash.0);
-        if reader.at_tip(|state| state.convert_read(quorate_types::state::Hold::read(state, id)))?.is_some() {
-            return Ok(Some(format!("holds/{id}")));
-        }
+    let id = Word(hash.0);
+    if reader.at_tip(|state| state.convert_read(Hold::read(state, id)))?.is_some() {
+        return Ok(Some(format!("holds/{id}")));
     }
     find_validator(reader, time, |seat| {
         [seat.identity, seat.consensus, seat.network].iter().any(|key| key.0 == hash.0)
     })
 }
 
-fn by_name(
-    reader: &Reader,
-    names: &Names,
-    text: &str,
-    time: Duration,
-) -> Result<Option<String>, ExplorerError> {
+fn by_name(reader: &Reader, names: &Names, text: &str) -> Result<Option<String>> {
     if let Some(account) = names.account(text) {
         return Ok(Some(format!("accounts/{account}")));
     }
@@ -237,7 +225,7 @@ fn by_name(
             }
         }
     }
-    find_validator(reader, time, |seat| seat.name.eq_ignore_ascii_case(text))
+    find_validator(reader, SEARCH_TIME_MAX, |seat| seat.name.eq_ignore_ascii_case(text))
 }
 
 /// Searches the validator sets from the newest back, until `time` is up. Returns the validators page for a
@@ -246,16 +234,13 @@ fn find_validator(
     reader: &Reader,
     time: Duration,
     is_it: impl Fn(&Validator) -> bool,
-) -> Result<Option<String>, ExplorerError> {
+) -> Result<Option<String>> {
     let started = Instant::now();
     let last = reader.tip().epoch;
     for epoch in (0..=last.0).rev().map(Epoch) {
         if reader.validators_of(epoch)?.is_some_and(|set| set.validators().iter().any(&is_it)) {
-            return Ok(Some(if epoch == last {
-                "validators".to_owned()
-            } else {
-                epochs::page_path(epoch.next())
-            }));
+            let place = if epoch == last { "validators".to_owned() } else { epochs::page_path(epoch.next()) };
+            return Ok(Some(place));
         }
         if started.elapsed() > time {
             break;

@@ -5,7 +5,7 @@ use crate::account_names::Directory;
 use crate::components::error_page::notice;
 use crate::components::formatting::short;
 use crate::context::Explorer;
-use crate::error::ExplorerError;
+use crate::error::{ExplorerError, Result};
 use crate::filters::Filters;
 use crate::pages::{asset_list, transaction_list};
 use maud::{Html, html};
@@ -69,22 +69,7 @@ impl Results {
     /// Adds the accounts whose display name, together with the organisation's, contains `text` in any case. Display names are not
     /// unique, so the search box lists even a single match.
     pub(crate) async fn add_accounts(&mut self, explorer: &Explorer, text: &str) {
-        let directory = match explorer.names.directory.get(Instant::now(), directory(explorer)).await {
-            Ok(directory) => directory,
-            Err(error) => return self.sections.push(notice("Cannot search the names of accounts", &error)),
-        };
-        let part = text.to_lowercase();
-        let shared = explorer.clone();
-        let is_complete = directory.is_complete;
-        let search = move |_: &_| {
-            let labels = shared.labels();
-            let has_part = |name: &AccountNameView| name.to_string().to_lowercase().contains(&part);
-            let found = directory.names.iter().filter(|name| has_part(name)).take(PER_PAGE_MAX as usize);
-            // A name may have changed since the directory was read.
-            let current = found.filter_map(|name| labels.display_name(name.address)).filter(has_part);
-            Ok(current.map(|name| (name.address, labels.account(name.address))).collect())
-        };
-        let found: Vec<_> = match explorer.read(search).await {
+        let (found, is_complete) = match accounts(explorer, text.to_lowercase()).await {
             Ok(found) => found,
             Err(error) => return self.sections.push(notice("Cannot search the names of accounts", &error)),
         };
@@ -138,8 +123,24 @@ impl Results {
     }
 }
 
+/// Returns the accounts whose display name contains `part`, each with its link, and whether all names were compared.
+async fn accounts(explorer: &Explorer, part: String) -> Result<(Vec<(AccountId, Html)>, bool)> {
+    let directory = explorer.names.directory.get(Instant::now(), directory(explorer)).await?;
+    let shared = explorer.clone();
+    let search = move |_: &_| {
+        let labels = shared.labels();
+        let has_part = |name: &AccountNameView| name.to_string().to_lowercase().contains(&part);
+        let found = directory.names.iter().filter(|name| has_part(name)).take(PER_PAGE_MAX as usize);
+        // A name may have changed since the directory was read.
+        let current = found.filter_map(|name| labels.display_name(name.address)).filter(has_part);
+        let links = current.map(|name| (name.address, labels.account(name.address)));
+        Ok((links.collect(), directory.is_complete))
+    };
+    explorer.read(search).await
+}
+
 /// Reads the display names of the organisations' accounts.
-async fn directory(explorer: &Explorer) -> Result<Directory, ExplorerError> {
+async fn directory(explorer: &Explorer) -> Result<Directory> {
     let (accounts, is_complete) = members(explorer).await?;
     let shared = explorer.clone();
     let read = move |_: &_| {
@@ -151,7 +152,7 @@ async fn directory(explorer: &Explorer) -> Result<Directory, ExplorerError> {
 }
 
 /// Returns accounts that belong to an organisation, and whether those are all of them.
-async fn members(explorer: &Explorer) -> Result<(Vec<AccountId>, bool), ExplorerError> {
+async fn members(explorer: &Explorer) -> Result<(Vec<AccountId>, bool)> {
     let (organisations, is_complete) = organisations(explorer, "").await?;
     let mut pages = 0..ACCOUNT_PAGES;
     let mut found = Vec::new();
@@ -175,10 +176,7 @@ async fn members(explorer: &Explorer) -> Result<(Vec<AccountId>, bool), Explorer
 }
 
 /// Returns the matching organisations, and whether all organisations were compared.
-async fn organisations(
-    explorer: &Explorer,
-    part: &str,
-) -> Result<(Vec<OrganisationView>, bool), ExplorerError> {
+async fn organisations(explorer: &Explorer, part: &str) -> Result<(Vec<OrganisationView>, bool)> {
     let mut call = ListOrganisations::default();
     call.limit = Some(PER_PAGE_MAX);
     let mut found = Vec::new();

@@ -2,14 +2,13 @@
 //!
 //! It exists only on nodes that are configured with demo accounts, such as those of a devnet.
 
-use crate::components::error_page::{PageError, notice};
+use crate::components::error_page::notice;
 use crate::components::layout;
 use crate::context::Explorer;
 use crate::demo_orders::Order;
 use crate::demo_transfers;
-use crate::error::ExplorerError;
+use crate::error::{ExplorerError, Result};
 use axum::Form;
-use axum::extract::State;
 use axum::extract::rejection::FormRejection;
 use axum::http::{Extensions, header};
 use axum::response::{IntoResponse, Redirect, Response};
@@ -25,14 +24,14 @@ const COMMIT_WAIT: Duration = Duration::from_secs(1);
 /// The time between two checks for the commit.
 const CHECK_EVERY: Duration = Duration::from_millis(20);
 
-fn accounts(explorer: &Explorer) -> Result<&[DemoAccount], ExplorerError> {
+fn accounts(explorer: &Explorer) -> Result<&[DemoAccount]> {
     match &*explorer.demo_accounts {
         [] => Err(ExplorerError::UnknownPage("page /send: this node has no demo accounts".to_owned())),
         accounts => Ok(accounts),
     }
 }
 
-pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Response, PageError> {
+pub(crate) async fn page(explorer: Explorer) -> Result<Response> {
     let to = accounts(&explorer)?.last().map(|one| one.name.clone()).unwrap_or_default();
     let order =
         Order { form: explorer.demo_orders.new_form(), to, amount: "1".to_owned(), ..Order::default() };
@@ -40,10 +39,10 @@ pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Response, P
 }
 
 pub(crate) async fn send(
-    State(explorer): State<Explorer>,
+    explorer: Explorer,
     request: Extensions,
     order: Result<Form<Order>, FormRejection>,
-) -> Result<Response, PageError> {
+) -> Result<Response> {
     let allowed = request.get::<Allowed>().copied().unwrap_or_default();
     allowed.check(Scope::Submit).map_err(ApiError::from)?;
     accounts(&explorer)?;

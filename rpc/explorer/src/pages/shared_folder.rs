@@ -2,17 +2,15 @@
 //!
 //! They list directories, show each file's versions and signers, and serve file downloads.
 
-use crate::components::error_page::PageError;
 use crate::components::formatting::{block_link, full, moment, oldest_block_note, short, transaction_link};
 use crate::components::layout::{self, number, table, text};
 use crate::components::pager::Pager;
 use crate::context::Explorer;
-use crate::error::ExplorerError;
+use crate::error::{ExplorerError, Result};
 use crate::extractors::{Segment, UrlQuery, parse_id};
 use crate::filters::Filters;
 use crate::pages::verify;
 use axum::body::Body;
-use axum::extract::State;
 use axum::http::header;
 use axum::response::{IntoResponse, Response};
 use futures::{StreamExt, stream};
@@ -55,7 +53,7 @@ fn read<T>(
     reader: &Reader,
     folder: AccountId,
     read: impl Fn(&mut InState<'_, StateAt>) -> Result<T, Damage>,
-) -> Result<T, ExplorerError> {
+) -> Result<T> {
     let found = reader.at_tip(|state| state.convert_read(InState::read(state, folder, &read)))?;
     found.map_err(|Damage(key)| {
         missing(reader, format!("valid data entry {key:?} in the shared folder {folder}"))
@@ -66,11 +64,7 @@ fn missing(reader: &Reader, what: String) -> ExplorerError {
     ExplorerError::NotFound { what, height: reader.tip().height }
 }
 
-fn find(
-    reader: &Reader,
-    folder: AccountId,
-    path: &FolderPath,
-) -> Result<(InodeNumber, Inode, Height), ExplorerError> {
+fn find(reader: &Reader, folder: AccountId, path: &FolderPath) -> Result<(InodeNumber, Inode, Height)> {
     let found = read(reader, folder, |entries| {
         let number = if entries.is_folder()? { entries.walk(path.names())? } else { None };
         let Some(number) = number else { return Ok(None) };
@@ -79,22 +73,18 @@ fn find(
     found.ok_or_else(|| missing(reader, format!("file or directory {path} in the shared folder {folder}")))
 }
 
-fn query(pairs: &[(&str, &str)]) -> String {
-    serde_urlencoded::to_string(pairs).unwrap_or_default()
-}
-
 fn link(folder: AccountId, path: &str) -> String {
-    format!("/explorer/folders/{folder}?{}", query(&[("path", path)]))
+    Filters::default().with("path", path).url(&format!("/explorer/folders/{folder}"))
 }
 
 pub(crate) async fn page(
-    State(explorer): State<Explorer>,
-    Segment(address): Segment,
+    explorer: Explorer,
+    Segment(text): Segment,
     UrlQuery(FolderQuery { path, after, before }): UrlQuery<FolderQuery>,
-    UrlQuery(filters): UrlQuery<Filters>,
-) -> Result<Html, PageError> {
+    filters: Filters,
+) -> Result<Html> {
     let for_listing = filters.clone();
-    let folder = parse_id("folder", &address)?;
+    let folder = parse_id("folder", &text)?;
     let asked = path.clone();
     let look = move |reader: &Reader| {
         let (number, inode, height) = find(reader, folder, &asked)?;
@@ -149,7 +139,7 @@ fn listing(
     path: &FolderPath,
     after: &str,
     filters: &Filters,
-) -> Result<Html, ExplorerError> {
+) -> Result<Html> {
     let page = read(reader, folder, |entries| {
         let Some(all) = children(entries, directory)? else { return Ok(None) };
         let some = all.into_iter().filter(|child| child.name.as_str() > after).take(PER_PAGE + 1);
@@ -183,7 +173,7 @@ fn listing(
     })
 }
 
-fn written(reader: &Reader, height: Height) -> Result<Html, ExplorerError> {
+fn written(reader: &Reader, height: Height) -> Result<Html> {
     let block = if height >= reader.first_block() { reader.certified(height)? } else { None };
     Ok(
         html! { @if let Some(block) = block { (moment(block.header.timestamp_ms)) ", " } "block " (block_link(height)) },
@@ -196,9 +186,9 @@ fn file(
     path: &FolderPath,
     inode: &Inode,
     height: Height,
-) -> Result<Html, ExplorerError> {
+) -> Result<Html> {
     let contents = &inode.contents;
-    let path = path.to_string();
+    let query = Filters::default().with("path", path);
     let rows = [
         (
             "Size",
@@ -214,8 +204,8 @@ fn file(
     Ok(html! {
         (layout::facts(&rows))
         p.neighbours {
-            a href={ "/explorer/folders/" (folder) "/download?" (query(&[("path", &path)])) } { "Download" }
-            (verify::links("file", &query(&[("folder", &folder.to_string()), ("path", &path)])))
+            a href={ "/explorer/folders/" (folder) "/download?" (query.query_string()) } { "Download" }
+            (verify::links("file", &query.clone().with("folder", folder).query_string()))
         }
         p.note {
             "The Proof link downloads evidence of this file's path, digest, time of writing and signers. Anyone who has the "
@@ -234,13 +224,12 @@ async fn history(
     let key = Key::Inode(inode).bytes();
     let wanted = format!("account = {folder} AND data = {}", hex::encode(&*key));
     let call = TxSearch { query: wanted, page: 1, per_page: VERSIONS, before };
-    let found =
-        match explorer.api.clone().search_within(call, SEARCH_TIME_MAX).await.map_err(ExplorerError::from) {
-            Ok(found) => found,
-            Err(error) => {
-                return html! { h2 { "Version history" } p { "Cannot load the version history: " (error) } };
-            }
-        };
+    let found = match explorer.api.clone().search_within(call, SEARCH_TIME_MAX).await {
+        Ok(found) => found,
+        Err(error) => {
+            return html! { h2 { "Version history" } p { "Cannot load the version history: " (ExplorerError::from(error)) } };
+        }
+    };
     let row = |one: &TransactionAnswer| {
         let put = one.transaction.instructions.iter().rev().find_map(|step| match &step.instruction {
             Instruction::PutData { namespace, key: put, value } if (*namespace, put) == (folder, &key) => {
@@ -270,11 +259,11 @@ async fn history(
 /// Streams a file's stored bytes one chunk at a time. The download is aborted if a chunk that is still to be
 /// sent is replaced or removed in the meantime.
 pub(crate) async fn download(
-    State(explorer): State<Explorer>,
-    Segment(address): Segment,
+    explorer: Explorer,
+    Segment(text): Segment,
     UrlQuery(FolderQuery { path, .. }): UrlQuery<FolderQuery>,
-) -> Result<Response, PageError> {
-    let folder = parse_id("folder", &address)?;
+) -> Result<Response> {
+    let folder = parse_id("folder", &text)?;
     let name =
         utf8_percent_encode(path.names().last().map_or("", Name::as_str), NON_ALPHANUMERIC).to_string();
     let look = move |reader: &Reader| {

@@ -5,7 +5,7 @@
 
 use crate::components::account_header::account_header;
 use crate::components::actions;
-use crate::components::error_page::{PageError, notice, with_form};
+use crate::components::error_page::{notice, with_form};
 use crate::components::formatting::{
     as_of, count, decimal, full, memo, reference_line, second, short, transaction_link,
 };
@@ -14,13 +14,12 @@ use crate::components::labels::Labels;
 use crate::components::layout::{self, Column, fold, number, table, text};
 use crate::components::pager::Pager;
 use crate::context::Explorer;
-use crate::error::ExplorerError;
-use crate::extractors::{Segment, UrlQuery, parse_id};
+use crate::error::Result;
+use crate::extractors::{Segment, parse_id};
 use crate::filters::{Filters, PAGE, TRAIL};
 use crate::pages::{transaction_list, verify};
 use crate::statement_sums::{Sum, Sums};
 use crate::usual_asset::usual_asset;
-use axum::extract::State;
 use axum::response::Response;
 use maud::{Html, html};
 use quorate_rpc_types::Time;
@@ -38,11 +37,11 @@ const COLUMNS: [Column; 6] =
     [text("Time"), text("Counterparty"), text("Memo"), number("Debit"), number("Credit"), number("Balance")];
 
 pub(crate) async fn page(
-    State(explorer): State<Explorer>,
-    Segment(address): Segment,
-    UrlQuery(mut filters): UrlQuery<Filters>,
-) -> Result<Response, PageError> {
-    let address: AccountId = parse_id("address", &address)?;
+    explorer: Explorer,
+    Segment(text): Segment,
+    mut filters: Filters,
+) -> Result<Response> {
+    let address: AccountId = parse_id("address", &text)?;
     let account = explorer.api.account(Account::new(address)).await?;
     if filters.query_string().is_empty() {
         let recent = transaction_list::search(&explorer, &Filters::default().with("account", address)).await;
@@ -98,11 +97,7 @@ fn usual_periods(explorer: &Explorer, path: &str, filters: &Filters, now: Timest
     }
 }
 
-async fn statement(
-    explorer: &Explorer,
-    address: AccountId,
-    filters: &Filters,
-) -> Result<Html, ExplorerError> {
+async fn statement(explorer: &Explorer, address: AccountId, filters: &Filters) -> Result<Html> {
     let mut call = StatementOf::default();
     call.address = address;
     call.asset = filters.parse("asset")?;
@@ -154,7 +149,7 @@ fn document(
     filters: &Filters,
     statement: &Statement,
     slice: &Slice<'_>,
-    sums: &Result<Sums, ExplorerError>,
+    sums: &Result<Sums>,
 ) -> Html {
     let is_whole = slice.is_first && slice.next.is_none();
     let path = format!("/explorer/accounts/{}/statement", statement.account);
@@ -225,7 +220,7 @@ fn facts(labels: &Labels<'_>, chain: ChainId, statement: &Statement) -> Html {
 }
 
 /// Shows an account statement's opening and closing balances, and the sums between them.
-fn totals(statement: &Statement, sums: &Result<Sums, ExplorerError>) -> Html {
+fn totals(statement: &Statement, sums: &Result<Sums>) -> Html {
     let tile = |name: &str, amount: Amount, more: Html| {
         html! { div { h2 { (name) } p.figure { (decimal(amount, statement.decimals)) } div.more { (more) } } }
     };
@@ -274,14 +269,10 @@ fn counterparty(labels: &Labels<'_>, line: &Line) -> Html {
 fn movements(labels: &Labels<'_>, statement: &Statement, slice: &Slice<'_>) -> Html {
     let amount = |amount| decimal(amount, statement.decimals);
     let balance_row = |name: &str, balance: Amount| {
-        [
-            html! { strong { (name) } },
-            html! {},
-            html! {},
-            html! {},
-            html! {},
-            html! { strong { (amount(balance)) } },
-        ]
+        let mut cells: [Html; 6] = Default::default();
+        cells[0] = html! { strong { (name) } };
+        cells[5] = html! { strong { (amount(balance)) } };
+        cells
     };
     let row = |line: &Line| {
         let actions = actions::cell(labels, line.actions.iter());

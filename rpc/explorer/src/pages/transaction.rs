@@ -2,7 +2,6 @@
 //!
 //! It shows one committed transaction with its outcome, instructions and events.
 
-use crate::components::error_page::PageError;
 use crate::components::formatting::{block_link, expiry, full, reference, signing_key, time};
 use crate::components::instructions_and_events::event;
 use crate::components::labels::Labels;
@@ -11,12 +10,11 @@ use crate::components::steps::Steps;
 use crate::components::transaction_table::{movements, unmoved_amounts};
 use crate::components::{actions, contracts, formatting::with_commands, private_data, tokens};
 use crate::context::Explorer;
-use crate::error::ExplorerError;
-use crate::extractors::{Segment, parse_id};
+use crate::error::Result;
+use crate::extractors::parse_id;
 use crate::filters::Filters;
 use crate::pages::contract::calls::with_calls;
 use crate::pages::{uncommitted_transaction, verify};
-use axum::extract::State;
 use axum::response::{IntoResponse, Response};
 use maud::{Html, html};
 use quorate_ledger::TransactionRecord;
@@ -25,39 +23,31 @@ use quorate_types::receipt::{Event, ExecutionError, ReceiptStatus};
 use quorate_types::{AccountId, Height, PublicKey, TimestampMs, TransactionId};
 
 /// Parses the last segment of the page's path. Ethereum tools put a `0x` hash there.
-pub(super) fn parse_id_or_hash(text: &str) -> Result<TransactionId, ExplorerError> {
+pub(super) fn parse_id_or_hash(text: &str) -> Result<TransactionId> {
     parse_id("id", &text.strip_prefix("0x").map_or_else(|| text.to_owned(), str::to_ascii_lowercase))
 }
 
-pub(crate) async fn page(
-    State(explorer): State<Explorer>,
-    Segment(id): Segment,
-    filters: &Filters,
-) -> Result<Response, PageError> {
-    let id = parse_id_or_hash(&id)?;
+pub(crate) async fn page(explorer: &Explorer, id: TransactionId, filters: &Filters) -> Result<Response> {
     let (record, at) = match explorer.api.committed_transaction(id).await {
         Ok(found) => found,
         Err(error) => {
-            let status = uncommitted_transaction::status(&explorer, id).await?.ok_or(error)?;
-            return Ok(uncommitted_transaction::page(&explorer, id, &status));
+            let status = uncommitted_transaction::status(explorer, id).await?.ok_or(error)?;
+            return Ok(uncommitted_transaction::page(explorer, id, &status));
         }
     };
     let id = record.transaction.id();
     let content =
-        with_calls(&explorer, record, filters, move |labels, record| body(labels, record, at, block_link))
+        with_calls(explorer, record, filters, move |labels, record| body(labels, record, at, block_link))
             .await?;
-    Ok(layout::page(
-        "Transaction",
-        &html! {
-            h1 { "Transaction" }
-            (content)
-            p.neighbours {
-                a href={ "/v1/transactions/" (id) } { "JSON" }
-                (verify::links("tx", &format!("id={id}")))
-            }
-        },
-    )
-    .into_response())
+    let body = html! {
+        h1 { "Transaction" }
+        (content)
+        p.neighbours {
+            a href={ "/v1/transactions/" (id) } { "JSON" }
+            (verify::links("tx", &format!("id={id}")))
+        }
+    };
+    Ok(layout::page("Transaction", &body).into_response())
 }
 
 /// Shows the instructions and the results of a transaction on this chain or the previous one. `link` leads to its block.
@@ -104,17 +94,9 @@ fn status(record: &TransactionRecord, steps: &Steps<'_>) -> Html {
             @if let Some(payment) = repeated {
                 p { "The payer had already paid or cancelled the reference " (reference(&payment.key)) "." }
             }
-            (advice(error))
+            @if let Some(advice) = private_data::advice(error) { p { (with_commands(advice)) } }
         },
     }
-}
-
-/// Suggests the next step after an error, if there is a specific one.
-fn advice(error: ExecutionError) -> Html {
-    if let Some(advice) = private_data::advice(error) {
-        return html! { p { (with_commands(advice)) } };
-    }
-    html! {}
 }
 
 fn origin(

@@ -11,16 +11,14 @@ use crate::components::transaction_table::{Summary, transactions};
 use crate::context::{Explorer, PER_PAGE};
 use crate::contract_data::listed_abis;
 use crate::decoder::Decoder;
-use crate::error::ExplorerError;
-use crate::extractors::UrlQuery;
+use crate::error::{ExplorerError, Result};
 use crate::filters::{Filters, PAGE, TRAIL};
-use axum::extract::State;
 use axum::response::Response;
 use maud::{Html, html};
 use quorate_ledger::Reader;
 use quorate_rpc::{PAGE_TIME_MAX, SEARCH_TIME_MAX};
 use quorate_rpc_types::lists::{ListTransactions, Page};
-use quorate_rpc_types::movements::{Movement, TransactionRow};
+use quorate_rpc_types::movements::{Action, Movement, TransactionRow};
 use quorate_rpc_types::search::TxSearch;
 use quorate_types::AccountId;
 use quorate_types::receipt::ReceiptStatus;
@@ -45,7 +43,7 @@ const FILTERS: [&str; 14] = [
     "order",
 ];
 
-pub(crate) async fn page(State(explorer): State<Explorer>, UrlQuery(filters): UrlQuery<Filters>) -> Response {
+pub(crate) async fn page(explorer: Explorer, filters: Filters) -> Response {
     let found = match filters.get("query") {
         Some(_) if filters.has_any(&FILTERS) => Err(ExplorerError::BadParameters(
             "a query cannot be combined with the other filters. Use only one of the two forms".to_owned(),
@@ -103,10 +101,7 @@ pub(crate) async fn page(State(explorer): State<Explorer>, UrlQuery(filters): Ur
 }
 
 /// Returns one page of the transactions that match the filters.
-pub(crate) async fn search(
-    explorer: &Explorer,
-    filters: &Filters,
-) -> Result<Page<TransactionRow>, ExplorerError> {
+pub(crate) async fn search(explorer: &Explorer, filters: &Filters) -> Result<Page<TransactionRow>> {
     let account = |name| match filters.get(name).and_then(|text| explorer.names.account(text)) {
         Some(named) => Ok(Some(named)),
         None => filters.parse(name),
@@ -119,12 +114,10 @@ pub(crate) async fn search(
     call.memo = filters.get("memo").map(str::to_owned);
     call.reference = filters.parse("reference")?;
     call.digest = filters.parse("digest")?;
-    {
-        call.collection = filters.parse("collection")?;
-        call.commitment = filters.parse("commitment")?;
-        call.action = filters.parse("action")?;
-        call.hold = filters.parse("hold")?;
-    }
+    call.collection = filters.parse("collection")?;
+    call.commitment = filters.parse("commitment")?;
+    call.action = filters.parse("action")?;
+    call.hold = filters.parse("hold")?;
     call.from = filters.parse("from")?;
     call.to = filters.parse("to")?;
     call.order = filters.order()?;
@@ -135,12 +128,10 @@ pub(crate) async fn search(
     page.items.iter_mut().for_each(|row| keep_matching_actions(&call, row));
     if let Some(account) = call.account.filter(|_| call.asset.is_some()) {
         // The API also returns batches in which the account takes part, but only others move the asset.
-        let involves = |movement: &Movement| [movement.from, movement.to].contains(&Some(account));
         page.items.retain(|row| {
-            if row.actions.iter().any(|action| action.names(account)) {
-                return true;
-            }
-            row.movements.is_empty() || row.movements.iter().any(involves)
+            row.actions.iter().any(|action| action.names(account))
+                || row.movements.is_empty()
+                || row.movements.iter().any(|movement| movement.involves(account))
         });
     }
     Ok(page)
@@ -153,7 +144,7 @@ fn keep_matching_movements(call: &ListTransactions, row: &mut TransactionRow) {
     let wanted = words(call.memo.as_deref().unwrap_or_default());
     let matches = |movement: &Movement| {
         let memo = words(&String::from_utf8_lossy(&movement.memo));
-        call.account.is_none_or(|account| [movement.from, movement.to].contains(&Some(account)))
+        call.account.is_none_or(|account| movement.involves(account))
             && call.sender.is_none_or(|sender| movement.from.unwrap_or(row.sender) == sender)
             && call.receiver.is_none_or(|receiver| movement.to == Some(receiver))
             && wanted.iter().all(|word| memo.contains(word))
@@ -166,7 +157,6 @@ fn keep_matching_movements(call: &ListTransactions, row: &mut TransactionRow) {
 
 /// Removes the actions that the visitor did not search for, as [`keep_matching_movements`] does.
 fn keep_matching_actions(call: &ListTransactions, row: &mut TransactionRow) {
-    use quorate_rpc_types::movements::Action;
     let wanted = words(call.memo.as_deref().unwrap_or_default());
     let matches = |action: &Action| {
         let reason = words(action.reason.as_deref().unwrap_or_default());
@@ -238,7 +228,7 @@ async fn list(
     summaries: Vec<Summary>,
     next: Option<&str>,
     viewpoint: Option<AccountId>,
-) -> Result<Html, ExplorerError> {
+) -> Result<Html> {
     let pager = Pager::by_time(path, filters, next, !summaries.is_empty());
     let pager = pager.total_if_alone(summaries.len(), "transaction");
     let caption =
@@ -260,7 +250,7 @@ pub(super) async fn decoded(
     caption: &'static str,
     viewpoint: Option<AccountId>,
     summaries: Vec<Summary>,
-) -> Result<Html, ExplorerError> {
+) -> Result<Html> {
     if summaries.is_empty() {
         return Ok(html! {});
     }
@@ -280,7 +270,7 @@ pub(crate) async fn query_results(
     path: &str,
     filters: &Filters,
     query: &str,
-) -> Result<Html, ExplorerError> {
+) -> Result<Html> {
     let filters = filters.only(&["query", "before", PAGE, TRAIL]);
     let before = filters.parse("before")?;
     let call = TxSearch { query: query.to_owned(), page: 1, per_page: PER_PAGE, before };
@@ -306,9 +296,9 @@ pub(crate) async fn history(
     explorer: &Explorer,
     path: &str,
     filters: &Filters,
-    found: Result<Page<TransactionRow>, ExplorerError>,
+    found: Result<Page<TransactionRow>>,
     viewpoint: Option<AccountId>,
-) -> Result<Html, ExplorerError> {
+) -> Result<Html> {
     match found {
         Ok(page) => Ok(results(explorer, path, filters, page, viewpoint).await),
         Err(error @ ExplorerError::BadParameters(_)) => Err(error),

@@ -6,7 +6,7 @@ use crate::components::layout;
 use crate::components::steps::Steps;
 use crate::components::transaction_table::movements;
 use crate::context::Explorer;
-use crate::error::ExplorerError;
+use crate::error::Result;
 use axum::response::{IntoResponse, Response};
 use maud::html;
 use quorate_rpc_types::block::TransactionView;
@@ -15,10 +15,7 @@ use quorate_rpc_types::status::{TxState, TxStatus, TxStatusView};
 use quorate_types::TransactionId;
 
 /// Returns the status of a transaction if the node knows its content.
-pub(crate) async fn status(
-    explorer: &Explorer,
-    id: TransactionId,
-) -> Result<Option<TxStatusView>, ExplorerError> {
+pub(crate) async fn status(explorer: &Explorer, id: TransactionId) -> Result<Option<TxStatusView>> {
     let status = explorer.api.clone().tx_status(TxStatus { id, prove: false }).await?;
     Ok(status.transaction.is_some().then_some(status))
 }

@@ -2,19 +2,16 @@
 //!
 //! This live page shows the validator set, who signed recent blocks, validator set changes and double-signing evidence.
 
-use crate::components::charts::bars;
-use crate::components::error_page::PageError;
+use crate::components::charts::signature_chart;
 use crate::components::formatting::{count, full, moment, short, validator};
 use crate::components::health::voting;
-use crate::components::labels::Labels;
 use crate::components::layout::{self, number, part, table, text};
 use crate::context::Explorer;
-use crate::error::ExplorerError;
+use crate::error::Result;
 use crate::pages::epochs;
-use axum::extract::State;
 use axum::response::Response;
 use maud::{Html, html};
-use quorate_ledger::{Reader, Tip};
+use quorate_ledger::Tip;
 use quorate_rpc::{BlockSigners, NodeStatus, ValidatorSets};
 use quorate_rpc_types::submit::EvidenceView;
 use quorate_types::proof::TrustedCheckpoint;
@@ -28,25 +25,22 @@ const SHORT_STRIP_BLOCKS: usize = 100;
 /// Number of blocks in the second chart of signatures.
 const LONG_STRIP_BLOCKS: usize = 1_000;
 
-pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Response, PageError> {
-    Ok(layout::live_page("Validators", &parts(&explorer).await?))
-}
-
-async fn parts(explorer: &Explorer) -> Result<Html, ExplorerError> {
+pub(crate) async fn page(explorer: Explorer) -> Result<Response> {
     let (node, tip) = explorer.api.view.status_with_tip();
-    let members = members(explorer.reader(), &explorer.labels(), &node, &tip, explorer.api.genesis_time)?;
-    let history = epochs::history(explorer, None).await?;
+    let members = members(&explorer, &node, &tip)?;
+    let history = epochs::history(&explorer, None).await?;
     let evidence = explorer.api.stored_evidence().await?;
     let blocks = explorer.api.recent.all_blocks();
     let named = blocks.iter().map(|block| block.epoch).chain(evidence.iter().map(|one| one.epoch)).collect();
     let sets = explorer.api.validator_sets(named).await?;
-    Ok(html! {
+    let parts = html! {
         (part("epoch", &format!("Epoch {}", tip.epoch), &epoch(&tip)))
         (part("seats", "Validator set", &members))
         (part("signed", "Block signatures", &participation(&tip, &blocks, &sets)))
         (part("epochs", "Validator set changes", &history))
         (part("evidence", "Evidence of double signing", &double_signing(&evidence, &sets)))
-    })
+    };
+    Ok(layout::live_page("Validators", &parts))
 }
 
 fn epoch(tip: &Tip) -> Html {
@@ -86,8 +80,8 @@ fn participation(tip: &Tip, blocks: &[BlockSigners], sets: &ValidatorSets) -> Ht
         }
         [
             html! { (shown(&seat.name)) },
-            strip(&signed, SHORT_STRIP_BLOCKS, 1),
-            strip(&signed, LONG_STRIP_BLOCKS, 10),
+            signature_chart(&signed, SHORT_STRIP_BLOCKS, 1),
+            signature_chart(&signed, LONG_STRIP_BLOCKS, 10),
             html! { (proposed) },
         ]
     };
@@ -103,23 +97,8 @@ fn participation(tip: &Tip, blocks: &[BlockSigners], sets: &ValidatorSets) -> Ht
     }
 }
 
-/// Renders a chart of how many of the last `most` blocks a validator signed, with one bar per `each` blocks.
-fn strip(blocks: &[bool], most: usize, each: usize) -> Html {
-    let last: Vec<_> = blocks.iter().take(most).rev().copied().collect();
-    let signed = |some: &[bool]| some.iter().filter(|signed| **signed).count() as u64;
-    let all = signed(&last);
-    let values: Vec<_> = last.rchunks(each).rev().map(signed).collect();
-    let label = format!("signed {all} of the last {} blocks", last.len());
-    html! { span.strip { (bars(&label, &values, each as u64)) (all) " of " (last.len()) } }
-}
-
-fn members(
-    reader: &Reader,
-    labels: &Labels<'_>,
-    node: &NodeStatus,
-    tip: &Tip,
-    genesis_time: Option<TimestampMs>,
-) -> Result<Html, ExplorerError> {
+fn members(explorer: &Explorer, node: &NodeStatus, tip: &Tip) -> Result<Html> {
+    let labels = explorer.labels();
     let columns = [
         number("Index"),
         text("Name"),
@@ -129,9 +108,9 @@ fn members(
         text("Status"),
     ];
     let row = |(index, seat): (ValidatorIndex, &Validator)| {
-        let since = match reader.get(&StateKey::Seat(seat.identity))? {
+        let since = match explorer.reader().get(&StateKey::Seat(seat.identity))? {
             Some(StateValue::Seat(entry)) if entry.changed_ms != TimestampMs::ZERO => Some(entry.changed_ms),
-            _ => genesis_time,
+            _ => explorer.api.genesis_time,
         };
         let present = node.validators.get(usize::from(index.0)).is_some_and(|validator| validator.present);
         Ok([
@@ -147,7 +126,7 @@ fn members(
             },
         ])
     };
-    let rows: Result<Vec<_>, ExplorerError> = tip.validators.enumerate().map(row).collect();
+    let rows: Result<Vec<_>> = tip.validators.enumerate().map(row).collect();
     Ok(table("Validators that vote on the next block", columns, rows?))
 }
 

@@ -3,17 +3,15 @@
 //! A dishonest node could also serve a dishonest verifier. `/explorer/verifier.html` therefore offers the verifier as a
 //! single file, which users can obtain from a node that they trust and open from their own disk.
 
-use crate::components::error_page::PageError;
 use crate::components::layout;
 use crate::context::Explorer;
-use crate::error::ExplorerError;
+use crate::error::{ExplorerError, Result};
 use crate::extractors::Segment;
 use crate::filters::Filters;
 use crate::security_headers::POLICY;
 use crate::static_files::{Asset, MODULE, STYLE, VERIFIER, VERIFY};
-use axum::extract::{RawQuery, State};
-use axum::http::StatusCode;
-use axum::http::{HeaderName, header};
+use axum::extract::RawQuery;
+use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use maud::{DOCTYPE, Html, html};
@@ -52,15 +50,15 @@ pub(crate) fn links(method: &str, query: &str) -> Html {
 /// Serves `GET /explorer/proofs/{method}?…`, a proof file with a call's response and everything needed to
 /// verify it except the genesis document.
 pub(crate) async fn proof(
-    State(explorer): State<Explorer>,
+    explorer: Explorer,
     Segment(method): Segment,
     RawQuery(query): RawQuery,
-) -> Result<Response, PageError> {
+) -> Result<Response> {
     let query = query.unwrap_or_default();
     let saved = build_saved_proof(&explorer.api, &explorer.calls, &method, &query).await;
     let saved = match saved.map_err(ExplorerError::from) {
         Ok(saved) => saved,
-        Err(error) => return statement_parts(&query, &error).ok_or_else(|| error.into()),
+        Err(error) => return statement_parts(&query, &error).ok_or(error),
     };
     let filters: Filters = serde_urlencoded::from_str(&query).unwrap_or_default();
     let choice = json!({ ALLOW_OTHER_PAYMENTS: filters.get(ALLOW_OTHER_PAYMENTS) == Some("true") });
@@ -114,10 +112,8 @@ fn file_name(saved: &SavedProof) -> String {
     if saved.method == StatementOf::METHOD
         && let Ok(call) = StatementOf::deserialize(&saved.params)
     {
-        return format!(
-            "{}-proof.json",
-            call.file_stem(saved.result()["symbol"].as_str().unwrap_or_default())
-        );
+        let stem = call.file_stem(saved.result()["symbol"].as_str().unwrap_or_default());
+        return format!("{stem}-proof.json");
     }
     let params = saved.params.as_object().into_iter().flatten().filter(|(name, _)| *name != "prove");
     let start =
@@ -136,7 +132,7 @@ fn attachment(name: &str, kind: &'static str, content: String) -> Response {
 }
 
 /// Serves the verification page, whose content security policy also allows WebAssembly.
-pub(crate) async fn page(State(explorer): State<Explorer>) -> impl IntoResponse {
+pub(crate) async fn page(explorer: Explorer) -> impl IntoResponse {
     let policy = POLICY.replace("script-src 'self'", "script-src 'self' 'wasm-unsafe-eval'");
     let content = html! {
         h1 { "Verify" }
@@ -153,10 +149,7 @@ pub(crate) async fn page(State(explorer): State<Explorer>) -> impl IntoResponse 
         script src=(VERIFIER.path()) defer {}
         script src=(VERIFY.path()) defer data-verifier=(MODULE.path()) data-chain=(explorer.reader().chain()) {}
     };
-    (
-        [(header::CONTENT_SECURITY_POLICY, policy)] as [(HeaderName, String); 1],
-        layout::page("Verify", &content),
-    )
+    ([(header::CONTENT_SECURITY_POLICY, policy)], layout::page("Verify", &content))
 }
 
 /// Renders the verification form that the explorer's page and the standalone verifier share.

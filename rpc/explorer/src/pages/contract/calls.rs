@@ -7,7 +7,7 @@ use crate::components::labels::Labels;
 use crate::context::Explorer;
 use crate::contract_data::history::{logs_of, runs_contract};
 use crate::contract_data::publications::PublicationFinder;
-use crate::error::ExplorerError;
+use crate::error::Result;
 use crate::filters::Filters;
 use crate::token_transfers::Transfer;
 use axum::http::StatusCode;
@@ -29,7 +29,7 @@ pub(crate) async fn with_calls(
     record: TransactionRecord,
     filters: &Filters,
     body: impl FnOnce(&Labels<'_>, &TransactionRecord) -> Html + Send + 'static,
-) -> Result<Html, ExplorerError> {
+) -> Result<Html> {
     let steps = &record.transaction.body().instructions;
     if !steps.iter().any(runs_contract) {
         return Ok(body(&explorer.labels(), &record));
@@ -79,7 +79,7 @@ pub(crate) async fn with_calls(
 }
 
 /// Returns whether the transaction called the address of a system contract that the chain installed only later.
-async fn is_premature(explorer: &Explorer, record: &TransactionRecord) -> Result<bool, ExplorerError> {
+async fn is_premature(explorer: &Explorer, record: &TransactionRecord) -> Result<bool> {
     let is_system = |address| explorer.labels().system_name(address).is_some();
     let steps = &record.transaction.body().instructions;
     if !steps.iter().filter_map(|step| step.instruction.called_address()).any(is_system) {
@@ -101,7 +101,7 @@ async fn is_cheap(explorer: &Explorer, record: &TransactionRecord) -> bool {
     gas.sum::<u64>() + TRANSACTION_GAS * u64::from(record.index) <= UNASKED_GAS_MAX
 }
 
-fn calls(labels: &Labels<'_>, trace: &Result<TraceView, ExplorerError>) -> Html {
+fn calls(labels: &Labels<'_>, trace: &Result<TraceView>) -> Html {
     match trace {
         Ok(trace) if trace.steps.iter().all(|step| step.frames.is_empty()) => {
             html! { p { "No contract code ran." } }

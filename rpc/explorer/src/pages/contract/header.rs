@@ -5,14 +5,14 @@ use crate::components::formatting::full;
 use crate::components::layout::tabs;
 use crate::context::Explorer;
 use crate::contract_data::code::Contract;
-use crate::error::ExplorerError;
+use crate::error::{ExplorerError, Result};
 use crate::extractors::parse_id;
 use crate::filters::Filters;
 use maud::{Html, html};
 use quorate_ledger::Reader;
 use quorate_types::Address;
 
-pub(super) async fn open(explorer: &Explorer, segment: &str) -> Result<Contract, ExplorerError> {
+pub(super) async fn open(explorer: &Explorer, segment: &str) -> Result<Contract> {
     let address: Address = parse_id("address", segment)?;
     let read = move |reader: &Reader| {
         let what = format!("contract at {}", address.checksummed());

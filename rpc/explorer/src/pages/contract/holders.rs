@@ -2,7 +2,7 @@
 
 use super::header::{header, open};
 use crate::components::decoded::address_cell;
-use crate::components::error_page::{PageError, with_form};
+use crate::components::error_page::with_form;
 use crate::components::formatting::{as_of, count};
 use crate::components::forms::missing_history;
 use crate::components::labels::Labels;
@@ -11,11 +11,10 @@ use crate::components::tokens::amount;
 use crate::context::Explorer;
 use crate::contract_data::publications::PublicationFinder;
 use crate::contract_data::tokens::{Holders, holders};
-use crate::error::ExplorerError;
-use crate::extractors::{Segment, UrlQuery};
+use crate::error::Result;
+use crate::extractors::Segment;
 use crate::filters::Filters;
 use crate::token_transfers::with_decimals;
-use axum::extract::State;
 use axum::response::Response;
 use maud::{Html, html};
 use quorate_types::{Address, Word};
@@ -24,16 +23,12 @@ use std::cmp::Reverse;
 /// The maximum number of holders that the page shows.
 const HOLDERS_MAX: usize = 100;
 
-pub(crate) async fn page(
-    State(explorer): State<Explorer>,
-    Segment(segment): Segment,
-    UrlQuery(filters): UrlQuery<Filters>,
-) -> Result<Response, PageError> {
-    let token = open(&explorer, &segment).await?.address;
+pub(crate) async fn page(explorer: Explorer, Segment(text): Segment, filters: Filters) -> Result<Response> {
+    let token = open(&explorer, &text).await?.address;
     Ok(with_form("Holders", &header(&explorer, token, &filters, "Holders"), list(&explorer, token).await))
 }
 
-async fn list(explorer: &Explorer, token: Address) -> Result<Html, ExplorerError> {
+async fn list(explorer: &Explorer, token: Address) -> Result<Html> {
     let found = holders(explorer, token).await?;
     let tokens = if found.transfers > 0 { vec![token] } else { Vec::new() };
     let decoder = PublicationFinder::new(explorer, None).decoder(Vec::new(), tokens).await;

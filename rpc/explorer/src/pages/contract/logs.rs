@@ -2,7 +2,7 @@
 
 use super::header::{header, open};
 use crate::components::decoded::{self, abi_notes, contract_path};
-use crate::components::error_page::{PageError, with_form};
+use crate::components::error_page::with_form;
 use crate::components::formatting::{block_link, count, moment, transaction_link};
 use crate::components::forms::missing_history;
 use crate::components::labels::Labels;
@@ -12,19 +12,17 @@ use crate::components::tokens;
 use crate::context::Explorer;
 use crate::contract_data::history::{Receipts, logs_of, transactions_of};
 use crate::contract_data::publications::PublicationFinder;
-use crate::error::ExplorerError;
-use crate::extractors::{Segment, UrlQuery};
+use crate::error::Result;
+use crate::extractors::Segment;
 use crate::filters::Filters;
 use crate::token_transfers::Transfer;
-use axum::extract::State;
 use axum::response::Response;
 use maud::{Html, html};
 use quorate_ledger::Reader;
 use quorate_rpc_types::lists::{ListTransactions, Page};
 use quorate_rpc_types::movements::TransactionRow;
 use quorate_types::Address;
-use quorate_types::contracts::Log;
-use quorate_types::contracts::TRANSFER_TOPIC;
+use quorate_types::contracts::{Log, TRANSFER_TOPIC};
 
 /// The maximum number of logs that a list shows for one transaction.
 const LOGS_MAX: usize = 10;
@@ -37,25 +35,18 @@ pub(crate) struct Group {
     more: usize,
 }
 
-pub(crate) async fn logs(
-    State(explorer): State<Explorer>,
-    Segment(segment): Segment,
-    UrlQuery(filters): UrlQuery<Filters>,
-) -> Result<Response, PageError> {
-    let address = open(&explorer, &segment).await?.address;
-    Ok(with_form(
-        "Logs",
-        &header(&explorer, address, &filters, "Logs"),
-        list(&explorer, address, &filters, false).await,
-    ))
+pub(crate) async fn logs(explorer: Explorer, Segment(text): Segment, filters: Filters) -> Result<Response> {
+    let address = open(&explorer, &text).await?.address;
+    let top = header(&explorer, address, &filters, "Logs");
+    Ok(with_form("Logs", &top, list(&explorer, address, &filters, false).await))
 }
 
 pub(crate) async fn transfers(
-    State(explorer): State<Explorer>,
-    Segment(segment): Segment,
-    UrlQuery(filters): UrlQuery<Filters>,
-) -> Result<Response, PageError> {
-    let address = open(&explorer, &segment).await?.address;
+    explorer: Explorer,
+    Segment(text): Segment,
+    filters: Filters,
+) -> Result<Response> {
+    let address = open(&explorer, &text).await?.address;
     let top = header(&explorer, address, &filters, "Token transfers");
     Ok(with_form("Token transfers", &top, list(&explorer, address, &filters, true).await))
 }
@@ -65,7 +56,7 @@ async fn list(
     address: Address,
     filters: &Filters,
     only_transfers: bool,
-) -> Result<Html, ExplorerError> {
+) -> Result<Html> {
     let finder = PublicationFinder::new(explorer, filters.parse("publisher")?);
     let mut call = transactions_of(address, filters.order()?, filters.cursor());
     call.topic = only_transfers.then_some(TRANSFER_TOPIC);
@@ -93,7 +84,7 @@ pub(crate) async fn groups(
     explorer: &Explorer,
     call: &ListTransactions,
     is_listed: impl Fn(&Log) -> bool + Send + 'static,
-) -> Result<(Vec<Group>, Page<TransactionRow>), ExplorerError> {
+) -> Result<(Vec<Group>, Page<TransactionRow>)> {
     let mut page = explorer.call(call).await?;
     let read = move |reader: &Reader| {
         let mut groups = Vec::new();

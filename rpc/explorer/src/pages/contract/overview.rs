@@ -2,7 +2,7 @@
 
 use super::header::{header, open};
 use crate::components::decoded::{address, contract_path, linked_asset};
-use crate::components::error_page::{PageError, section};
+use crate::components::error_page::section;
 use crate::components::formatting::{block_link, count, full, transaction_link};
 use crate::components::instructions_and_events::status_tag;
 use crate::components::labels::Labels;
@@ -12,30 +12,25 @@ use crate::context::Explorer;
 use crate::contract_data::code::{Contract, Proxy};
 use crate::contract_data::history::{Creation, Origin, creation, transactions_of};
 use crate::contract_data::publications::{Found, PublicationFinder};
-use crate::error::ExplorerError;
-use crate::extractors::{Segment, UrlQuery};
+use crate::error::{ExplorerError, Result};
+use crate::extractors::Segment;
 use crate::filters::Filters;
 use crate::pages::{account, token_balances, transaction_list, verify};
-use axum::extract::State;
 use axum::response::{IntoResponse, Redirect, Response};
 use maud::{Html, html};
 use quorate_rpc_types::state::Account;
 use quorate_types::contracts::PREINSTALLED;
 use quorate_types::state::AccountStatus;
 
-pub(crate) async fn page(
-    State(explorer): State<Explorer>,
-    Segment(segment): Segment,
-    UrlQuery(filters): UrlQuery<Filters>,
-) -> Result<Response, PageError> {
-    if let Some(asset) = segment.parse().ok().and_then(|address| linked_asset(&explorer.labels(), address)) {
+pub(crate) async fn page(explorer: Explorer, Segment(text): Segment, filters: Filters) -> Result<Response> {
+    if let Some(asset) = text.parse().ok().and_then(|address| linked_asset(&explorer.labels(), address)) {
         return Ok(Redirect::to(&format!("/explorer/assets/{asset}")).into_response());
     }
-    let contract = open(&explorer, &segment).await?;
+    let contract = open(&explorer, &text).await?;
     let at = contract.address;
     let path = contract_path(contract.address);
     let transactions = match explorer.call(&transactions_of(at, filters.order()?, filters.cursor())).await {
-        Err(error @ ExplorerError::BadParameters(_)) => return Err(error.into()),
+        Err(error @ ExplorerError::BadParameters(_)) => return Err(error),
         Err(error) => Err(error),
         Ok(page) => Ok(transaction_list::results(&explorer, &path, &filters, page, None).await),
     };
@@ -58,7 +53,7 @@ pub(crate) async fn page(
     Ok(layout::page("Contract", &body).into_response())
 }
 
-async fn summary(explorer: &Explorer, contract: Contract, filters: &Filters) -> Result<Html, ExplorerError> {
+async fn summary(explorer: &Explorer, contract: Contract, filters: &Filters) -> Result<Html> {
     let answer = explorer.api.account(Account::new(contract.address.account())).await?;
     let tokens = token_balances::preview(explorer, contract.address.account()).await;
     let created = creation(explorer, contract.address).await.ok().flatten();

@@ -5,7 +5,7 @@
 
 use super::header::{header, open};
 use crate::components::decoded::{address, contract_path};
-use crate::components::error_page::{PageError, with_form};
+use crate::components::error_page::with_form;
 use crate::components::formatting::{block_link, clipped, count};
 use crate::components::forms::{form, text_field};
 use crate::components::labels::Labels;
@@ -13,10 +13,9 @@ use crate::components::layout::{facts, table, text};
 use crate::context::Explorer;
 use crate::contract_data::code::{Contract, Proxy};
 use crate::contract_data::publications::{Found, PublicationFinder, Published};
-use crate::error::ExplorerError;
-use crate::extractors::{Segment, UrlQuery};
+use crate::error::{ExplorerError, Result};
+use crate::extractors::Segment;
 use crate::filters::Filters;
-use axum::extract::State;
 use axum::response::Response;
 use maud::{Html, html};
 use quorate_abi::Abi;
@@ -33,17 +32,13 @@ const DECLARATIONS_MAX: usize = 300;
 /// The number of characters that the page shows of a path, a setting or a declaration.
 const LINE_CHARACTERS: usize = 300;
 
-pub(crate) async fn page(
-    State(explorer): State<Explorer>,
-    Segment(segment): Segment,
-    UrlQuery(filters): UrlQuery<Filters>,
-) -> Result<Response, PageError> {
-    let contract = open(&explorer, &segment).await?;
+pub(crate) async fn page(explorer: Explorer, Segment(text): Segment, filters: Filters) -> Result<Response> {
+    let contract = open(&explorer, &text).await?;
     let top = header(&explorer, contract.address, &filters, "ABI and source");
     Ok(with_form("ABI and source", &top, body(&explorer, contract, filters).await))
 }
 
-async fn body(explorer: &Explorer, contract: Contract, filters: Filters) -> Result<Html, ExplorerError> {
+async fn body(explorer: &Explorer, contract: Contract, filters: Filters) -> Result<Html> {
     if let Some(abi) = Abi::built_in(contract.address) {
         return Ok(html! {
             p { "Protocol version 4 defines this contract and its ABI, so the explorer ignores publications for it." }
@@ -52,9 +47,9 @@ async fn body(explorer: &Explorer, contract: Contract, filters: Filters) -> Resu
     }
     let chosen: Option<AccountId> = filters.parse("publisher")?;
     let found = PublicationFinder::new(explorer, chosen).find_source(&contract).await?;
-    let names = explorer.names.clone();
+    let shared = explorer.clone();
     let render = move |reader: &Reader| {
-        let labels = Labels::new(reader, &names);
+        let labels = shared.labels();
         let shown = found.used.as_ref().map(|used| publication(reader, &labels, &contract, used, &filters));
         Ok(html! {
             @if let Some((implementation, proxy)) = contract.implementation {
@@ -91,7 +86,7 @@ fn publication(
     contract: &Contract,
     used: &Published,
     filters: &Filters,
-) -> Result<Html, ExplorerError> {
+) -> Result<Html> {
     let mut rows = vec![("Publisher", labels.account(used.publisher))];
     let Some((metadata, check)) = &used.metadata else {
         return Ok(html! {
@@ -161,12 +156,7 @@ fn declarations(abi: &Abi, is_open: bool) -> Html {
 }
 
 /// Lists the source files, and shows one part of the chosen one. URLs name a file by its position, because paths can be long.
-fn files(
-    contract: &Contract,
-    metadata: &Metadata,
-    sources: &Sources,
-    filters: &Filters,
-) -> Result<Html, ExplorerError> {
+fn files(contract: &Contract, metadata: &Metadata, sources: &Sources, filters: &Filters) -> Result<Html> {
     let paths: Vec<_> = metadata.paths().collect();
     let main = paths.iter().position(|path| *path == metadata.target().0);
     let chosen: usize = filters.parse("file")?.or(main).unwrap_or(0);

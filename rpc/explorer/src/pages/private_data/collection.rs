@@ -5,7 +5,6 @@
 //! an index nor old blocks. The cursor is the commitment (identifying hash) of the page's first record.
 
 use super::vault_reports::reports;
-use crate::components::error_page::PageError;
 use crate::components::formatting::{as_of, full, moment};
 use crate::components::labels::Labels;
 use crate::components::layout::{self, number, table, text};
@@ -14,11 +13,10 @@ use crate::components::private_data::{
     collection_path, copies, erasers, lifetime, long_id, member, record_link, record_state, rights,
 };
 use crate::context::{Explorer, PER_PAGE};
-use crate::error::ExplorerError;
-use crate::extractors::{Segment, UrlQuery, parse_id};
+use crate::error::{ExplorerError, Result};
+use crate::extractors::{Segment, parse_id};
 use crate::filters::{Filters, PAGE, TRAIL};
 use crate::pages::verify;
-use axum::extract::State;
 use maud::{Html, html};
 use quorate_ledger::{Reader, StateAt};
 use quorate_types::private::{Member, RecordEntry, Terms};
@@ -36,11 +34,7 @@ struct Collection {
     time_ms: TimestampMs,
 }
 
-pub(crate) async fn page(
-    State(explorer): State<Explorer>,
-    Segment(id): Segment,
-    UrlQuery(filters): UrlQuery<Filters>,
-) -> Result<Html, PageError> {
+pub(crate) async fn page(explorer: Explorer, Segment(id): Segment, filters: Filters) -> Result<Html> {
     let id: CollectionId = parse_id("id", &id)?;
     let filters = filters.only(&["before", PAGE, TRAIL]);
     let first: Option<Commitment> = filters.parse("before")?;
@@ -55,7 +49,7 @@ pub(crate) async fn page(
     if first.is_some() && found.records.is_empty() {
         let problem =
             "before: this collection has no such record. Remove the parameter to see the newest records";
-        return Err(ExplorerError::BadParameters(problem.to_owned()).into());
+        return Err(ExplorerError::BadParameters(problem.to_owned()));
     }
     let api = explorer.api.clone();
     let render = move |labels: &Labels<'_>| {

@@ -6,11 +6,9 @@ use crate::components::labels::Labels;
 use crate::components::layout::{number, table, text};
 use crate::components::private_data::{member, named_collection};
 use crate::context::Explorer;
-use crate::error::ExplorerError;
-use crate::extractors::UrlQuery;
+use crate::error::Result;
 use crate::filters::Filters;
 use crate::listing::{List, Sort};
-use axum::extract::State;
 use axum::response::Response;
 use maud::{Html, html};
 use quorate_rpc_types::private::{CollectionRow, ListCollections};
@@ -22,7 +20,7 @@ const SORTS: [Sort<CollectionRow>; 1] = [Sort {
     compare: |one, other| one.terms.name.to_lowercase().cmp(&other.terms.name.to_lowercase()),
 }];
 
-pub(crate) async fn page(State(explorer): State<Explorer>, UrlQuery(filters): UrlQuery<Filters>) -> Response {
+pub(crate) async fn page(explorer: Explorer, filters: Filters) -> Response {
     let top = html! {
         h1 { "Collections" }
         p {
@@ -39,7 +37,7 @@ pub(crate) async fn page(State(explorer): State<Explorer>, UrlQuery(filters): Ur
 
 /// Shows one page of the private data collections that match the filters. Its links to further pages lead to
 /// the list's own URL.
-pub(super) async fn list(explorer: &Explorer, filters: Filters) -> Result<Html, ExplorerError> {
+pub(super) async fn list(explorer: &Explorer, filters: Filters) -> Result<Html> {
     let mut call = ListCollections::default();
     call.member = filters.parse("member")?;
     let list = List { path: PATH, noun: "collection", key: "Id", sorts: &SORTS };
@@ -53,13 +51,8 @@ pub(super) async fn list(explorer: &Explorer, filters: Filters) -> Result<Html, 
             ]
         };
         let columns = [text("Collection"), text("Members"), number("Records")];
-        html! {
-            (page.orders)
-            @if page.items.is_empty() { p { "No collections found." } } @else {
-                (table("Different collections can have the same name.", columns, page.items.iter().map(row)))
-            }
-            (page.pager)
-        }
+        let caption = "Different collections can have the same name.";
+        page.render("No collections found.", &table(caption, columns, page.items.iter().map(row)))
     };
     explorer.render(render).await
 }

@@ -5,7 +5,7 @@ use super::collection_list;
 use crate::components::error_page::section;
 use crate::components::private_data::vault_table;
 use crate::context::Explorer;
-use crate::error::ExplorerError;
+use crate::error::Result;
 use crate::filters::Filters;
 use maud::{Html, html};
 use quorate_types::OrganisationId;
@@ -25,7 +25,7 @@ pub(crate) async fn sections(explorer: &Explorer, id: OrganisationId) -> Html {
     }
 }
 
-fn vaults(explorer: &Explorer, id: OrganisationId) -> Result<Html, ExplorerError> {
+fn vaults(explorer: &Explorer, id: OrganisationId) -> Result<Html> {
     Ok(match explorer.reader().get(&StateKey::Vaults(id))? {
         Some(StateValue::Vaults(entry)) if entry.descriptor.vaults.is_empty() => {
             html! { p { "This organisation has revoked all its vault keys." } }

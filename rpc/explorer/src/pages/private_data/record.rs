@@ -3,18 +3,16 @@
 //! It shows the record's state entry and the transactions that committed and erased it. A record that is not
 //! committed yet has no entry, so its page is the same as that of an unknown one.
 
-use crate::components::error_page::{PageError, section};
+use crate::components::error_page::section;
 use crate::components::formatting::{as_of, full, time};
 use crate::components::labels::Labels;
 use crate::components::layout;
 use crate::components::private_data::{self, member, record_link, record_path, record_state};
 use crate::context::Explorer;
-use crate::error::ExplorerError;
-use crate::extractors::{UrlQuery, malformed_url, parse_id};
+use crate::error::{ExplorerError, Result};
+use crate::extractors::{Segment, parse_id};
 use crate::filters::Filters;
 use crate::pages::{transaction_list, verify};
-use axum::extract::rejection::PathRejection;
-use axum::extract::{Path, State};
 use maud::{Html, html};
 use quorate_ledger::{Reader, StateAt};
 use quorate_types::private::RecordEntry;
@@ -31,11 +29,10 @@ struct Record {
 }
 
 pub(crate) async fn page(
-    State(explorer): State<Explorer>,
-    path: Result<Path<(String, String)>, PathRejection>,
-    UrlQuery(filters): UrlQuery<Filters>,
-) -> Result<Html, PageError> {
-    let Path((id, commitment)) = path.map_err(|_| malformed_url())?;
+    explorer: Explorer,
+    Segment((id, commitment)): Segment<(String, String)>,
+    filters: Filters,
+) -> Result<Html> {
     let collection: CollectionId = parse_id("id", &id)?;
     let commitment: Commitment = parse_id("commitment", &commitment)?;
     let record = explorer.read(move |reader| read(reader, collection, commitment)).await?;
@@ -65,7 +62,7 @@ pub(crate) async fn page(
     Ok(layout::page("Private record", &body))
 }
 
-fn read(reader: &Reader, collection: CollectionId, commitment: Commitment) -> Result<Record, ExplorerError> {
+fn read(reader: &Reader, collection: CollectionId, commitment: Commitment) -> Result<Record> {
     let at_tip = |state: &StateAt| {
         let height = state.height();
         let time_ms = state.tip().timestamp_ms;
