@@ -21,7 +21,7 @@ mod keys;
 mod links;
 mod options;
 mod pay;
-pub mod payment_file;
+mod payment_file;
 mod private;
 mod proof;
 mod proof_files;

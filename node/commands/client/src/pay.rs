@@ -1,6 +1,5 @@
 //! `quorate pay`, which pays the rows of a spreadsheet.
 
-use crate::amounts::AssetArg;
 use crate::error::{Error, reject};
 use crate::inbox::Reviewed;
 use crate::inbox::arguments::BoardArgs;
@@ -8,7 +7,7 @@ use crate::inbox::text::print_request;
 use crate::options::keys::{UnlockArgs, open_keys, sender};
 use crate::options::node::NodeAddress;
 use crate::options::values::account_id;
-use crate::payment_file::{DecimalMark, Encoding, Options, PaymentFile, Requests};
+use crate::payment_file::{Options, PaymentFile, Requests};
 use crate::session::Session;
 use crate::terminal::Terminal;
 use crate::tx::report::unless_verified;
@@ -41,7 +40,7 @@ pub struct PayArgs {
     #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
     account: Option<AccountId>,
     #[command(flatten)]
-    reading: ReadingArgs,
+    options: Options,
     /// Only check the file and show its totals. Nothing is signed, and no result file is written.
     #[arg(long, conflicts_with = "out")]
     check: bool,
@@ -62,44 +61,6 @@ pub struct PayArgs {
     node: NodeAddress,
 }
 
-/// The options that settle what a payment file leaves open.
-#[derive(Debug, Args)]
-struct ReadingArgs {
-    /// The asset to pay, as its id or as its symbol if no other asset has it. The native asset is UNIT. Repeat the option if
-    /// the rows name several [default: the assets that the file names].
-    #[arg(long = "asset", value_name = "ASSET")]
-    assets: Vec<AssetArg>,
-    /// A column that has no meaning for the payments, although it looks like addresses, amounts, assets, a status or an
-    /// execution date. Give its name or its letter, such as Gross or D. Repeat the option for further columns.
-    #[arg(long = "ignore-column", value_name = "COLUMN")]
-    ignored_columns: Vec<String>,
-    /// The sign before the decimals, which decides amounts such as 1,250 [default: the one that other rows prove].
-    #[arg(long, value_name = "point|comma")]
-    decimal_mark: Option<DecimalMark>,
-    /// The encoding of a CSV file that is not UTF-8 and has no byte order mark, such as windows-1252, windows-1250 or macintosh.
-    #[arg(long, value_name = "NAME")]
-    encoding: Option<Encoding>,
-    /// Pay accounts that do not exist yet, which creates them on an open chain. Money sent to a wrong address is lost.
-    #[arg(long)]
-    allow_new_accounts: bool,
-    /// Also pay new accounts whose address has no checksum, so that a typing error cannot be detected.
-    #[arg(long, requires = "allow_new_accounts")]
-    allow_no_checksum: bool,
-}
-
-impl ReadingArgs {
-    fn options(&self) -> Options {
-        let mut options = Options::default();
-        options.assets.clone_from(&self.assets);
-        options.ignored_columns.clone_from(&self.ignored_columns);
-        options.decimal_mark = self.decimal_mark;
-        options.encoding = self.encoding;
-        options.allow_new_accounts = self.allow_new_accounts;
-        options.allow_no_checksum = self.allow_no_checksum;
-        options
-    }
-}
-
 /// A payment file that has been checked, with the means to pay it.
 struct Run<'a> {
     session: &'a Session,
@@ -113,7 +74,7 @@ struct Run<'a> {
 pub(crate) fn run(args: &PayArgs, output: Output) -> Result<(), Error> {
     let session = args.node.session()?.reporting(Terminal { output, yes: args.yes });
     let mut run = Run::check(args, &session, output)?;
-    run.file.warnings().iter().for_each(|warning| session.user.warn(warning));
+    run.file.warnings.iter().for_each(|warning| session.user.warn(warning));
     if !run.file.problems().is_empty() {
         return run.report_problems();
     }
@@ -139,13 +100,12 @@ impl<'a> Run<'a> {
     fn check(args: &PayArgs, session: &'a Session, output: Output) -> Result<Self, Error> {
         let keys: Arc<[OpenKey]> = open_keys(&args.keys, &args.unlocking)?.into();
         let payer = sender(args.account, &keys)?;
-        let options = args.reading.options();
         session.chain_id(None, "--genesis")?;
-        let mut file = PaymentFile::read(session, &args.file, payer, &options)?;
+        let mut file = PaymentFile::read(session, &args.file, payer, &args.options)?;
         let requests =
             args.board.open(session)?.map(|board| file.find_requests(session, board, &keys)).transpose()?;
         // Without --account, the first key pays alone and at once, so there is no time to raise its balance.
-        file.check(session, &options, requests.is_some() && args.account.is_some())?;
+        file.check(session, &args.options, requests.is_some() && args.account.is_some())?;
         if requests.is_some() {
             file.check_request_size();
         }

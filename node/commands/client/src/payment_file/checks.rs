@@ -22,7 +22,12 @@ const PENDING_PAUSE: Duration = Duration::from_millis(50);
 impl PaymentFile {
     /// Finds the rows that are already paid, and adds the problems of references, payees and balances. If the rows are
     /// `for_approval`, a balance that is too low is only a warning, because it can still be raised.
-    pub fn check(&mut self, session: &Session, options: &Options, for_approval: bool) -> Result<(), Error> {
+    pub(crate) fn check(
+        &mut self,
+        session: &Session,
+        options: &Options,
+        for_approval: bool,
+    ) -> Result<(), Error> {
         if self.rows.is_empty() {
             return Ok(());
         }
@@ -94,7 +99,7 @@ impl PaymentFile {
     }
 
     /// Checks that `keys` can sign for the payer without anybody's approval.
-    pub fn check_keys(&self, session: &Session, keys: &[PublicKey]) -> Result<(), Error> {
+    pub(crate) fn check_keys(&self, session: &Session, keys: &[PublicKey]) -> Result<(), Error> {
         const ADVICE: &str =
             "To let the others approve the whole file, pass --board. Or give more keys with --key";
         let payer = self.payer_account(session)?;

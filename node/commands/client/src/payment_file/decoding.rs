@@ -18,7 +18,7 @@ const ISO_20022: &str = "the file is an ISO 20022 message such as pain.001, whic
 
 /// A text encoding, named by a label of the WHATWG Encoding Standard such as `windows-1252` or `macintosh`.
 #[derive(Clone, Copy, Debug)]
-pub struct Encoding(&'static encoding_rs::Encoding);
+pub(crate) struct Encoding(&'static encoding_rs::Encoding);
 
 impl FromStr for Encoding {
     type Err = &'static str;

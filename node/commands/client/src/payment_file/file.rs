@@ -4,6 +4,7 @@ use super::assets::Currency;
 use super::decoding::Encoding;
 use super::numbers::DecimalMark;
 use crate::amounts::{AssetArg, Unit};
+use clap::Args;
 use quorate_rpc_client::types::statement::Csv;
 use quorate_sdk::requests::Payment;
 use quorate_types::{AccountId, AssetId, Height, TransactionId};
@@ -11,32 +12,41 @@ use serde::Serialize;
 use std::collections::BTreeMap;
 use std::fmt;
 
-/// The user's answers to the questions that a payment file can leave open.
-#[derive(Clone, Debug, Default)]
-pub struct Options {
-    /// The only assets that the file may pay. If there is exactly one, the rows need not name it.
-    pub assets: Vec<AssetArg>,
-    /// The names or letters of columns that have no meaning for the payments, whatever they contain.
-    pub ignored_columns: Vec<String>,
-    /// The encoding of a file without a byte order mark.
-    pub encoding: Option<Encoding>,
-    /// The decimal mark of the amounts.
-    pub decimal_mark: Option<DecimalMark>,
-    /// Whether a payment may create its payee's account.
-    pub allow_new_accounts: bool,
-    /// Whether the address of a new account may lack a checksum.
-    pub allow_no_checksum: bool,
+/// The options that settle what a payment file leaves open.
+#[derive(Clone, Debug, Default, Args)]
+pub(crate) struct Options {
+    /// The asset to pay, as its id or as its symbol if no other asset has it. The native asset is UNIT. Repeat the option if
+    /// the rows name several [default: the assets that the file names].
+    #[arg(long = "asset", value_name = "ASSET")]
+    pub(super) assets: Vec<AssetArg>,
+    /// A column that has no meaning for the payments, although it looks like addresses, amounts, assets, a status or an
+    /// execution date. Give its name or its letter, such as Gross or D. Repeat the option for further columns.
+    #[arg(long = "ignore-column", value_name = "COLUMN")]
+    pub(super) ignored_columns: Vec<String>,
+    /// The sign before the decimals, which decides amounts such as 1,250 [default: the one that other rows prove].
+    #[arg(long, value_name = "point|comma")]
+    pub(super) decimal_mark: Option<DecimalMark>,
+    /// The encoding of a CSV file that is not UTF-8 and has no byte order mark, such as windows-1252, windows-1250 or macintosh.
+    #[arg(long, value_name = "NAME")]
+    pub(super) encoding: Option<Encoding>,
+    /// Pay accounts that do not exist yet, which creates them on an open chain. Money sent to a wrong address is lost.
+    #[arg(long)]
+    pub(super) allow_new_accounts: bool,
+    /// Also pay new accounts whose address has no checksum, so that a typing error cannot be detected.
+    #[arg(long, requires = "allow_new_accounts")]
+    pub(super) allow_no_checksum: bool,
 }
 
 /// The payments of a file, with what is known about each.
-#[derive(Debug)]
-pub struct PaymentFile {
+#[derive(Debug, Default)]
+pub(crate) struct PaymentFile {
     pub(super) payer: AccountId,
     /// The rows that could be read.
     pub(super) rows: Vec<Row>,
     pub(super) units: BTreeMap<AssetId, Unit>,
     pub(super) problems: Vec<Problem>,
-    pub(super) warnings: Vec<String>,
+    /// The findings that do not stop the payments.
+    pub(crate) warnings: Vec<String>,
     pub(super) ignored_columns: Vec<String>,
     /// The name of the sheet with the payments, in a workbook.
     pub(super) sheet: Option<String>,
@@ -106,11 +116,11 @@ impl Row {
 
 /// A reason why no row of a file is paid.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Problem {
+pub(crate) struct Problem {
     /// The number that a spreadsheet shows for the row, or `None` if the problem concerns the whole file.
-    pub row: Option<usize>,
+    pub(crate) row: Option<usize>,
     /// The cause and the next step.
-    pub message: String,
+    pub(crate) message: String,
 }
 
 impl Problem {
@@ -139,24 +149,19 @@ impl PaymentFile {
     }
 
     /// Returns the problems in the order of their rows. A file that has any cannot be paid.
-    pub fn problems(&self) -> Vec<&Problem> {
+    pub(crate) fn problems(&self) -> Vec<&Problem> {
         let mut problems: Vec<_> = self.problems.iter().collect();
         problems.sort_by_key(|problem| problem.row);
         problems
     }
 
-    /// Returns the findings that do not stop the payments.
-    pub fn warnings(&self) -> &[String] {
-        &self.warnings
-    }
-
     /// Returns the number of rows that are still to be sent.
-    pub fn due(&self) -> usize {
+    pub(crate) fn due(&self) -> usize {
         self.rows.iter().filter(|row| row.is_due()).count()
     }
 
     /// Returns the number of rows that are not known to be paid.
-    pub fn not_paid(&self) -> usize {
+    pub(crate) fn not_paid(&self) -> usize {
         self.rows.iter().filter(|row| !row.is_paid()).count()
     }
 }

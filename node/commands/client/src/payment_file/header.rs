@@ -17,7 +17,8 @@ pub(super) fn column_letters(column: usize) -> String {
 /// The header row, and the position of each role's column.
 pub(super) struct Header {
     pub(super) record: Record,
-    columns: Vec<(Role, usize)>,
+    /// Each role that the file has, with its column.
+    pub(super) columns: Vec<(Role, usize)>,
     /// The columns that the user has named with `--ignore-column`.
     dismissed: Vec<usize>,
 }
@@ -115,11 +116,6 @@ impl Header {
 
     pub(super) fn column(&self, role: Role) -> Option<usize> {
         self.columns.iter().find(|(own, _)| *own == role).map(|(_, column)| *column)
-    }
-
-    /// Returns each role that the file has, with its column.
-    pub(super) fn columns(&self) -> &[(Role, usize)] {
-        &self.columns
     }
 
     pub(super) fn has_payment(&self, record: &Record) -> bool {

@@ -52,7 +52,7 @@ impl PaymentFile {
     }
 
     /// Looks up the missing transactions of paid rows, and reads each block once. A block that cannot be read causes a warning.
-    pub fn find_transactions(&mut self, session: &Session) {
+    pub(crate) fn find_transactions(&mut self, session: &Session) {
         let mut missing: BTreeMap<Height, Vec<_>> = BTreeMap::new();
         for row in &mut self.rows {
             if let Outcome::Paid { height, transaction: transaction @ None, .. } = &mut row.outcome {

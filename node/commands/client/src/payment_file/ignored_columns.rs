@@ -24,6 +24,7 @@ use std::collections::BTreeMap;
 const CACHED_CELLS: usize = 64;
 
 /// An ignored column, with the conclusions from its name and from its cells so far.
+#[derive(Default)]
 struct Column {
     position: usize,
     /// The column's letters and name.
@@ -64,16 +65,11 @@ impl Column {
             position,
             description: header.describe(position),
             meaning,
-            marks: BTreeMap::new(),
             names_assets: names_assets(name),
             names_identifiers: names_identifiers(name),
             index_start: (position == 0 && name.is_empty()).then_some(header.record.number + 1),
-            has_payable: false,
-            rows_without_status: Vec::new(),
-            has_asset: false,
             has_text: meaning == Meaning::Label,
-            doubt: None,
-            code: None,
+            ..Self::default()
         }
     }
 

@@ -53,7 +53,7 @@ const NAME_PARTS: [(Meaning, &str); 5] = [
 ];
 
 /// The meaning of an ignored column, according to its name.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
 pub(super) enum Meaning {
     Status,
     /// A row is to be paid only if its cell says yes.
@@ -73,6 +73,7 @@ pub(super) enum Meaning {
     ValueDate,
     /// The column has the names or codes of people, companies, departments or countries.
     Label,
+    #[default]
     Other,
 }
 

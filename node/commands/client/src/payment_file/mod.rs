@@ -5,7 +5,7 @@
 //! 3. The rest of the file must not contradict the payments (`titles`, `ignored_columns`, `marks`, `totals`, `invalid_bytes`). Its
 //!    text is split into `words`, and searched for `signals`, `currency_names` and `execution_dates` (with `dates`).
 //! 4. [`PaymentFile::check`] compares the payments with the chain (`checks`, `payees`, `history`).
-//! 5. Reading and checking collect [`Problem`]s. A file without any is paid (`paying`) or sent for approval (`requesting`), and
+//! 5. Reading and checking collect [`file::Problem`]s. A file without any is paid (`paying`) or sent for approval (`requesting`), and
 //!    `report` writes the outcomes.
 //!
 //! No local state is kept. Each row's reference is its idempotency key, so the chain knows which rows are paid.
@@ -43,7 +43,5 @@ mod totals;
 mod words;
 mod workbook;
 
-pub use decoding::Encoding;
-pub use file::{Options, PaymentFile, Problem};
-pub use numbers::DecimalMark;
-pub use requesting::Requests;
+pub(crate) use file::{Options, PaymentFile};
+pub(crate) use requesting::Requests;

@@ -14,7 +14,7 @@ const GROUPING: [char; 8] = ['.', ',', '\'', '’', ' ', '\u{a0}', '\u{202f}', '
 
 /// The sign before the decimals of an amount.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum DecimalMark {
+pub(crate) enum DecimalMark {
     /// The mark in `1,250.50`.
     Point,
     /// The mark in `1.250,50`.

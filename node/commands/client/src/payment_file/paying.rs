@@ -23,7 +23,7 @@ impl PaymentFile {
     /// Pays the due rows, until all have an outcome or `stop` is set. The outcomes are kept if it fails.
     ///
     /// It first writes a `result` file in which those rows are unknown, because a killed process cannot correct the file.
-    pub fn pay(
+    pub(crate) fn pay(
         &mut self,
         session: &Session,
         keys: &Arc<[OpenKey]>,

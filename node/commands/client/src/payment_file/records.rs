@@ -23,7 +23,7 @@ pub(super) enum Flag {
 }
 
 /// One row of a spreadsheet. It takes several lines if a quoted cell has line breaks.
-#[derive(Clone)]
+#[derive(Clone, Default)]
 pub(super) struct Record {
     /// The number that a spreadsheet shows for the row.
     pub(super) number: usize,
@@ -42,16 +42,8 @@ pub(super) struct Record {
 }
 
 impl Record {
-    pub(super) const fn new(number: usize) -> Self {
-        Self {
-            number,
-            cells: Vec::new(),
-            width: 0,
-            splits_between_digits: Vec::new(),
-            kinds: Vec::new(),
-            flags: Vec::new(),
-            damage: None,
-        }
+    pub(super) fn new(number: usize) -> Self {
+        Self { number, ..Self::default() }
     }
 
     pub(super) fn kind(&self, column: usize) -> Option<Kind> {

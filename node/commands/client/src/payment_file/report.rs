@@ -101,7 +101,7 @@ impl PaymentFile {
     }
 
     /// Returns the payer, the count and the totals, which the user should see before anything is signed.
-    pub fn summary(&self) -> String {
+    pub(crate) fn summary(&self) -> String {
         let mut lines = vec![("payer", name(self.payer)), ("payments", self.rows.len().to_string())];
         let totals = self.totals();
         let due = self.rows.iter().filter(|row| row.is_to_pay()).count();
@@ -138,7 +138,7 @@ impl PaymentFile {
     }
 
     /// Returns the number of rows with each outcome, such as `9 paid, 1 failed`.
-    pub fn counts(&self) -> String {
+    pub(crate) fn counts(&self) -> String {
         let mut counts = BTreeMap::new();
         for row in &self.rows {
             let is_earlier = matches!(row.outcome, Outcome::Paid { is_earlier: true, .. });
@@ -150,7 +150,7 @@ impl PaymentFile {
     }
 
     /// Returns a line for each row whose transaction has failed, or whose reference is cancelled or has turned out to be taken.
-    pub fn failures(&self) -> Vec<String> {
+    pub(crate) fn failures(&self) -> Vec<String> {
         let failed = self.rows.iter().filter(|row| {
             matches!(row.outcome, Outcome::Failed { .. } | Outcome::Cancelled | Outcome::Conflict)
         });
@@ -158,7 +158,7 @@ impl PaymentFile {
     }
 
     /// Returns the object that `quorate pay --json` prints. Amounts count smallest units.
-    pub fn to_json(&self) -> Value {
+    pub(crate) fn to_json(&self) -> Value {
         let total = |total: &Total| {
             json!({
                 "asset": total.asset, "symbol": total.unit.symbol, "decimals": total.unit.decimals,
@@ -183,12 +183,12 @@ impl PaymentFile {
     }
 
     /// Checks that `path` is free or has an earlier result file. A payment file never counts as one.
-    pub fn check_result_path(path: &Path) -> Result<(), Error> {
+    pub(crate) fn check_result_path(path: &Path) -> Result<(), Error> {
         Ok(check_output_path(path, is_result_file)?)
     }
 
     /// Atomically writes each row's outcome and transaction as CSV.
-    pub fn write_result(&self, path: &Path) -> Result<(), Error> {
+    pub(crate) fn write_result(&self, path: &Path) -> Result<(), Error> {
         self.write_rows(path, |row| &row.outcome)
     }
 

@@ -15,7 +15,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 /// A board, and its requests that have rows of one payment file.
-pub struct Requests<'a> {
+pub(crate) struct Requests<'a> {
     session: &'a Session,
     inbox: Inbox<'a>,
     /// Each request, and whether the file has all its payments. Only then may this file's run submit it.
@@ -24,12 +24,12 @@ pub struct Requests<'a> {
 
 impl Requests<'_> {
     /// Returns the requests with their latest known states.
-    pub fn iter(&self) -> impl Iterator<Item = &Reviewed> {
+    pub(crate) fn iter(&self) -> impl Iterator<Item = &Reviewed> {
         self.found.iter().map(|(reviewed, _)| reviewed)
     }
 
     /// Checks whether a request has its approvals, so that [`PaymentFile::request`] would submit it.
-    pub fn has_approved(&self) -> bool {
+    pub(crate) fn has_approved(&self) -> bool {
         self.found.iter().any(is_ready)
     }
 }
@@ -41,7 +41,7 @@ fn is_ready((reviewed, is_whole): &(Reviewed, bool)) -> bool {
 impl PaymentFile {
     /// Finds the rows that already wait in a request. A row that differs from its request is a problem. Call this before
     /// [`Self::check`].
-    pub fn find_requests<'a>(
+    pub(crate) fn find_requests<'a>(
         &mut self,
         session: &'a Session,
         board: Board,
@@ -105,7 +105,7 @@ impl PaymentFile {
 
     /// Posts a request for the due rows, and submits the file's requests that have enough approvals. It first writes a `result`
     /// file as [`Self::pay`] does. The outcomes are kept if it fails.
-    pub fn request(
+    pub(crate) fn request(
         &mut self,
         requests: &mut Requests<'_>,
         keys: &Arc<[OpenKey]>,
@@ -134,7 +134,7 @@ impl PaymentFile {
     }
 
     /// Adds a problem if the due rows do not fit into one request. Call this after [`Self::check`].
-    pub fn check_request_size(&mut self) {
+    pub(crate) fn check_request_size(&mut self) {
         if self.due() > REQUEST_PAYMENTS_MAX {
             let message =
                 format!("a payment request has at most {REQUEST_PAYMENTS_MAX} payments. Split the file");

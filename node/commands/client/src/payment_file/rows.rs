@@ -23,7 +23,12 @@ use std::path::Path;
 
 impl PaymentFile {
     /// Reads a file. The node is asked only for assets. Invalid content is not an error, but adds to [`Self::problems`].
-    pub fn read(session: &Session, path: &Path, payer: AccountId, options: &Options) -> Result<Self, Error> {
+    pub(crate) fn read(
+        session: &Session,
+        path: &Path,
+        payer: AccountId,
+        options: &Options,
+    ) -> Result<Self, Error> {
         let bytes = read_bytes(path, FileKind::PAYMENTS)?;
         Self::parse(&bytes, payer, options, Day::today(), &|name| Currency::find(session, name, payer))
     }
@@ -35,18 +40,7 @@ impl PaymentFile {
         today: Day,
         find: &dyn Fn(&AssetArg) -> Result<Currency, Error>,
     ) -> Result<Self, Error> {
-        let mut file = Self {
-            payer,
-            rows: Vec::new(),
-            units: BTreeMap::new(),
-            problems: Vec::new(),
-            warnings: Vec::new(),
-            ignored_columns: Vec::new(),
-            sheet: None,
-            total_row: None,
-            new_accounts: 0,
-            dialect: Csv::default(),
-        };
+        let mut file = Self { payer, ..Self::default() };
         match Sheet::read(bytes, options) {
             Ok(sheet) => file.add_sheet(sheet, options, today, Currencies::new(&options.assets, find)?)?,
             Err(problems) => file.problems = problems,

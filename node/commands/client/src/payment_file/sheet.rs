@@ -250,7 +250,7 @@ fn cell_problem(header: &Header, record: &Record, column: usize, cause: &str) ->
 
 /// Checks that the payment's cells in a workbook hold what they show.
 fn check_kinds(header: &Header, record: &Record) -> Result<(), String> {
-    for &(role, column) in header.columns() {
+    for &(role, column) in &header.columns {
         let cell = record.cell(column);
         let cause = match record.kind(column) {
             Some(Kind::Doubtful(cause)) => cause,

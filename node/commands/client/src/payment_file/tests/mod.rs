@@ -8,6 +8,7 @@ mod workbooks;
 use super::assets::{ASSET_NAMES_MAX, Currency};
 use super::dates::Day;
 use super::file::Row;
+use super::numbers::DecimalMark;
 use super::records::{COLUMNS_MAX, ROW_BYTES_MAX};
 use super::sheet::ROWS_MAX;
 use super::*;
