@@ -2,8 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError, RwLock};
+
+use parking_lot::{Mutex, RwLock};
 
 use super::compressed::{FrameCache, SegmentFile};
 use super::disk::{Disk, DiskFile};
@@ -19,6 +21,7 @@ pub const SEGMENTS_OPEN_MAX: usize = 32;
 pub(super) struct Shared {
     pub(super) disk: Arc<dyn Disk>,
     pub(super) dir: PathBuf,
+    /// Set after a failure that leaves it unknown which records are durable. Every later read or write then fails.
     pub(super) poisoned: AtomicBool,
     pub(super) catalog: RwLock<Catalog>,
     /// Held while a segment is compressed, because there is only one temporary file.
@@ -28,7 +31,7 @@ pub(super) struct Shared {
     /// Set once the disk has turned out not to support [`Disk::rename`], without which nothing can be compressed.
     pub(super) cannot_rename: AtomicBool,
     /// The segments in which damage has been found, and not been repaired yet.
-    damaged: Mutex<BTreeSet<u64>>,
+    pub(super) damaged: Mutex<BTreeSet<u64>>,
     frames: Mutex<Arc<FrameCache>>,
     /// The open segment files by segment number, least recently used first.
     open_files: Mutex<Vec<(u64, Arc<dyn DiskFile>)>>,
@@ -48,6 +51,7 @@ pub(super) struct Segment {
     pub(super) bytes: u64,
     pub(super) form: StorageFormat,
     pub(super) first_sequence: u64,
+    /// The key of the record checksums, derived from the segment's header.
     pub(super) key: [u8; 32],
 }
 
@@ -134,18 +138,18 @@ impl Shared {
     }
 
     pub(super) fn end(&self) -> Position {
-        self.catalog.read().unwrap_or_else(PoisonError::into_inner).end
+        self.catalog.read().end
     }
 
     pub(super) fn first(&self) -> Position {
-        let catalog = self.catalog.read().unwrap_or_else(PoisonError::into_inner);
+        let catalog = self.catalog.read();
         // There is always a last segment.
         catalog.segments.keys().next().map_or(catalog.end, |number| Position::start_of(*number))
     }
 
     /// Returns the segment that contains a position, and the following segment if there is one.
     pub(super) fn segment(&self, position: Position) -> Result<(Segment, Option<Segment>), Error> {
-        let catalog = self.catalog.read().unwrap_or_else(PoisonError::into_inner);
+        let catalog = self.catalog.read();
         let mut from = catalog.segments.range(position.segment..);
         match from.next() {
             Some((number, segment)) if *number == position.segment => {
@@ -157,12 +161,12 @@ impl Shared {
     }
 
     pub(super) fn file(&self, number: u64) -> Result<Arc<dyn DiskFile>, Error> {
-        let mut files = self.open_files.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut files = self.open_files.lock();
         let found = match files.iter().position(|(open, _)| *open == number) {
             Some(index) => files.remove(index).1,
             None => {
                 let path = segment_path(&self.dir, number);
-                let frames = Arc::clone(&self.frames.lock().unwrap_or_else(PoisonError::into_inner));
+                let frames = Arc::clone(&self.frames.lock());
                 match SegmentFile::open(self.disk.as_ref(), &path, &frames) {
                     Ok(opened) => opened.file,
                     Err(error) => {
@@ -183,7 +187,7 @@ impl Shared {
     /// Records the outcome of a segment's compression, unless the segment has been pruned or already has an
     /// outcome.
     pub(super) fn set_form(&self, number: u64, form: StorageFormat) {
-        let mut catalog = self.catalog.write().unwrap_or_else(PoisonError::into_inner);
+        let mut catalog = self.catalog.write();
         if let Some(segment) =
             catalog.segments.get_mut(&number).filter(|segment| segment.form == StorageFormat::Plain)
         {
@@ -193,43 +197,38 @@ impl Shared {
 
     /// Makes later reads open a segment's file again.
     pub(super) fn close(&self, number: u64) {
-        let mut files = self.open_files.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut files = self.open_files.lock();
         let closed = files.iter().position(|(open, _)| *open == number).map(|index| files.remove(index));
         // Closing a replaced file frees its space, and readers must not wait for that.
         drop(files);
         drop(closed);
     }
 
-    /// Returns the set of segments that are known to be damaged.
-    pub(super) fn damaged(&self) -> MutexGuard<'_, BTreeSet<u64>> {
-        self.damaged.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    /// Records that a segment is damaged if this error from reading it says so.
-    pub(super) fn note(&self, number: u64, error: &Error) {
+    /// Marks a segment as damaged if `error`, which came from reading it, indicates damage.
+    pub(super) fn note_damage(&self, number: u64, error: &Error) {
         if error.is_damage() {
-            self.damaged().insert(number);
+            self.damaged.lock().insert(number);
         }
     }
 
     /// Makes readers use a segment's repaired file.
     pub(super) fn replace(&self, number: u64, segment: Segment) {
-        let mut files = self.open_files.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut files = self.open_files.lock();
         let closed = std::mem::take(&mut *files);
         // Readers of the damaged file may still add its frames to the old cache.
-        *self.frames.lock().unwrap_or_else(PoisonError::into_inner) = Arc::default();
-        self.catalog.write().unwrap_or_else(PoisonError::into_inner).segments.insert(number, segment);
+        *self.frames.lock() = Arc::default();
+        self.catalog.write().segments.insert(number, segment);
         drop(files);
         drop(closed);
-        self.damaged().remove(&number);
+        self.damaged.lock().remove(&number);
     }
 
     /// Removes the segments below `number` from the catalog, so that readers can no longer open them.
     pub(super) fn forget_below(&self, number: u64) {
-        let mut catalog = self.catalog.write().unwrap_or_else(PoisonError::into_inner);
+        let mut catalog = self.catalog.write();
         catalog.segments = catalog.segments.split_off(&number);
         drop(catalog);
-        let mut files = self.open_files.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut files = self.open_files.lock();
         files.retain(|(open, _)| *open >= number);
     }
 }

@@ -79,20 +79,13 @@ pub trait Disk: Send + Sync + fmt::Debug {
 }
 
 /// An open file of a [`Disk`].
+#[allow(clippy::len_without_is_empty)]
 pub trait DiskFile: Send + Sync + fmt::Debug {
     /// Length in bytes.
     ///
     /// # Errors
     /// Returns the file system's error.
     fn len(&self) -> io::Result<u64>;
-
-    /// Returns whether the file is empty.
-    ///
-    /// # Errors
-    /// Returns the file system's error.
-    fn is_empty(&self) -> io::Result<bool> {
-        Ok(self.len()? == 0)
-    }
 
     /// Reads at an offset, and returns the number of bytes read, which is 0 at the end of the file.
     ///
@@ -136,14 +129,11 @@ pub trait DiskFile: Send + Sync + fmt::Debug {
 /// An exclusive lock on a directory, which is released on drop.
 #[derive(Debug)]
 pub struct DiskLock {
-    file: Option<File>,
+    /// The locked file, or `None` if nothing is locked, as on a simulated disk.
+    pub(super) file: Option<File>,
 }
 
 impl DiskLock {
-    pub(super) fn new(file: Option<File>) -> Self {
-        Self { file }
-    }
-
     /// Returns whether `path` still names the locked file, so that no other process can lock it.
     pub(super) fn is_at(&self, path: &Path) -> bool {
         self.file.as_ref().is_none_or(|file| is_at(file, path))

@@ -6,18 +6,19 @@ use super::error::{Corruption, Error};
 use super::format::segment_path;
 use super::owner::Owner;
 use super::restore::copy_last_segment;
+use parking_lot::{Mutex, RwLock};
 use std::io;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError, RwLock, RwLockReadGuard};
+use std::sync::{Arc, OnceLock};
 
 /// Records how much of a journal is durable.
 #[derive(Debug)]
 pub(super) struct Durability {
     /// Held during a sync. The kernel reports a write error to only one caller, so a concurrent sync could succeed
     /// although the data was lost. It holds the directory's lock until the journal is closed.
-    syncing: Mutex<Option<DiskLock>>,
+    pub(super) syncing: Mutex<Option<DiskLock>>,
     /// The file of the last segment. An append holds the read lock, and only the holder of `syncing` replaces the file.
-    file: RwLock<Arc<dyn DiskFile>>,
+    pub(super) file: RwLock<Arc<dyn DiskFile>>,
     owner: Owner,
     /// The sequence number of the last durable record.
     synced: AtomicU64,
@@ -40,30 +41,23 @@ impl Durability {
         self.synced.load(Ordering::Acquire)
     }
 
-    pub(super) fn lock(&self) -> MutexGuard<'_, Option<DiskLock>> {
-        self.syncing.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    pub(super) fn file(&self) -> RwLockReadGuard<'_, Arc<dyn DiskFile>> {
-        self.file.read().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    /// Continues in the file of a new segment, with the records up to `synced` durable. The caller holds [`Self::lock`].
+    /// Continues in the file of a new segment, with the records up to `synced` durable. The caller holds `syncing`.
     pub(super) fn continue_in(&self, file: Arc<dyn DiskFile>, synced: u64) {
-        *self.file.write().unwrap_or_else(PoisonError::into_inner) = file;
+        *self.file.write() = file;
         self.synced.store(synced, Ordering::Release);
     }
 
-    /// Ensures that the last segment's file still has its name (`restore.rs`). `held` is the content of [`Self::lock`].
+    /// Checks that the last segment's open file is still at its path. If it was deleted, a chain's journal writes it
+    /// again (`restore.rs`), and a vote log fails. `held` is the content of the locked `syncing`.
     pub(super) fn keep_in_place(&self, shared: &Shared, held: &mut Option<DiskLock>) -> Result<(), Error> {
         let path = segment_path(&shared.dir, shared.end().segment);
-        if self.file().is_at(&path) {
+        if self.file.read().is_at(&path) {
             return Ok(());
         }
         let Some(held) = held.as_mut().filter(|_| matches!(self.owner, Owner::Chain(_))) else {
             return Err(Error::corrupt(&path, 0, Corruption::MissingSegment));
         };
-        let mut file = self.file.write().unwrap_or_else(PoisonError::into_inner);
+        let mut file = self.file.write();
         *file = copy_last_segment(shared, held, file.as_ref())?;
         Ok(())
     }
@@ -96,20 +90,20 @@ impl PendingSync {
         if self.is_done() {
             return Ok(());
         }
-        let mut held = self.durability.lock();
+        let mut held = self.durability.syncing.lock();
         self.shared.check_poison()?;
         if self.is_done() {
             return Ok(());
         }
         // Each earlier segment was synced before its successor was created.
-        let file = Arc::clone(&self.durability.file());
+        let file = Arc::clone(&self.durability.file.read());
         if let Err(source) = file.sync_data() {
             let failure = self.durability.failure.get_or_init(|| (self.shared.end().segment, source));
             self.shared.poisoned.store(true, Ordering::Release);
             return Err(self.describe(failure));
         }
         self.durability.keep_in_place(&self.shared, &mut held)?;
-        // R61: records that were appended meanwhile may have missed this sync.
+        // Records that were appended after `prepare_sync` may have missed this sync, so they do not count as durable (R61).
         self.durability.synced.store(self.sequence, Ordering::Release);
         Ok(())
     }

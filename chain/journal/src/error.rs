@@ -179,24 +179,6 @@ impl Error {
         Self::Corrupt { path: path.to_path_buf(), offset, what }
     }
 
-    /// Returns whether the same call on the same `Journal` may succeed later without a repair.
-    #[must_use]
-    pub fn is_transient(&self) -> bool {
-        match self {
-            Self::Locked { .. } => true,
-            Self::Io { source, .. } => {
-                matches!(source.kind(), io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded)
-            }
-            _ => false,
-        }
-    }
-
-    /// Returns whether a peer caused the error, which is never the case for a journal.
-    #[must_use]
-    pub const fn is_peer_fault(&self) -> bool {
-        false
-    }
-
     /// Whether stored bytes were found damaged.
     #[must_use]
     pub const fn is_corruption(&self) -> bool {

@@ -13,7 +13,7 @@ const RECORD_MARKER: [u8; 4] = *b"QREC";
 const RECORD_CHECKED_BYTES: usize = 28;
 const RECORD_HASHED_BYTES: usize = 32;
 pub(super) const CHECKSUM_BYTES: usize = 16;
-/// The smallest slack that the three bytes in a record's header cannot express.
+/// The exclusive upper bound of [`RecordHeader::slack`], which is stored in three bytes, in units of [`ALIGNMENT`].
 pub(super) const SLACK_BYTES_LIMIT: u64 = ALIGNMENT << 24;
 const KEY_CONTEXT: &str = "quorate journal segment key 2";
 
@@ -42,9 +42,8 @@ impl SegmentHeader {
         out[32..40].copy_from_slice(&self.first_sequence.to_le_bytes());
         out[40..56].copy_from_slice(&self.identity);
         out[56..SEGMENT_CHECKED_BYTES].copy_from_slice(&self.owner.encode());
-        let checksum = blake3::hash(&out[..SEGMENT_CHECKED_BYTES]);
-        out[SEGMENT_CHECKED_BYTES..SEGMENT_ENCODED_BYTES]
-            .copy_from_slice(&checksum.as_bytes()[..CHECKSUM_BYTES]);
+        let checksum = checksum(&out[..SEGMENT_CHECKED_BYTES]);
+        out[SEGMENT_CHECKED_BYTES..SEGMENT_ENCODED_BYTES].copy_from_slice(&checksum);
         out
     }
 
@@ -62,16 +61,12 @@ impl SegmentHeader {
         if version != VERSION {
             return Err(Error::Version { path: path.to_path_buf(), found: version });
         }
-        let mut identity = [0; 16];
-        identity.copy_from_slice(&sector[40..56]);
-        let mut owner = [0; OWNER_BYTES];
-        owner.copy_from_slice(&sector[56..SEGMENT_CHECKED_BYTES]);
         let header = Self {
             number: u64_at(sector, 16),
             bytes: u64_at(sector, 24),
             first_sequence: u64_at(sector, 32),
-            identity,
-            owner: Owner::decode(owner).ok_or_else(damaged)?,
+            identity: array_at(sector, 40),
+            owner: Owner::decode(array_at(sector, 56)).ok_or_else(damaged)?,
         };
         // Encoding again checks the checksum and all the zeros.
         if header.encode() == *sector { Ok(header) } else { Err(damaged()) }
@@ -133,7 +128,7 @@ impl RecordHeader {
             return None;
         }
         Some(Self {
-            length: u32::from_le_bytes([bytes[4], bytes[5], bytes[6], bytes[7]]),
+            length: u32::from_le_bytes(array_at(bytes, 4)),
             sequence: u64_at(bytes, 8),
             synced: u64_at(bytes, 16),
             kind: bytes[24],
@@ -156,17 +151,18 @@ impl RecordHeader {
 }
 
 fn header_check(key: &[u8; 32], checked: &[u8]) -> [u8; 4] {
-    let hash = blake3::keyed_hash(key, checked);
-    let bytes = hash.as_bytes();
-    [bytes[0], bytes[1], bytes[2], bytes[3]]
+    array_at(blake3::keyed_hash(key, checked).as_bytes(), 0)
+}
+
+/// Returns the BLAKE3 hash of `bytes`, truncated to a checksum.
+pub(super) fn checksum(bytes: &[u8]) -> [u8; CHECKSUM_BYTES] {
+    array_at(blake3::hash(bytes).as_bytes(), 0)
 }
 
 fn record_checksum(key: &[u8; 32], hashed_header: &[u8], payload: &[u8]) -> [u8; CHECKSUM_BYTES] {
     let mut hasher = blake3::Hasher::new_keyed(key);
     hasher.update(hashed_header).update(payload);
-    let mut checksum = [0; CHECKSUM_BYTES];
-    checksum.copy_from_slice(&hasher.finalize().as_bytes()[..CHECKSUM_BYTES]);
-    checksum
+    array_at(hasher.finalize().as_bytes(), 0)
 }
 
 /// Returns the size on disk of a record with a payload of `payload_bytes`, including header and padding.
@@ -180,10 +176,15 @@ pub(super) fn is_zero(bytes: &[u8]) -> bool {
     bytes.chunks(ZEROS.len()).all(|chunk| *chunk == ZEROS[..chunk.len()])
 }
 
+/// Copies `N` bytes from the offset `at`. They must lie within `bytes`.
+pub(super) fn array_at<const N: usize>(bytes: &[u8], at: usize) -> [u8; N] {
+    let mut out = [0; N];
+    out.copy_from_slice(&bytes[at..at + N]);
+    out
+}
+
 pub(super) fn u64_at(bytes: &[u8], at: usize) -> u64 {
-    let mut out = [0; 8];
-    out.copy_from_slice(&bytes[at..at + 8]);
-    u64::from_le_bytes(out)
+    u64::from_le_bytes(array_at(bytes, at))
 }
 
 /// The name of a compressed copy until it replaces the original segment file.

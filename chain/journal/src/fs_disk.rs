@@ -110,7 +110,7 @@ impl Disk for FsDisk {
     fn lock(&self, path: &Path) -> io::Result<DiskLock> {
         let file = OpenOptions::new().read(true).write(true).create(true).truncate(false).open(path)?;
         match file.try_lock() {
-            Ok(()) => Ok(DiskLock::new(Some(file))),
+            Ok(()) => Ok(DiskLock { file: Some(file) }),
             Err(TryLockError::WouldBlock) => Err(io::ErrorKind::WouldBlock.into()),
             Err(TryLockError::Error(error)) => Err(error),
         }
@@ -127,7 +127,7 @@ impl Disk for FsDisk {
     }
 }
 
-/// Returns the free space that new files can use. A file system without a limit on inodes reports none at all.
+/// Returns the free space that new files can use. A file system without a limit on inodes reports a total (`f_files`) of 0.
 const fn usable_bytes(stat: &StatVfs) -> u64 {
     if stat.f_files > 0 && stat.f_favail < INODES_RESERVED {
         0

@@ -1,7 +1,6 @@
 //! Scans a journal's files without changing them, and reports every intact record and all damage.
 
 use std::collections::{BTreeMap, VecDeque};
-use std::fmt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -10,7 +9,7 @@ use super::compressed::SegmentFile;
 use super::disk::{Disk, DiskLock};
 use super::error::{Corruption, Error};
 use super::format::{SegmentHeader, segment_path};
-use super::layout::{ALIGNMENT, Position, RECORD_HEADER_BYTES, SEGMENT_HEADER_BYTES, segment_number};
+use super::layout::{ALIGNMENT, Position, SEGMENT_HEADER_BYTES, segment_numbers};
 use super::owner::Owner;
 use super::reader::{Entry, Reader, SCAN_WINDOW_BYTES, Slot, Window, slot};
 use super::recovery::{Tail, TornTail, lock};
@@ -30,8 +29,10 @@ pub enum ScanItem {
 
 /// A read-only scan that holds a journal's lock and visits its records in order, continuing past damage.
 ///
-/// [`Journal::open`](super::Journal::open) clears the unsynced tail and stops at the first damage. A survey
+/// [`Journal::open`](super::Journal::open) clears the unsynced tail and stops at the first damage. This scan
 /// changes nothing and reports all damage.
+#[derive(derive_more::Debug)]
+#[debug("DamageScan {{ dir: {:?}, done: {done} }}", reader.shared.dir)]
 pub struct DamageScan {
     reader: Reader,
     parts: VecDeque<Part>,
@@ -44,7 +45,9 @@ pub struct DamageScan {
     sequence: Option<u64>,
     /// Whether damage has already been reported for the current segment.
     is_reported: bool,
+    /// Whether the errors of the current segment's header have been queued.
     entered: bool,
+    /// The results that the iterator has yet to return.
     waiting: VecDeque<ScanItem>,
     window: Window,
     _lock: DiskLock,
@@ -64,12 +67,6 @@ struct Part {
     tail: Option<Result<u64, Error>>,
 }
 
-impl fmt::Debug for DamageScan {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("DamageScan").field("dir", &self.reader.shared.dir).field("done", &self.done).finish()
-    }
-}
-
 impl DamageScan {
     /// Locks the existing journal of `owner` in `dir`, and reads its segment headers.
     ///
@@ -85,7 +82,7 @@ impl DamageScan {
     /// # Errors
     /// Fails like [`Self::open`], except that it never returns `Error::Locked`.
     pub fn open_unlocked(disk: Arc<dyn Disk>, dir: &Path, owner: Owner) -> Result<Reader, Error> {
-        Ok(Self::holding(DiskLock::new(None), disk, dir, owner)?.reader)
+        Ok(Self::holding(DiskLock { file: None }, disk, dir, owner)?.reader)
     }
 
     fn holding(lock: DiskLock, disk: Arc<dyn Disk>, dir: &Path, owner: Owner) -> Result<Self, Error> {
@@ -167,12 +164,7 @@ impl DamageScan {
             .map_err(Error::io("read", &part.path))?;
         let (damage, next) = match found {
             Slot::Record(header, record) => {
-                let entry = Entry {
-                    position: Position { segment: part.number, offset: at },
-                    sequence: header.sequence,
-                    kind: header.kind,
-                    payload: record[RECORD_HEADER_BYTES as usize..][..header.length as usize].to_vec(),
-                };
+                let entry = Entry::new(Position { segment: part.number, offset: at }, &header, record);
                 let expected = self.sequence.replace(header.sequence + 1);
                 self.offset += header.record_bytes();
                 if let Some(wrong) = misplaced(expected, header.sequence) {
@@ -206,13 +198,18 @@ impl DamageScan {
         Ok(Some(ScanItem::Damaged(Error::corrupt(&path, at, damage))))
     }
 
-    /// Finishes the current segment and moves to the next one. Reports any problem at the segment's end.
-    fn leave(&mut self) -> Result<Option<ScanItem>, Error> {
-        let Some(part) = self.parts.pop_front() else { return Ok(None) };
-        let at = std::mem::replace(&mut self.offset, SEGMENT_HEADER_BYTES);
-        self.done += part.segment.bytes;
+    /// Moves to the start of the next segment, and returns the one that was current.
+    fn pop_part(&mut self) -> Option<Part> {
+        self.offset = SEGMENT_HEADER_BYTES;
         self.window = Window::default();
         self.entered = false;
+        self.parts.pop_front().inspect(|part| self.done += part.segment.bytes)
+    }
+
+    /// Finishes the current segment and moves to the next one. Reports any problem at the segment's end.
+    fn leave(&mut self) -> Result<Option<ScanItem>, Error> {
+        let at = self.offset;
+        let Some(part) = self.pop_part() else { return Ok(None) };
         let missing = || Error::corrupt(&part.path, at, Corruption::MissingRecord);
         match part.tail {
             // Opening the journal would fail with this error, and the scan has not reported it yet.
@@ -221,7 +218,7 @@ impl DamageScan {
                 let file = self.reader.shared.file(part.number)?;
                 let path = part.path.clone();
                 let segment = part.segment;
-                let bytes = Tail { path, file: file.as_ref(), segment }.written_behind(end)?;
+                let bytes = Tail { path, file: file.as_ref(), segment }.written_after(end)?;
                 let position = Position { segment: part.number, offset: end };
                 return Ok((bytes > 0).then_some(ScanItem::Torn(TornTail { position, bytes })));
             }
@@ -254,11 +251,7 @@ impl Iterator for DamageScan {
                 Err(error) => {
                     // Skip the rest of a file that cannot be read.
                     (self.is_reported, self.sequence) = (true, None);
-                    if let Some(part) = self.parts.pop_front() {
-                        self.done += part.segment.bytes;
-                    }
-                    (self.offset, self.entered) = (SEGMENT_HEADER_BYTES, false);
-                    self.window = Window::default();
+                    self.pop_part();
                     return Some(ScanItem::Damaged(error));
                 }
             }
@@ -277,8 +270,7 @@ fn misplaced(expected: Option<u64>, found: u64) -> Option<Corruption> {
 /// Lists all segments in order, each with the errors found in its header.
 fn parts(disk: &dyn Disk, dir: &Path, owner: Owner) -> Result<VecDeque<Part>, Error> {
     let names = disk.list(dir).map_err(Error::io("list", dir))?;
-    let mut numbers: Vec<u64> = names.iter().filter_map(|name| segment_number(name)).collect();
-    numbers.sort_unstable();
+    let numbers = segment_numbers(&names);
     let mut parts: VecDeque<Part> = VecDeque::new();
     let mut before: Option<SegmentHeader> = None;
     let mut last = None;
@@ -296,7 +288,7 @@ fn parts(disk: &dyn Disk, dir: &Path, owner: Owner) -> Result<VecDeque<Part>, Er
         if is_last && is_unfinished(file.as_ref(), &path)? {
             break;
         }
-        let mut part = match segment_header(file.as_ref(), &path, (owner, *number), before.as_ref()) {
+        let mut part = match segment_header(file.as_ref(), &path, owner, *number, before.as_ref()) {
             Ok(header) => {
                 let segment = Segment::of(&header);
                 let first_sequence = Some(header.first_sequence);
@@ -307,8 +299,7 @@ fn parts(disk: &dyn Disk, dir: &Path, owner: Owner) -> Result<VecDeque<Part>, Er
             Err(error) => {
                 damage.push(error);
                 let identity = before.as_ref().map(|before| before.identity);
-                let segment =
-                    broken(&opened, (owner, *number), identity).map_err(Error::io("read", &path))?;
+                let segment = broken(&opened, owner, *number, identity).map_err(Error::io("read", &path))?;
                 let segment = Segment { first_sequence: 1, ..segment };
                 Part { number: *number, path, segment, first_sequence: None, damage, tail: None }
             }

@@ -23,7 +23,7 @@
 //! - `reader`: [`Reader`] and [`Scan`], usable from any thread beside the writer
 //! - `partial_read`: reading a part of a record
 //! - `segments`: creation and validation of segment files
-//! - `remains`: the intact records of a damaged segment file
+//! - `salvage`: the intact records of a damaged segment file
 //! - `recovery`: crash recovery when a journal is opened
 //! - `pruner`: [`Pruner`], deletion of old segments
 //! - `restore`: writing the files of an open journal again after they were lost
@@ -34,6 +34,8 @@
 //! - `repair`: [`Repairer`], which replaces a damaged segment with a repaired copy
 //! - `set_aside`: [`SetAsideSegment`], a segment that was taken out of the journal
 //! - `inspection`: [`DamageScan`], a read-only scan of all files that continues past damage
+//!
+//! Rule numbers such as R47 refer to `docs/internals/protocol.md`.
 //!
 //! # Guarantees
 //! A record is durable once a [`Journal::sync`] that was called after its [`Journal::append`] has returned

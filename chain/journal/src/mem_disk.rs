@@ -3,16 +3,16 @@
 mod file;
 
 use super::disk::{Disk, DiskFile, DiskLock};
-use super::layout::SECTOR_BYTES;
+use super::layout::{SECTOR_BYTES, Sector};
 use file::FileState;
+use parking_lot::Mutex;
 use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 const SECTOR: usize = SECTOR_BYTES as usize;
 
-type Sector = [u8; SECTOR];
 /// The content of one sector. `None` reads as zeros.
 type Content = Option<Box<Sector>>;
 
@@ -41,7 +41,7 @@ pub struct MemDisk {
     state: Arc<Mutex<State>>,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 struct State {
     random: u64,
     /// The number of the current power cycle. File handles from an earlier cycle fail.
@@ -61,26 +61,14 @@ impl MemDisk {
     /// Creates an empty disk of unlimited size. The identities of its journals are derived from the seed.
     #[must_use]
     pub fn new(seed: u64) -> Self {
-        let state = State {
-            random: seed,
-            cycle: 0,
-            next_file: 0,
-            files: BTreeMap::new(),
-            names: BTreeMap::new(),
-            durable_names: BTreeMap::new(),
-            capacity_bytes: u64::MAX,
-            write_budget_bytes: None,
-            sync_budget: None,
-            operation_budget: None,
-            operations: 0,
-        };
+        let state = State { random: seed, capacity_bytes: u64::MAX, ..State::default() };
         Self { state: Arc::new(Mutex::new(state)) }
     }
 
     /// Simulates a power cycle or a killed process. Open files stop working, and scheduled faults are
     /// cancelled.
     pub fn power_loss(&self, loss: PowerLoss) {
-        let mut state = self.lock_state();
+        let mut state = self.state.lock();
         state.cycle += 1;
         state.write_budget_bytes = None;
         state.sync_budget = None;
@@ -114,26 +102,26 @@ impl MemDisk {
 
     /// Limits the total length of all files. Growing beyond the limit returns `StorageFull`.
     pub fn set_capacity(&self, bytes: u64) {
-        self.lock_state().capacity_bytes = bytes;
+        self.state.lock().capacity_bytes = bytes;
     }
 
     /// Makes writes fail after this many more bytes. A write is cut short at a sector boundary, and later
     /// ones return `StorageFull`. `None` disables the fault.
     pub fn fail_writes_after(&self, bytes: Option<u64>) {
-        self.lock_state().write_budget_bytes = bytes;
+        self.state.lock().write_budget_bytes = bytes;
     }
 
     /// Makes all syncs fail after this many more successful ones. `None` disables the fault. As on Linux,
     /// data that a failed sync did not write stays readable, and no later sync writes it.
     pub fn fail_syncs_after(&self, syncs: Option<u64>) {
-        self.lock_state().sync_budget = syncs;
+        self.state.lock().sync_budget = syncs;
     }
 
     /// Cuts the power during the last of this many more modifying operations. That operation still takes
     /// effect, unless it is a sync, but it and all later ones return an error until
     /// [`power_loss`](Self::power_loss) is called. `None` disables the fault.
     pub fn cut_power_after(&self, operations: Option<u64>) {
-        self.lock_state().operation_budget = operations;
+        self.state.lock().operation_budget = operations;
     }
 
     /// Counts a modifying operation of another component that shares this disk's power supply, such as a
@@ -143,13 +131,13 @@ impl MemDisk {
     /// Fails if the power is already off, or is cut during this operation. In the latter case the operation
     /// takes effect, unsynced.
     pub fn operate(&self) -> io::Result<()> {
-        if self.lock_state().operate()? { Ok(()) } else { Err(power_is_off()) }
+        if self.state.lock().operate()? { Ok(()) } else { Err(power_is_off()) }
     }
 
     /// Returns the number of modifying operations (create, remove, rename, write, sync) so far.
     #[must_use]
     pub fn operations(&self) -> u64 {
-        self.lock_state().operations
+        self.state.lock().operations
     }
 
     /// Returns a file's content as a process would read it, including unsynced writes.
@@ -157,7 +145,7 @@ impl MemDisk {
     /// # Errors
     /// Returns `NotFound` if the file does not exist.
     pub fn contents(&self, path: &Path) -> io::Result<Vec<u8>> {
-        let state = self.lock_state();
+        let mut state = self.state.lock();
         let file = state.file(path)?;
         let mut out = vec![0; file.bytes as usize];
         file.read(0, &mut out);
@@ -169,9 +157,7 @@ impl MemDisk {
     /// # Errors
     /// Returns `NotFound` if the file does not exist.
     pub fn fail_reads(&self, path: &Path, fails: bool) -> io::Result<()> {
-        let mut state = self.lock_state();
-        let number = *state.names.get(path).ok_or(io::ErrorKind::NotFound)?;
-        state.files.get_mut(&number).ok_or(io::ErrorKind::NotFound)?.is_unreadable = fails;
+        self.state.lock().file(path)?.is_unreadable = fails;
         Ok(())
     }
 
@@ -180,9 +166,8 @@ impl MemDisk {
     /// # Errors
     /// Returns `NotFound` if the file does not exist.
     pub fn damage(&self, path: &Path, offset: u64, bytes: &[u8]) -> io::Result<()> {
-        let mut state = self.lock_state();
-        let number = *state.names.get(path).ok_or(io::ErrorKind::NotFound)?;
-        let file = state.files.get_mut(&number).ok_or(io::ErrorKind::NotFound)?;
+        let mut state = self.state.lock();
+        let file = state.file(path)?;
         let pending = (std::mem::take(&mut file.unsynced), std::mem::take(&mut file.given_up));
         file.write(offset, bytes);
         (file.unsynced, file.given_up) = pending;
@@ -192,51 +177,35 @@ impl MemDisk {
     /// Durably shortens an existing file.
     #[cfg(test)]
     pub(crate) fn truncate(&self, path: &Path, bytes: u64) {
-        let mut state = self.lock_state();
-        let number = state.names[path];
-        state.files.get_mut(&number).unwrap().bytes = bytes;
+        self.state.lock().file(path).unwrap().bytes = bytes;
     }
 
     fn handle(&self, state: &State, number: u64) -> MemFile {
         let _keeps_file = state.files.get(&number).map(|file| Arc::clone(&file.handles));
         MemFile { disk: self.clone(), number, cycle: state.cycle, _keeps_file }
     }
-
-    fn lock_state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
-    }
 }
 
 impl State {
-    fn file(&self, path: &Path) -> io::Result<&FileState> {
+    fn file(&mut self, path: &Path) -> io::Result<&mut FileState> {
         let number = self.names.get(path).ok_or(io::ErrorKind::NotFound)?;
-        self.files.get(number).ok_or(io::ErrorKind::NotFound.into())
+        self.files.get_mut(number).ok_or(io::ErrorKind::NotFound.into())
     }
 
     /// Counts a modifying operation. Returns `false` if the power is cut right after it takes effect.
     fn operate(&mut self) -> io::Result<bool> {
-        match &mut self.operation_budget {
-            None => {}
-            Some(0) => return Err(power_is_off()),
-            Some(budget) => {
-                *budget -= 1;
-                self.operations += 1;
-                return Ok(*budget > 0);
-            }
+        if let Some(budget) = &mut self.operation_budget {
+            *budget = budget.checked_sub(1).ok_or_else(power_is_off)?;
         }
         self.operations += 1;
-        Ok(true)
+        Ok(self.operation_budget != Some(0))
     }
 
     fn sync_allowed(&mut self) -> io::Result<()> {
-        match &mut self.sync_budget {
-            None => Ok(()),
-            Some(0) => Err(io::Error::other("simulated sync error")),
-            Some(budget) => {
-                *budget -= 1;
-                Ok(())
-            }
+        if let Some(budget) = &mut self.sync_budget {
+            *budget = budget.checked_sub(1).ok_or_else(|| io::Error::other("simulated sync error"))?;
         }
+        Ok(())
     }
 
     fn used_bytes(&self) -> u64 {
@@ -250,13 +219,13 @@ impl Disk for MemDisk {
     }
 
     fn list(&self, dir: &Path) -> io::Result<Vec<String>> {
-        let state = self.lock_state();
+        let state = self.state.lock();
         let names = state.names.keys().filter(|path| path.parent() == Some(dir));
         Ok(names.filter_map(|path| path.file_name()?.to_str().map(str::to_owned)).collect())
     }
 
     fn create(&self, path: &Path, bytes: u64) -> io::Result<Arc<dyn DiskFile>> {
-        let mut state = self.lock_state();
+        let mut state = self.state.lock();
         let stays_on = state.operate()?;
         state.names.remove(path);
         let number = state.next_file;
@@ -274,20 +243,20 @@ impl Disk for MemDisk {
     }
 
     fn open(&self, path: &Path) -> io::Result<Arc<dyn DiskFile>> {
-        let state = self.lock_state();
+        let state = self.state.lock();
         let number = *state.names.get(path).ok_or(io::ErrorKind::NotFound)?;
         Ok(Arc::new(self.handle(&state, number)))
     }
 
     fn remove(&self, path: &Path) -> io::Result<()> {
-        let mut state = self.lock_state();
+        let mut state = self.state.lock();
         let stays_on = state.operate()?;
         state.names.remove(path).ok_or(io::ErrorKind::NotFound)?;
         if stays_on { Ok(()) } else { Err(power_is_off()) }
     }
 
     fn rename(&self, from: &Path, to: &Path) -> io::Result<()> {
-        let mut state = self.lock_state();
+        let mut state = self.state.lock();
         let stays_on = state.operate()?;
         let number = state.names.remove(from).ok_or(io::ErrorKind::NotFound)?;
         state.names.insert(to.to_path_buf(), number);
@@ -295,7 +264,7 @@ impl Disk for MemDisk {
     }
 
     fn sync_dir(&self, dir: &Path) -> io::Result<()> {
-        let mut state = self.lock_state();
+        let mut state = self.state.lock();
         if !state.operate()? {
             return Err(power_is_off());
         }
@@ -311,16 +280,16 @@ impl Disk for MemDisk {
     }
 
     fn lock(&self, _path: &Path) -> io::Result<DiskLock> {
-        Ok(DiskLock::new(None))
+        Ok(DiskLock { file: None })
     }
 
     fn free_bytes(&self, _dir: &Path) -> io::Result<u64> {
-        let state = self.lock_state();
+        let state = self.state.lock();
         Ok(state.capacity_bytes.saturating_sub(state.used_bytes()))
     }
 
     fn fresh_identity(&self) -> io::Result<[u8; 16]> {
-        let mut state = self.lock_state();
+        let mut state = self.state.lock();
         let mut identity = [0; 16];
         identity[..8].copy_from_slice(&next_random(&mut state.random).to_le_bytes());
         identity[8..].copy_from_slice(&next_random(&mut state.random).to_le_bytes());
@@ -338,7 +307,7 @@ struct MemFile {
 
 impl MemFile {
     fn with<T>(&self, act: impl FnOnce(&mut State, u64) -> io::Result<T>) -> io::Result<T> {
-        let mut state = self.disk.lock_state();
+        let mut state = self.disk.state.lock();
         if state.cycle != self.cycle {
             return Err(power_is_off());
         }
@@ -407,11 +376,11 @@ impl DiskFile for MemFile {
     }
 
     fn is_at(&self, path: &Path) -> bool {
-        self.disk.lock_state().names.get(path) == Some(&self.number)
+        self.disk.state.lock().names.get(path) == Some(&self.number)
     }
 
     fn is_deleted(&self) -> bool {
-        !self.disk.lock_state().names.values().any(|number| *number == self.number)
+        !self.disk.state.lock().names.values().any(|number| *number == self.number)
     }
 }
 

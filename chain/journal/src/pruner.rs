@@ -1,8 +1,8 @@
 //! Deletes a journal's old segment files while the writer keeps appending.
 
 use std::io::ErrorKind;
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
-use std::sync::{Arc, PoisonError};
 
 use super::catalog::{Segment, Shared};
 use super::error::Error;
@@ -23,9 +23,9 @@ impl Pruner {
     pub fn prune_before(&mut self, position: Position) -> Result<u64, Error> {
         let shared = &self.0;
         shared.check_poison()?;
-        let _names = shared.names.lock().unwrap_or_else(PoisonError::into_inner);
+        let _names = shared.names.lock();
         let prunable: Vec<(u64, Segment)> = {
-            let catalog = shared.catalog.read().unwrap_or_else(PoisonError::into_inner);
+            let catalog = shared.catalog.read();
             let last = position.segment.min(catalog.end.segment);
             catalog.segments.range(..last).map(|(number, segment)| (*number, *segment)).collect()
         };
@@ -36,7 +36,7 @@ impl Pruner {
             match shared.disk.remove(&path) {
                 Err(source) if source.kind() != ErrorKind::NotFound => {
                     // Restore the entry, so that the next call retries this segment first and leaves no gap.
-                    let mut catalog = shared.catalog.write().unwrap_or_else(PoisonError::into_inner);
+                    let mut catalog = shared.catalog.write();
                     catalog.segments.insert(number, segment);
                     return Err(Error::io("remove", &path)(source));
                 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::io;
 use std::path::PathBuf;
-use std::sync::{Arc, PoisonError};
+use std::sync::Arc;
 
 use super::catalog::{Segment, Shared, Size, StorageFormat};
 use super::disk::{DiskFile, read_exact_at};
@@ -34,8 +34,10 @@ impl Window {
     pub(super) fn bytes(
         &mut self,
         file: &dyn DiskFile,
-        (offset, length): (u64, usize),
-        (chunk, limit): (usize, u64),
+        offset: u64,
+        length: usize,
+        chunk: usize,
+        limit: u64,
     ) -> io::Result<&[u8]> {
         let held = self.start..self.start + self.buffer.len() as u64;
         if offset < held.start || offset + length as u64 > held.end {
@@ -51,7 +53,7 @@ impl Window {
                 self.buffer.clear();
                 if count > length && !ResourceShortage::has_blocked_read(&error) {
                     self.is_exact = true;
-                    return self.bytes(file, (offset, length), (chunk, limit));
+                    return self.bytes(file, offset, length, chunk, limit);
                 }
                 return Err(error);
             }
@@ -73,7 +75,7 @@ pub(super) enum Slot<'a> {
     BadRecord(RecordHeader),
 }
 
-/// Reads and classifies the bytes at `offset` of a segment.
+/// Reads and classifies the bytes at `offset` of a segment. `chunk` is the number of bytes to read ahead.
 pub(super) fn slot<'a>(
     window: &'a mut Window,
     file: &dyn DiskFile,
@@ -85,15 +87,14 @@ pub(super) fn slot<'a>(
     if room < RECORD_HEADER_BYTES {
         return Ok(Slot::Empty);
     }
-    let reach = (chunk, segment.bytes);
-    let bytes = window.bytes(file, (offset, RECORD_HEADER_BYTES as usize), reach)?;
+    let bytes = window.bytes(file, offset, RECORD_HEADER_BYTES as usize, chunk, segment.bytes)?;
     let Some(header) = RecordHeader::decode(&segment.key, bytes) else {
         return Ok(if is_zero(bytes) { Slot::Empty } else { Slot::BadHeader });
     };
     if header.record_bytes() > room {
         return Ok(Slot::BadRecord(header));
     }
-    let record = window.bytes(file, (offset, header.record_bytes() as usize), reach)?;
+    let record = window.bytes(file, offset, header.record_bytes() as usize, chunk, segment.bytes)?;
     Ok(if header.verifies(&segment.key, record) {
         Slot::Record(header, record)
     } else {
@@ -120,6 +121,18 @@ pub struct Entry {
     pub payload: Vec<u8>,
 }
 
+impl Entry {
+    /// Copies the payload out of `record`, which holds the whole record that starts with `header`.
+    pub(super) fn new(position: Position, header: &RecordHeader, record: &[u8]) -> Self {
+        Self {
+            position,
+            sequence: header.sequence,
+            kind: header.kind,
+            payload: payload(header, record).to_vec(),
+        }
+    }
+}
+
 impl Reader {
     /// Returns the kind and payload of the record at a position, whether or not it is durable yet.
     ///
@@ -127,7 +140,7 @@ impl Reader {
     /// Returns [`Error::Pruned`], [`Error::OutOfRange`], [`Error::Corrupt`], [`Error::Io`] or
     /// [`Error::Poisoned`]. A position that the journal never returned can also cause `Corrupt`.
     pub fn read(&self, position: Position) -> Result<(u8, Vec<u8>), Error> {
-        self.read_record(position).inspect_err(|error| self.shared.note(position.segment, error))
+        self.read_record(position).inspect_err(|error| self.shared.note_damage(position.segment, error))
     }
 
     fn read_record(&self, position: Position) -> Result<(u8, Vec<u8>), Error> {
@@ -150,7 +163,7 @@ impl Reader {
         let found = slot(&mut window, file.as_ref(), &segment, position.offset, READ_WINDOW_BYTES)
             .map_err(Error::io("read", &path))?;
         let damage = match found {
-            Slot::Record(header, record) => return Ok((header.kind, payload(&header, record))),
+            Slot::Record(header, record) => return Ok((header.kind, payload(&header, record).to_vec())),
             Slot::Empty => Corruption::MissingRecord,
             Slot::BadHeader => Corruption::RecordHeader,
             Slot::BadRecord(_) => Corruption::RecordPayload,
@@ -190,7 +203,7 @@ impl Reader {
     /// Returns the size of the journal's files. This call does no I/O.
     #[must_use]
     pub fn size(&self) -> Size {
-        let catalog = self.shared.catalog.read().unwrap_or_else(PoisonError::into_inner);
+        let catalog = self.shared.catalog.read();
         let mut size = Size::default();
         for segment in catalog.segments.values() {
             size.disk_bytes += segment.disk_bytes();
@@ -207,7 +220,7 @@ impl Reader {
     /// segments. This call does no I/O.
     #[must_use]
     pub fn bytes_since(&self, from: Position) -> u64 {
-        let catalog = self.shared.catalog.read().unwrap_or_else(PoisonError::into_inner);
+        let catalog = self.shared.catalog.read();
         let closed = catalog.segments.range(from.segment.min(catalog.end.segment)..catalog.end.segment);
         let closed_bytes: u64 = closed.map(|(_, segment)| segment.bytes).sum();
         (closed_bytes + catalog.end.offset).saturating_sub(from.offset)
@@ -224,15 +237,15 @@ impl Reader {
     #[must_use]
     pub fn damaged_segments(&self) -> Vec<u64> {
         let first = self.first().segment;
-        let mut damaged = self.shared.damaged();
+        let mut damaged = self.shared.damaged.lock();
         damaged.retain(|number| *number >= first);
         damaged.iter().copied().collect()
     }
 
     /// Adds the segments whose files were deleted to [`Self::damaged_segments`], because reads of an open file do not
     /// notice that. It does nothing while a segment is pruned or replaced, or if the directory cannot be listed.
-    pub fn mark_deleted(&self) {
-        let Ok(_names) = self.shared.names.try_lock() else { return };
+    pub fn mark_missing_files(&self) {
+        let Some(_names) = self.shared.names.try_lock() else { return };
         // This comes before the listing, because the writer creates a file before it publishes the segment.
         let expected = self.first().segment..=self.end().segment;
         let names = match self.shared.disk.list(&self.shared.dir) {
@@ -241,16 +254,16 @@ impl Reader {
             Err(_) => return,
         };
         let present: BTreeSet<u64> = names.iter().filter_map(|name| segment_number(name)).collect();
-        self.shared.damaged().extend(expected.filter(|number| !present.contains(number)));
+        self.shared.damaged.lock().extend(expected.filter(|number| !present.contains(number)));
     }
 
     /// Declares that the journal should start at segment `first`. The absent segments from there on then count as
     /// damaged, whereas the journal alone cannot tell them from pruned ones.
     pub fn expect_from(&self, first: u64) {
-        let _names = self.shared.names.lock().unwrap_or_else(PoisonError::into_inner);
+        let _names = self.shared.names.lock();
         for number in (first.max(1)..self.first().segment).rev() {
             self.shared.replace(number, Segment::missing());
-            self.shared.damaged().insert(number);
+            self.shared.damaged.lock().insert(number);
         }
     }
 
@@ -267,8 +280,8 @@ impl Reader {
             scan.try_fold(first_sequence, |_, entry| entry.map(|entry| entry.sequence + 1))
         });
         match &checked {
-            Ok(_) => drop(self.shared.damaged().remove(&number)),
-            Err(error) => self.shared.note(number, error),
+            Ok(_) => drop(self.shared.damaged.lock().remove(&number)),
+            Err(error) => self.shared.note_damage(number, error),
         }
         checked
     }
@@ -292,8 +305,8 @@ impl Reader {
     }
 }
 
-pub(super) fn payload(header: &RecordHeader, record: &[u8]) -> Vec<u8> {
-    record[RECORD_HEADER_BYTES as usize..][..header.length as usize].to_vec()
+pub(super) fn payload<'a>(header: &RecordHeader, record: &'a [u8]) -> &'a [u8] {
+    &record[RECORD_HEADER_BYTES as usize..][..header.length as usize]
 }
 
 /// Iterator over records in order; ends at the first error.
@@ -335,13 +348,7 @@ impl Scan {
                     if position < self.from {
                         continue;
                     }
-                    let payload = payload(&header, record);
-                    return Ok(Some(Entry {
-                        position,
-                        sequence: header.sequence,
-                        kind: header.kind,
-                        payload,
-                    }));
+                    return Ok(Some(Entry::new(position, &header, record)));
                 }
                 Slot::Record(..) => Corruption::Sequence,
                 Slot::Empty => match open.next {
@@ -352,7 +359,8 @@ impl Scan {
                         self.at = Position::start_of(self.at.segment + 1);
                         continue;
                     }
-                    // `from` was the end before a new segment began, if the records before it are complete.
+                    // The scan starts at the end of a closed segment, or at lost records. To tell which, it reads the
+                    // segment from its start, and skips the records before `from`.
                     Some(_) if self.sequence.is_none() => {
                         self.at = Position::start_of(self.at.segment);
                         self.sequence = Some(open.segment.first_sequence);
@@ -407,7 +415,8 @@ impl Iterator for Scan {
         if self.failed {
             return None;
         }
-        let item = self.step().inspect_err(|error| self.shared.note(self.at.segment, error)).transpose();
+        let item =
+            self.step().inspect_err(|error| self.shared.note_damage(self.at.segment, error)).transpose();
         self.failed = matches!(item, None | Some(Err(_)));
         item
     }

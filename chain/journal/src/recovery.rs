@@ -1,4 +1,5 @@
-//! Crash recovery. Opening a journal distinguishes a torn tail from corruption, and clears the torn tail.
+//! Crash recovery. Opening a journal clears its torn tail, the unsynced records that a crash left incomplete, and
+//! distinguishes that tail from corruption.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::ops::ControlFlow;
@@ -10,14 +11,14 @@ use super::compressed::SegmentFile;
 use super::disk::{Disk, DiskFile, DiskLock, read_exact_at, write_all_at};
 use super::error::{Corruption, Error};
 use super::format::{
-    LOCK_NAME, REPAIR_NAME, RESTORE_NAME, RecordHeader, SegmentHeader, TEMPORARY_NAME, is_zero, segment_path,
+    LOCK_NAME, REPAIR_NAME, RESTORE_NAME, SegmentHeader, TEMPORARY_NAME, is_zero, segment_path,
 };
 use super::layout::{
-    ALIGNMENT, Position, RECORD_HEADER_BYTES, SECTOR_BYTES, SEGMENT_HEADER_BYTES, segment_number,
+    ALIGNMENT, Position, RECORD_HEADER_BYTES, SECTOR_BYTES, SEGMENT_HEADER_BYTES, segment_numbers,
 };
 use super::owner::Owner;
 use super::reader::{SCAN_WINDOW_BYTES, Slot, Window, slot};
-use super::salvage::{SalvagedSegment, next_record};
+use super::salvage::{SalvagedSegment, find_record, next_record};
 use super::segments::{is_unfinished, make_segment, missing_successor, segment_header};
 
 /// The state in which a journal was found when it was opened.
@@ -48,7 +49,6 @@ pub struct TornTail {
 pub(super) struct Opened {
     pub(super) shared: Arc<Shared>,
     pub(super) identity: [u8; 16],
-    pub(super) owner: Owner,
     pub(super) file: Arc<dyn DiskFile>,
     pub(super) segment: Segment,
     pub(super) next_sequence: u64,
@@ -83,8 +83,8 @@ pub(super) fn open(
     let (numbers, removed) = finished_segments(disk.as_ref(), dir)?;
     let mut segments = BTreeMap::new();
     let last = match on_damage {
-        OnDamage::Fail => load_segments(disk.as_ref(), dir, (owner, &numbers), &mut segments)?,
-        OnDamage::Note => load_salvage(disk.as_ref(), dir, (owner, &numbers), &mut segments, segment_bytes)?,
+        OnDamage::Fail => load_segments(disk.as_ref(), dir, owner, &numbers, &mut segments)?,
+        OnDamage::Note => load_salvage(disk.as_ref(), dir, owner, &numbers, &mut segments, segment_bytes)?,
     };
     let header = match last {
         Some(header) => header,
@@ -108,9 +108,9 @@ pub(super) fn open(
     let mut damaged: Vec<_> = broken.flat_map(|(number, _)| [number - 1, *number]).collect();
     damaged.extend(tail.is_damaged.then_some(header.number));
     let shared = Arc::new(Shared::new(disk, dir, Catalog { segments, end }));
-    shared.damaged().extend(damaged);
+    shared.damaged.lock().extend(damaged);
     let next_sequence = tail.next_sequence;
-    let opened = Opened { shared, identity: header.identity, owner, file, segment, next_sequence };
+    let opened = Opened { shared, identity: header.identity, file, segment, next_sequence };
     Ok((opened, Recovered { first, end, records: next_sequence - 1, torn_tail }, lock))
 }
 
@@ -131,8 +131,7 @@ fn finished_segments(disk: &dyn Disk, dir: &Path) -> Result<(Vec<u64>, Option<To
         let path = dir.join(name);
         disk.remove(&path).map_err(Error::io("remove", &path))?;
     }
-    let mut numbers: Vec<u64> = names.iter().filter_map(|name| segment_number(name)).collect();
-    numbers.sort_unstable();
+    let mut numbers = segment_numbers(&names);
     // A segment is created only after its predecessor, so one that follows a gap is evidence of that gap.
     let Some(last) = numbers.last().filter(|last| numbers.len() == 1 || numbers.contains(&(**last - 1)))
     else {
@@ -155,7 +154,8 @@ fn finished_segments(disk: &dyn Disk, dir: &Path) -> Result<(Vec<u64>, Option<To
 fn load_segments(
     disk: &dyn Disk,
     dir: &Path,
-    (owner, numbers): (Owner, &[u64]),
+    owner: Owner,
+    numbers: &[u64],
     segments: &mut BTreeMap<u64, Segment>,
 ) -> Result<Option<SegmentHeader>, Error> {
     let mut last: Option<SegmentHeader> = None;
@@ -168,7 +168,7 @@ fn load_segments(
             return Err(Error::corrupt(&missing, 0, Corruption::MissingSegment));
         }
         let opened = SegmentFile::open(disk, &path, &Arc::default()).map_err(Error::io("open", &path))?;
-        let header = segment_header(opened.file.as_ref(), &path, (owner, *number), last.as_ref())?;
+        let header = segment_header(opened.file.as_ref(), &path, owner, *number, last.as_ref())?;
         segments.insert(*number, Segment::of(&header).stored_in(&opened));
         last = Some(header);
     }
@@ -183,22 +183,23 @@ fn load_segments(
 fn load_salvage(
     disk: &dyn Disk,
     dir: &Path,
-    (owner, numbers): (Owner, &[u64]),
+    owner: Owner,
+    numbers: &[u64],
     segments: &mut BTreeMap<u64, Segment>,
     segment_bytes: u64,
 ) -> Result<Option<SegmentHeader>, Error> {
     let Some((first, last)) = numbers.first().zip(numbers.last()) else { return Ok(None) };
     let path = segment_path(dir, *last);
     let opened = SegmentFile::open(disk, &path, &Arc::default()).map_err(Error::io("open", &path))?;
-    let header = match segment_header(opened.file.as_ref(), &path, (owner, *last), None) {
+    let header = match segment_header(opened.file.as_ref(), &path, owner, *last, None) {
         // A flipped bit can look like another version.
         Err(Error::Version { .. }) => return Err(Error::corrupt(&path, 0, Corruption::SegmentHeader)),
         header => header?,
     };
     for number in *first..*last {
-        let remains =
-            SalvagedSegment::open(disk, &segment_path(dir, number), (owner, number), Some(header.identity))?;
-        segments.insert(number, remains.segment);
+        let salvaged =
+            SalvagedSegment::open(disk, &segment_path(dir, number), owner, number, Some(header.identity))?;
+        segments.insert(number, salvaged.segment);
     }
     let segment = Segment::of(&header).stored_in(&opened);
     if !segment.is_compressed() {
@@ -346,64 +347,38 @@ impl Tail<'_> {
     /// Looks from `from` on for a record which proves that the one missing at `offset`, with number `missing`, was
     /// durable. Unsynced writes reach the disk in any order, so a later record alone proves nothing.
     fn check_no_later_record(&self, from: u64, offset: u64, missing: u64) -> Result<(), Error> {
-        let mut window = Window::default();
-        let mut at = from;
-        while at + RECORD_HEADER_BYTES <= self.segment.bytes {
-            let reach = (SCAN_WINDOW_BYTES, self.segment.bytes);
-            let count = (self.segment.bytes - at).min(SCAN_WINDOW_BYTES as u64) as usize;
-            let bytes = window.bytes(self.file, (at, count), reach).map_err(Error::io("read", &self.path))?;
-            let header_bytes = RECORD_HEADER_BYTES as usize;
-            let last_start = if is_zero(bytes) { 0 } else { count - header_bytes };
-            let candidates = (0..=last_start).step_by(ALIGNMENT as usize);
-            let found: Vec<(u64, RecordHeader)> = candidates
-                .filter_map(|start| {
-                    let header =
-                        RecordHeader::decode(&self.segment.key, &bytes[start..start + header_bytes])?;
-                    Some((at + start as u64, header))
-                })
-                .collect();
-            for (start, header) in found {
-                let mut record = Window::default();
-                let read = slot(&mut record, self.file, &self.segment, start, header_bytes);
-                let whole = matches!(read.map_err(Error::io("read", &self.path))?, Slot::Record(..));
-                if whole && (header.synced >= missing || header.sequence <= missing) {
-                    return Err(self.corrupt(offset, Corruption::MissingRecord));
-                }
-            }
-            // The next window begins with the first offset that had no room for a header in this one.
-            at += (count - header_bytes) as u64 / ALIGNMENT * ALIGNMENT + ALIGNMENT;
+        let proof = find_record(self.file, &self.segment, from, |header| {
+            header.synced >= missing || header.sequence <= missing
+        });
+        match proof.map_err(Error::io("read", &self.path))? {
+            Some(_) => Err(self.corrupt(offset, Corruption::MissingRecord)),
+            None => Ok(()),
         }
-        Ok(())
     }
 
     /// Zeroes the segment from `offset` to its last non-zero byte, so that a later append cannot make a stale
     /// record valid again. Returns the number of bytes.
     fn erase(&self, offset: u64) -> Result<u64, Error> {
-        let end = offset + self.written_behind(offset)?;
+        let end = offset + self.written_after(offset)?;
         let chunk = vec![0; SCAN_WINDOW_BYTES];
-        let mut at = offset;
-        while at < end {
-            let count = (end - at).min(chunk.len() as u64) as usize;
-            self.write(at, &chunk[..count])?;
-            at += count as u64;
+        for at in (offset..end).step_by(SCAN_WINDOW_BYTES) {
+            self.write(at, &chunk[..SCAN_WINDOW_BYTES.min((end - at) as usize)])?;
         }
         Ok(end - offset)
     }
 
     /// Returns the number of bytes from `offset` to the segment's last non-zero byte.
-    pub(super) fn written_behind(&self, offset: u64) -> Result<u64, Error> {
+    pub(super) fn written_after(&self, offset: u64) -> Result<u64, Error> {
         let mut chunk = vec![0; SCAN_WINDOW_BYTES];
         let mut end = offset;
-        let mut at = offset;
-        while at < self.segment.bytes {
-            let count = (self.segment.bytes - at).min(chunk.len() as u64) as usize;
-            read_exact_at(self.file, at, &mut chunk[..count]).map_err(Error::io("read", &self.path))?;
-            if !is_zero(&chunk[..count])
-                && let Some(last) = chunk[..count].iter().rposition(|byte| *byte != 0)
+        for at in (offset..self.segment.bytes).step_by(SCAN_WINDOW_BYTES) {
+            let chunk = &mut chunk[..SCAN_WINDOW_BYTES.min((self.segment.bytes - at) as usize)];
+            read_exact_at(self.file, at, chunk).map_err(Error::io("read", &self.path))?;
+            if !is_zero(chunk)
+                && let Some(last) = chunk.iter().rposition(|byte| *byte != 0)
             {
                 end = at + last as u64 + 1;
             }
-            at += count as u64;
         }
         Ok(end - offset)
     }
@@ -413,12 +388,10 @@ impl Tail<'_> {
     /// reached the disk.
     fn make_durable(&self, from: u64, to: u64) -> Result<(), Error> {
         let mut chunk = vec![0; SCAN_WINDOW_BYTES];
-        let mut at = from;
-        while at < to {
-            let count = (to - at).min(chunk.len() as u64) as usize;
-            read_exact_at(self.file, at, &mut chunk[..count]).map_err(Error::io("read", &self.path))?;
-            self.write(at, &chunk[..count])?;
-            at += count as u64;
+        for at in (from..to).step_by(SCAN_WINDOW_BYTES) {
+            let chunk = &mut chunk[..SCAN_WINDOW_BYTES.min((to - at) as usize)];
+            read_exact_at(self.file, at, chunk).map_err(Error::io("read", &self.path))?;
+            self.write(at, chunk)?;
         }
         self.file.sync_all().map_err(Error::io("sync", &self.path))
     }

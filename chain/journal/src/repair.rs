@@ -1,4 +1,5 @@
-//! Replaces a damaged, closed segment with a repaired copy, concurrently with the writer and the readers (R70).
+//! Replaces a damaged, closed segment with a repaired copy, concurrently with the writer and the readers
+//! (rule R70 in `docs/internals/protocol.md`).
 //!
 //! The copy holds every intact record at its old position, and the records that the caller supplies for the damaged
 //! ones. It is written to a temporary file, synced and read back. One rename then gives it the segment's name, so a
@@ -9,13 +10,13 @@
 //! counts as intact only if it starts the segment, or if the caller confirms one of its records.
 //!
 //! A segment has no gaps, and as many records as its neighbours' headers say. Filler records therefore take the place of
-//! the records that nobody needs, and a record that is shorter than the one it replaces ends with slack.
+//! the records that nobody needs, and a record that is shorter than the one it replaces ends with zero bytes (slack).
 
 use std::collections::BTreeMap;
 use std::io;
 use std::ops::ControlFlow;
 use std::path::PathBuf;
-use std::sync::{Arc, PoisonError};
+use std::sync::Arc;
 
 use super::catalog::{Segment, StorageFormat};
 use super::disk::{DiskFile, write_all_at};
@@ -68,12 +69,12 @@ impl Repairer {
     ) -> Result<SegmentRepair, Error> {
         let shared = &self.reader.shared;
         let (segment, next) = self.closed(number)?;
-        // A broken successor continues with whatever number this segment ends.
+        // If the next segment's header is lost, it sets no constraint on this segment's last sequence number.
         let end_sequence = (next.form != StorageFormat::Broken).then_some(next.first_sequence);
         let first_sequence = self.first_sequence(number, &segment)?;
         let path = segment_path(&shared.dir, number);
         let original =
-            SalvagedSegment::open(shared.disk.as_ref(), &path, (self.owner, number), Some(self.identity))?;
+            SalvagedSegment::open(shared.disk.as_ref(), &path, self.owner, number, Some(self.identity))?;
         let mut records = BTreeMap::new();
         let mut run = Vec::new();
         let mut expected = first_sequence.map(|sequence| (SEGMENT_HEADER_BYTES, sequence));
@@ -105,7 +106,7 @@ impl Repairer {
         match segment.form {
             StorageFormat::Broken if number == 1 => Ok(Some(1)),
             // The predecessor may have lost its last records, which no check shows without this segment's header.
-            StorageFormat::Broken if self.reader.shared.damaged().contains(&(number - 1)) => Ok(None),
+            StorageFormat::Broken if self.reader.shared.damaged.lock().contains(&(number - 1)) => Ok(None),
             StorageFormat::Broken => match self.reader.check_segment(number - 1) {
                 Err(error) if error.is_damage() || matches!(error, Error::Pruned { .. }) => Ok(None),
                 after => after.map(Some),
@@ -317,7 +318,7 @@ impl SegmentRepair {
         let disk = self.repairer.reader.shared.disk.as_ref();
         let path = self.temporary();
         let SegmentHeader { number, owner, identity, first_sequence, .. } = self.header;
-        let copy = SalvagedSegment::open(disk, &path, (owner, number), Some(identity))?;
+        let copy = SalvagedSegment::open(disk, &path, owner, number, Some(identity))?;
         let mut offset = SEGMENT_HEADER_BYTES;
         let mut sequence = first_sequence;
         let walked = copy.walk(&mut |found, record, _| -> ControlFlow<()> {
@@ -337,8 +338,8 @@ impl SegmentRepair {
     fn replace(&self) -> Result<(), Error> {
         let shared = &self.repairer.reader.shared;
         let number = self.header.number;
-        let _no_compression = shared.compressing.lock().unwrap_or_else(PoisonError::into_inner);
-        let _names = shared.names.lock().unwrap_or_else(PoisonError::into_inner);
+        let _no_compression = shared.compressing.lock();
+        let _names = shared.names.lock();
         self.repairer.closed(number)?;
         let path = segment_path(&shared.dir, number);
         shared.disk.rename(&self.temporary(), &path).map_err(Error::io("replace", &path))?;

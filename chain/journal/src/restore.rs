@@ -1,4 +1,5 @@
-//! Writes the files of an open journal again after they were deleted, replaced or damaged (R61, R47).
+//! Writes the files of an open journal again after they were deleted, replaced or damaged (rules R61 and R47 in
+//! `docs/internals/protocol.md`).
 //!
 //! A sync succeeds on a file that has lost its name, although the next opening would not find it. Each sync therefore checks
 //! the last segment's name. A chain's journal then copies the segment back from its open file. A vote log is useless without
@@ -13,7 +14,7 @@ use super::catalog::Shared;
 use super::disk::{DiskFile, DiskLock, read_exact_at, write_all_at};
 use super::error::Error;
 use super::format::{LOCK_NAME, RESTORE_NAME, segment_path};
-use super::layout::segment_number;
+use super::layout::segment_numbers;
 use super::owner::Owner;
 use super::reader::SCAN_WINDOW_BYTES;
 use super::recovery::lock;
@@ -45,7 +46,8 @@ pub(super) fn put_segment(
     shared: &Shared,
     held: &mut DiskLock,
     last: &dyn DiskFile,
-    (number, bytes): (u64, u64),
+    number: u64,
+    bytes: u64,
     fill: SegmentFiller<'_>,
 ) -> Result<Arc<dyn DiskFile>, Error> {
     let Shared { disk, dir, .. } = shared;
@@ -79,7 +81,7 @@ pub(super) fn copy_last_segment(
 ) -> Result<Arc<dyn DiskFile>, Error> {
     let end = shared.end();
     let (segment, _) = shared.segment(end)?;
-    let copy = put_segment(shared, held, open, (end.segment, segment.bytes), &|copy| {
+    let copy = put_segment(shared, held, open, end.segment, segment.bytes, &|copy| {
         let mut chunk = vec![0; SCAN_WINDOW_BYTES];
         for at in (0..end.offset).step_by(SCAN_WINDOW_BYTES) {
             let chunk = &mut chunk[..SCAN_WINDOW_BYTES.min((end.offset - at) as usize)];
@@ -90,7 +92,7 @@ pub(super) fn copy_last_segment(
     })?;
     shared.close(end.segment);
     // The ledger reports the loss, and has the copy checked.
-    shared.damaged().insert(end.segment);
+    shared.damaged.lock().insert(end.segment);
     Ok(copy)
 }
 
@@ -98,13 +100,10 @@ pub(super) fn copy_last_segment(
 pub(super) fn lock_segments(shared: &Shared, held: &mut DiskLock) -> Result<Vec<u64>, Error> {
     let listed = keep_locked(shared, held)
         .and_then(|()| shared.disk.list(&shared.dir).map_err(Error::io("list", &shared.dir)));
-    let names = match listed {
-        Err(Error::Io { source, .. }) if source.kind() == ErrorKind::NotFound => Vec::new(),
-        names => names?,
-    };
-    let mut numbers: Vec<u64> = names.iter().filter_map(|name| segment_number(name)).collect();
-    numbers.sort_unstable();
-    Ok(numbers)
+    match listed {
+        Err(Error::Io { source, .. }) if source.kind() == ErrorKind::NotFound => Ok(Vec::new()),
+        names => Ok(segment_numbers(&names?)),
+    }
 }
 
 /// The result of reading a journal's segment files.
@@ -120,14 +119,14 @@ pub(super) fn read_segments(shared: &Shared, owner: Owner, numbers: &[u64]) -> R
     let mut contents = Contents { last_sequence: 0, is_readable: true };
     for number in numbers {
         let path = segment_path(&shared.dir, *number);
-        let remains = match SalvagedSegment::open(shared.disk.as_ref(), &path, (owner, *number), None) {
+        let salvaged = match SalvagedSegment::open(shared.disk.as_ref(), &path, owner, *number, None) {
             Err(error) if error.is_damage() => {
                 contents.is_readable = false;
                 continue;
             }
-            remains => remains?,
+            salvaged => salvaged?,
         };
-        let walked = remains.walk_and_report(&mut |_, record, _| {
+        let walked = salvaged.walk_and_report(&mut |_, record, _| {
             contents.last_sequence = contents.last_sequence.max(record.sequence);
             contents.is_readable = true;
             ControlFlow::Continue(())

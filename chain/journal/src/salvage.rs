@@ -9,7 +9,7 @@ use super::catalog::{Segment, StorageFormat};
 use super::compressed::SegmentFile;
 use super::disk::{Disk, DiskFile, read_exact_at};
 use super::error::Error;
-use super::format::{RecordHeader, SegmentHeader, is_zero};
+use super::format::{RecordHeader, SegmentHeader, array_at, is_zero};
 use super::layout::{ALIGNMENT, RECORD_HEADER_BYTES, SEGMENT_HEADER_BYTES};
 use super::owner::Owner;
 use super::reader::{SCAN_WINDOW_BYTES, Slot, Window, payload, slot};
@@ -39,7 +39,8 @@ impl SalvagedSegment {
     pub(super) fn open(
         disk: &dyn Disk,
         path: &Path,
-        (owner, number): (Owner, u64),
+        owner: Owner,
+        number: u64,
         identity: Option<[u8; 16]>,
     ) -> Result<Self, Error> {
         let opened = match SegmentFile::open(disk, path, &Arc::default()) {
@@ -49,12 +50,12 @@ impl SalvagedSegment {
             }
             Err(error) => return Err(Error::io("open", path)(error)),
         };
-        let segment = match segment_header(opened.file.as_ref(), path, (owner, number), None) {
+        let segment = match segment_header(opened.file.as_ref(), path, owner, number, None) {
             Ok(header) if identity.is_none_or(|own| own == header.identity) => {
                 Segment::of(&header).stored_in(&opened)
             }
             Ok(_) | Err(Error::Corrupt { .. } | Error::Version { .. }) => {
-                broken(&opened, (owner, number), identity).map_err(Error::io("read", path))?
+                broken(&opened, owner, number, identity).map_err(Error::io("read", path))?
             }
             Err(error) => return Err(error),
         };
@@ -80,8 +81,7 @@ impl SalvagedSegment {
         while offset < self.segment.bytes {
             let next = match slot(&mut window, file, &self.segment, offset, SCAN_WINDOW_BYTES) {
                 Ok(Slot::Record(header, record)) => {
-                    let payload = &record[RECORD_HEADER_BYTES as usize..][..header.length as usize];
-                    if visit(offset, &header, payload).is_break() {
+                    if visit(offset, &header, payload(&header, record)).is_break() {
                         return Err(io::ErrorKind::Interrupted.into());
                     }
                     is_readable = true;
@@ -113,7 +113,7 @@ impl SalvagedSegment {
         let file = self.file.as_deref().ok_or(io::ErrorKind::NotFound)?;
         let mut window = Window::default();
         match slot(&mut window, file, &self.segment, offset, PAGE_BYTES as usize)? {
-            Slot::Record(header, record) => Ok((header.kind, payload(&header, record))),
+            Slot::Record(header, record) => Ok((header.kind, payload(&header, record).to_vec())),
             _ => Err(io::Error::new(io::ErrorKind::InvalidData, "a record that was intact has changed")),
         }
     }
@@ -123,7 +123,8 @@ impl SalvagedSegment {
 /// `identity`, the remains of the header supply it.
 pub(super) fn broken(
     opened: &SegmentFile,
-    (owner, number): (Owner, u64),
+    owner: Owner,
+    number: u64,
     identity: Option<[u8; 16]>,
 ) -> io::Result<Segment> {
     let bytes = opened.file.len()?;
@@ -132,12 +133,14 @@ pub(super) fn broken(
     }
     let mut sector = [0; SEGMENT_HEADER_BYTES as usize];
     read_exact_at(opened.file.as_ref(), 0, &mut sector)?;
-    // A compressed file that is read without its header would show intact records at wrong offsets.
+    // A compressed file that is read without its header would show intact records at wrong offsets. A file counts as
+    // uncompressed if its header lacks the fields of compression (bytes 128 to 176), or if it consists of whole pages.
     let has_plain_header = !is_zero(&sector) && is_zero(&sector[128..176]);
     if !has_plain_header && !bytes.is_multiple_of(PAGE_BYTES) {
         return Ok(Segment::missing());
     }
-    let identity = identity.unwrap_or_else(|| std::array::from_fn(|byte| sector[40 + byte]));
+    // A segment's header has the identity at byte 40.
+    let identity = identity.unwrap_or_else(|| array_at(&sector, 40));
     let header = SegmentHeader { number, bytes, first_sequence: 0, identity, owner };
     Ok(Segment { form: StorageFormat::Broken, ..Segment::of(&header) })
 }
@@ -147,6 +150,16 @@ pub(super) fn next_record(
     file: &dyn DiskFile,
     segment: &Segment,
     from: u64,
+) -> io::Result<Option<(u64, RecordHeader)>> {
+    find_record(file, segment, from, |_| true)
+}
+
+/// Works like [`next_record`], but skips the records for which `is_wanted` returns `false`.
+pub(super) fn find_record(
+    file: &dyn DiskFile,
+    segment: &Segment,
+    from: u64,
+    is_wanted: impl Fn(&RecordHeader) -> bool,
 ) -> io::Result<Option<(u64, RecordHeader)>> {
     let header_bytes = RECORD_HEADER_BYTES as usize;
     let mut at = from;
@@ -162,7 +175,9 @@ pub(super) fn next_record(
             }
             let offset = at + start as u64;
             let mut window = Window::default();
-            if let Slot::Record(header, _) = slot(&mut window, file, segment, offset, header_bytes)? {
+            if let Slot::Record(header, _) = slot(&mut window, file, segment, offset, header_bytes)?
+                && is_wanted(&header)
+            {
                 return Ok(Some((offset, header)));
             }
         }

@@ -53,7 +53,8 @@ pub(super) fn make_segment(
 pub(super) fn segment_header(
     file: &dyn DiskFile,
     path: &Path,
-    (owner, number): (Owner, u64),
+    owner: Owner,
+    number: u64,
     before: Option<&SegmentHeader>,
 ) -> Result<SegmentHeader, Error> {
     let bytes = file.len().map_err(Error::io("stat", path))?;
@@ -100,15 +101,13 @@ pub(super) fn is_unfinished(file: &dyn DiskFile, path: &Path) -> Result<bool, Er
     if header_is_whole {
         return Ok(false);
     }
-    let mut at = SEGMENT_HEADER_BYTES;
     let mut chunk = vec![0; SCAN_WINDOW_BYTES];
-    while at < bytes {
-        let count = (bytes - at).min(chunk.len() as u64) as usize;
-        read_exact_at(file, at, &mut chunk[..count]).map_err(Error::io("read", path))?;
-        if !is_zero(&chunk[..count]) {
+    for at in (SEGMENT_HEADER_BYTES..bytes).step_by(SCAN_WINDOW_BYTES) {
+        let chunk = &mut chunk[..SCAN_WINDOW_BYTES.min((bytes - at) as usize)];
+        read_exact_at(file, at, chunk).map_err(Error::io("read", path))?;
+        if !is_zero(chunk) {
             return Ok(false);
         }
-        at += count as u64;
     }
     Ok(true)
 }

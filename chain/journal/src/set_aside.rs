@@ -9,7 +9,7 @@ use super::catalog::StorageFormat;
 use super::disk::Disk;
 use super::error::Error;
 use super::format::segment_path;
-use super::layout::segment_number;
+use super::layout::segment_numbers;
 use super::recovery::lock;
 use super::repair::Repairer;
 use super::salvage::{SalvagedSegment, Throttle};
@@ -24,24 +24,18 @@ impl Journal {
     pub fn set_aside(disk: &dyn Disk, dir: &Path, from: u64) -> Result<(), Error> {
         let _lock = lock(disk, dir)?;
         let names = disk.list(dir).map_err(Error::io("list", dir))?;
-        let mut numbers: Vec<u64> = names.iter().filter_map(|name| segment_number(name)).collect();
-        numbers.sort_unstable();
-        for number in numbers.into_iter().rev().take_while(|number| *number >= from) {
+        for number in segment_numbers(&names).into_iter().rev().take_while(|number| *number >= from) {
             let mut generation = 1;
             while names.iter().any(|name| name.starts_with(&format!("{number:010}.{generation}."))) {
                 generation += 1;
             }
             let path = segment_path(dir, number);
-            disk.rename(&path, &dir.join(set_aside_name(number, generation)))
-                .map_err(Error::io("rename", &path))?;
+            let aside = dir.join(format!("{number:010}.{generation}.aside"));
+            disk.rename(&path, &aside).map_err(Error::io("rename", &path))?;
             disk.sync_dir(dir).map_err(Error::io("sync", dir))?;
         }
         Ok(())
     }
-}
-
-fn set_aside_name(number: u64, generation: u64) -> String {
-    format!("{number:010}.{generation}.aside")
 }
 
 impl Repairer {
@@ -83,7 +77,7 @@ impl SetAsideSegment {
 
     fn open(&self) -> Result<SalvagedSegment, Error> {
         let open = |identity| {
-            SalvagedSegment::open(self.disk(), &self.path, (self.repairer.owner, self.number), identity)
+            SalvagedSegment::open(self.disk(), &self.path, self.repairer.owner, self.number, identity)
         };
         // The file's own identity comes first, because the journal gets a new one if all its segments are set aside.
         let own = open(None)?;

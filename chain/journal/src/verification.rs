@@ -52,7 +52,7 @@ fn check_files(journal: &Journal) -> Result<(), Error> {
         shared.close(number);
         reader.check_header(number)?;
     }
-    // Opening takes anything but zeros after the last record for a damaged one.
+    // Only zeros may follow the last record, because the next opening would treat other bytes as a damaged record.
     let file = shared.file(end.segment)?;
     let (segment, _) = shared.segment(end)?;
     let mut window = Window::default();

@@ -1,8 +1,8 @@
 //! The journal's writer, which appends, syncs and prunes records.
 
 use std::path::Path;
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
-use std::sync::{Arc, PoisonError};
 
 use super::catalog::{Segment, Shared};
 use super::disk::{Disk, DiskFile, write_all_at};
@@ -80,8 +80,6 @@ pub struct Journal {
     /// The offset in the current segment at which the next record is written, if it fits.
     tail: u64,
     next_sequence: u64,
-    /// The sequence number of the last record that was durable at the latest append or sync by this writer.
-    synced_sequence: u64,
     durability: Arc<Durability>,
     buffer: Vec<u8>,
 }
@@ -89,7 +87,7 @@ pub struct Journal {
 /// Releases the directory's lock, although a [`PendingSync`] may outlive the journal.
 impl Drop for Journal {
     fn drop(&mut self) {
-        self.durability.lock().take();
+        self.durability.syncing.lock().take();
     }
 }
 
@@ -138,13 +136,12 @@ impl Journal {
             reader: Reader { shared: opened.shared },
             options,
             identity: opened.identity,
-            owner: opened.owner,
+            owner,
             number: recovered.end.segment,
             segment: opened.segment,
             tail: recovered.end.offset,
             next_sequence: opened.next_sequence,
-            synced_sequence: opened.next_sequence - 1,
-            durability: Durability::new(opened.next_sequence - 1, opened.file, opened.owner, lock),
+            durability: Durability::new(opened.next_sequence - 1, opened.file, owner, lock),
             buffer: Vec::new(),
         };
         Ok((journal, recovered))
@@ -168,19 +165,14 @@ impl Journal {
         if self.tail + record_bytes(bytes) > self.segment.bytes {
             self.start_segment_for(record_bytes(bytes))?;
         }
-        self.synced_sequence = self.durability.synced();
-        let header = RecordHeader {
-            length,
-            sequence: self.next_sequence,
-            synced: self.synced_sequence,
-            kind,
-            slack: 0,
-        };
+        let synced = self.durability.synced();
+        let header = RecordHeader { length, sequence: self.next_sequence, synced, kind, slack: 0 };
         self.buffer.clear();
         self.buffer.shrink_to(BUFFER_KEPT_BYTES);
         header.encode(&self.segment.key, payload, &mut self.buffer);
-        // A sync that copies the segment must not miss this record.
-        let file = self.durability.file();
+        // The lock is held until the new end is published, so that a sync that copies a deleted segment back includes
+        // this record.
+        let file = self.durability.file.read();
         if let Err((written, source)) = write_all_at(file.as_ref(), self.tail, &self.buffer) {
             drop(file);
             self.erase(written);
@@ -189,7 +181,7 @@ impl Journal {
         let position = Position { segment: self.number, offset: self.tail };
         self.tail += self.buffer.len() as u64;
         self.next_sequence += 1;
-        self.publish_end();
+        self.shared().catalog.write().end = Position { segment: self.number, offset: self.tail };
         Ok(position)
     }
 
@@ -200,9 +192,7 @@ impl Journal {
     /// including those of readers, returns [`Error::Poisoned`], and the node must stop. A vote log whose last file has
     /// lost its name returns [`Error::Corrupt`] until [`Self::replace_all`] is called. A chain's moved file causes [`Error::Moved`].
     pub fn sync(&mut self) -> Result<(), Error> {
-        self.prepare_sync().run()?;
-        self.synced_sequence = self.next_sequence - 1;
-        Ok(())
+        self.prepare_sync().run()
     }
 
     /// Copies a deleted last segment back, as a sync of new records does. Call it periodically and before closing.
@@ -211,7 +201,7 @@ impl Journal {
     /// Fails like [`Self::sync`].
     pub fn keep_in_place(&self) -> Result<(), Error> {
         self.shared().check_poison()?;
-        self.durability.keep_in_place(self.shared(), &mut self.durability.lock())
+        self.durability.keep_in_place(self.shared(), &mut self.durability.syncing.lock())
     }
 
     /// Returns a sync of all records that have been appended so far, which another thread can run.
@@ -269,8 +259,8 @@ impl Journal {
 
     /// Number of the last record known to be durable, 0 if none.
     #[must_use]
-    pub const fn synced_sequence(&self) -> u64 {
-        self.synced_sequence
+    pub fn synced_sequence(&self) -> u64 {
+        self.durability.synced()
     }
 
     /// Longest payload that [`append`](Self::append) takes, in bytes.
@@ -303,11 +293,6 @@ impl Journal {
 
     fn shared(&self) -> &Shared {
         &self.reader.shared
-    }
-
-    fn publish_end(&self) {
-        let mut catalog = self.shared().catalog.write().unwrap_or_else(PoisonError::into_inner);
-        catalog.end = Position { segment: self.number, offset: self.tail };
     }
 
     /// Ends the current segment, durably, and begins the next. Only a closed segment can be repaired.
@@ -351,13 +336,12 @@ impl Journal {
 
     /// Makes a new segment the last one. It is durable up to the offset `tail`.
     fn continue_in(&mut self, file: Arc<dyn DiskFile>, header: &SegmentHeader, tail: u64) {
-        let _syncing = self.durability.lock();
-        self.synced_sequence = self.next_sequence - 1;
-        self.durability.continue_in(file, self.synced_sequence);
+        let _syncing = self.durability.syncing.lock();
+        self.durability.continue_in(file, self.next_sequence - 1);
         self.number = header.number;
         self.segment = Segment::of(header);
         self.tail = tail;
-        let mut catalog = self.reader.shared.catalog.write().unwrap_or_else(PoisonError::into_inner);
+        let mut catalog = self.reader.shared.catalog.write();
         catalog.segments.insert(self.number, self.segment);
         catalog.end = Position { segment: self.number, offset: tail };
     }
@@ -365,17 +349,18 @@ impl Journal {
     /// Returns whether the last segment and the lock file still have their names.
     pub(super) fn is_in_place(&self) -> bool {
         let dir = &self.shared().dir;
-        let held = self.durability.lock();
+        let held = self.durability.syncing.lock();
         held.as_ref().is_some_and(|held| held.is_at(&dir.join(LOCK_NAME)))
-            && self.durability.file().is_at(&segment_path(dir, self.number))
+            && self.durability.file.read().is_at(&segment_path(dir, self.number))
     }
 
     /// Makes later reads of the last segment fetch it from the medium.
     pub(super) fn drop_cache(&self) {
-        self.durability.file().drop_cache();
+        self.durability.file.read().drop_cache();
     }
 
-    /// Durably replaces all records with one that sums them up, even if the files are damaged or deleted (R47).
+    /// Durably replaces all records with one summary record, even if the files are damaged or deleted. A validator
+    /// restores its vote log this way (R47).
     ///
     /// The record's segment appears in one rename, above every other, and the others are then removed from the oldest on. After
     /// a failure or a power loss, the files are therefore unchanged, or end with this record. Only files whose end was read
@@ -397,7 +382,7 @@ impl Journal {
             return Err(Error::TooLarge { bytes, max });
         }
         let shared = self.shared();
-        let mut syncing = self.durability.lock();
+        let mut syncing = self.durability.syncing.lock();
         let held = syncing.as_mut().ok_or(Error::Poisoned)?;
         let found = lock_segments(shared, held)?;
         let contents = read_segments(shared, self.owner, &found)?;
@@ -415,8 +400,8 @@ impl Journal {
         let mut content = header.encode().to_vec();
         record.encode(&header.key(), payload, &mut content);
         let fill = |file: &dyn DiskFile| write_all_at(file, 0, &content).map_err(|(_, source)| source);
-        let former = Arc::clone(&self.durability.file());
-        let file = put_segment(shared, held, former.as_ref(), (number, header.bytes), &fill)?;
+        let former = Arc::clone(&self.durability.file.read());
+        let file = put_segment(shared, held, former.as_ref(), number, header.bytes, &fill)?;
         check_not_moved(shared, former.as_ref())?;
         remove_segments(shared, &found)?;
         drop(syncing);
@@ -432,8 +417,8 @@ impl Journal {
         if written == 0 {
             return;
         }
-        let _syncing = self.durability.lock();
-        let file = self.durability.file();
+        let _syncing = self.durability.syncing.lock();
+        let file = self.durability.file.read();
         let erased = write_all_at(file.as_ref(), self.tail, &vec![0; written]).is_ok();
         if !(erased && file.sync_data().is_ok()) {
             self.shared().poisoned.store(true, Ordering::Release);

@@ -57,7 +57,7 @@ impl VoteJournal {
     }
 
     /// Number of the last record that is known to be durable.
-    pub(super) const fn synced(&self) -> u64 {
+    pub(super) fn synced(&self) -> u64 {
         self.journal.synced_sequence()
     }
 

@@ -1,7 +1,9 @@
 //! The most recently used decompressed frames (separately compressed ranges) of a journal's segment files.
 
 use std::collections::VecDeque;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
+
+use parking_lot::Mutex;
 
 /// Maximum total size of the cached frames, in bytes.
 const CACHED_FRAME_BYTES_MAX: usize = 8 * 1024 * 1024;
@@ -17,7 +19,7 @@ pub(crate) struct FrameCache(Mutex<VecDeque<(Key, Arc<Vec<u8>>)>>);
 
 impl FrameCache {
     pub(super) fn get(&self, key: Key) -> Option<Arc<Vec<u8>>> {
-        let mut frames = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut frames = self.0.lock();
         let index = frames.iter().position(|(cached, _)| *cached == key)?;
         let (_, bytes) = frames.remove(index)?;
         frames.push_back((key, Arc::clone(&bytes)));
@@ -25,7 +27,7 @@ impl FrameCache {
     }
 
     pub(super) fn insert(&self, key: Key, bytes: &Arc<Vec<u8>>) {
-        let mut frames = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut frames = self.0.lock();
         frames.retain(|(cached, _)| *cached != key);
         frames.push_back((key, Arc::clone(bytes)));
         while frames.len() > CACHED_FRAMES_MAX

@@ -6,7 +6,7 @@
 //!
 //! A frame holds one range of the original file, either as a zstd frame or unchanged. Frames have no checksum of their
 //! own, because every record inside them has one. Bytes that cannot be decompressed read as [`DAMAGED`], so readers report
-//! the affected records as corrupt and a survey continues after them.
+//! the affected records as corrupt and a scan for damage continues after them.
 
 mod cache;
 mod table;

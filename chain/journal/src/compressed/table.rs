@@ -1,7 +1,7 @@
 //! The header and the frame table of a compressed segment. All integers are little-endian.
 
-use crate::format::{CHECKSUM_BYTES, u64_at};
-use crate::layout::{COMPRESSED_VERSION, SEGMENT_HEADER_BYTES, VERSION};
+use crate::format::{CHECKSUM_BYTES, checksum, u64_at};
+use crate::layout::{COMPRESSED_VERSION, SEGMENT_HEADER_BYTES, Sector, VERSION};
 
 /// Minimum original size of every frame but the last, in bytes.
 pub(crate) const FRAME_BYTES_MIN: u64 = 64 * 1024;
@@ -17,8 +17,6 @@ const FRAME_COUNT_AT: usize = 128;
 const TABLE_OFFSET_AT: usize = 136;
 const TABLE_CHECKSUM_AT: usize = 144;
 const CHECKSUM_AT: usize = 160;
-
-type Sector = [u8; SEGMENT_HEADER_BYTES as usize];
 
 /// The first sector of a compressed segment: the first 128 bytes of the original header with [`COMPRESSED_VERSION`] as
 /// the version, the number of frames (8), the table's offset (8), blake3 of the table (16), blake3 of all before (16),
@@ -61,6 +59,7 @@ impl Header {
         (is_bounded && header.encode() == *sector).then_some(header)
     }
 
+    /// Returns the segment's number. `SegmentHeader` in `format.rs` defines the offsets of the original header.
     pub(super) fn segment_number(&self) -> u64 {
         u64_at(&self.original, 16)
     }
@@ -144,12 +143,6 @@ impl FrameTable {
             table.stored_end() == header.table_offset && table.original_end() <= header.segment_bytes();
         fits.then_some(table)
     }
-}
-
-fn checksum(bytes: &[u8]) -> [u8; CHECKSUM_BYTES] {
-    let mut checksum = [0; CHECKSUM_BYTES];
-    checksum.copy_from_slice(&blake3::hash(bytes).as_bytes()[..CHECKSUM_BYTES]);
-    checksum
 }
 
 #[cfg(test)]

@@ -36,6 +36,7 @@ const PARAMETERS: [CParameter; 4] = [
 pub(super) struct Splitter<'a> {
     file: &'a dyn DiskFile,
     segment: Segment,
+    /// The record kind that starts a group of similar records. A frame preferably ends just before such a record.
     group_kind: u8,
     window: Window,
     /// The offset of the first record that no frame has touched yet.
@@ -74,8 +75,14 @@ impl<'a> Splitter<'a> {
         if room < RECORD_HEADER_BYTES {
             return Ok(None);
         }
-        let wanted = (self.next_record, RECORD_HEADER_BYTES as usize);
-        let bytes = self.window.bytes(self.file, wanted, (HEADER_WINDOW_BYTES, self.segment.bytes))?;
+        let length = RECORD_HEADER_BYTES as usize;
+        let bytes = self.window.bytes(
+            self.file,
+            self.next_record,
+            length,
+            HEADER_WINDOW_BYTES,
+            self.segment.bytes,
+        )?;
         Ok(RecordHeader::decode(&self.segment.key, bytes).filter(|header| header.record_bytes() <= room))
     }
 }
@@ -98,7 +105,8 @@ impl Encoder {
 
     /// Returns the bytes to store for a frame, which are the frame itself if it does not compress.
     pub(super) fn encode<'a>(&'a mut self, frame: &'a [u8]) -> io::Result<&'a [u8]> {
-        // A frame that holds each value twice shrinks to a half, and one with transfers to less.
+        // A frame that holds each value twice shrinks to half its size, and a frame of payments to less. A result above
+        // 9/16 of the size therefore suggests that repetitions were missed.
         let saved_little = |bytes: usize| bytes > frame.len() / 16 * 9;
         let mut bytes = self.compress(frame, false)?;
         // The fast search skips through random bytes, and so misses long values that older releases stored twice.

@@ -1,16 +1,17 @@
 //! Replaces a journal's closed segment files with compressed copies, concurrently with the writer and the
 //! readers.
 //!
-//! The copy is written to a temporary file, synced (R67) and read back (R68). One rename then gives it the segment's
+//! The copy is written to a temporary file, synced and read back. One rename then gives it the segment's
 //! name, so every process sees either the whole original or the whole copy, also after a power loss.
+//! `docs/internals/protocol.md` requires the sync as rule R67, and the read-back as R68.
 
 mod frames;
 
 use std::io;
 use std::ops::ControlFlow;
 use std::path::Path;
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
-use std::sync::{Arc, PoisonError};
 
 use super::catalog::{Segment, Shared, StorageFormat};
 use super::compressed::{FrameTable, SegmentFile};
@@ -79,7 +80,7 @@ impl Compressor {
         if self.shared.cannot_rename.load(Ordering::Relaxed) {
             return None;
         }
-        let catalog = self.shared.catalog.read().unwrap_or_else(PoisonError::into_inner);
+        let catalog = self.shared.catalog.read();
         let mut closed = catalog.segments.range(..catalog.end.segment).rev();
         closed.find(|(_, segment)| segment.form == StorageFormat::Plain).map(|(number, _)| *number)
     }
@@ -90,12 +91,12 @@ impl Compressor {
     /// is still being written, is already compressed or has been pruned.
     ///
     /// # Errors
-    /// No error harms the journal. After a shortage that [passes](ResourceShortage::is_temporary), such as a full disk, the call can be
+    /// No error harms the journal. After a [temporary shortage](ResourceShortage::is_temporary), such as a full disk, the call can be
     /// repeated. After any other error the segment is skipped until the journal is opened again, so that it does not hold
     /// up the others. [`Error::Corrupt`] means that the original or the copy has a damaged record.
     pub fn compress(&self, number: u64, pace: Throttle<'_>) -> Result<bool, Error> {
         let shared = &self.shared;
-        let _only_one = shared.compressing.lock().unwrap_or_else(PoisonError::into_inner);
+        let _only_one = shared.compressing.lock();
         shared.check_poison()?;
         let Ok((segment, Some(next))) = shared.segment(Position::start_of(number)) else { return Ok(false) };
         // Without the next segment's header, the copy could not be checked for completeness.
@@ -246,7 +247,7 @@ impl Job<'_> {
     /// Gives the compressed copy the segment's file name, unless the segment has been pruned in the meantime.
     fn replace(&self, path: &Path, bytes: u64) -> Result<bool, Error> {
         let shared = &self.compressor.shared;
-        let names = shared.names.lock().unwrap_or_else(PoisonError::into_inner);
+        let names = shared.names.lock();
         shared.segment(Position::start_of(self.number))?;
         shared.disk.rename(self.temporary, path).map_err(Error::io("replace", path))?;
         shared.set_form(self.number, StorageFormat::Compressed { bytes });

@@ -1,7 +1,7 @@
 //! One file of the simulated disk, with its written content and its durable content.
 
-use super::super::layout::SECTOR_BYTES;
-use super::{Content, SECTOR, Sector};
+use super::{Content, SECTOR};
+use crate::layout::{SECTOR_BYTES, Sector};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -68,6 +68,7 @@ impl FileState {
         }
     }
 
+    /// Simulates a power loss. `keep(n)` chooses one of `n` versions of a sector or of the length, where 0 is the durable one.
     pub(super) fn power_loss(&mut self, keep: &mut impl FnMut(usize) -> usize) {
         for (number, durable) in std::mem::take(&mut self.given_up) {
             self.unsynced.insert(number, vec![durable]);

@@ -62,7 +62,7 @@ impl Shared {
     /// Marks the journal segments and index files that were deleted as damaged, and logs new damage in the journal.
     pub(crate) fn look_for_deleted_files(&self) {
         self.runs().mark_deleted();
-        self.journal.mark_deleted();
+        self.journal.mark_missing_files();
         self.log_journal_damage();
     }
 }
