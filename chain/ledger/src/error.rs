@@ -134,10 +134,6 @@ pub enum LedgerError {
     /// by the next.
     #[error("cannot execute another block, because {0} executed blocks are already waiting to be committed")]
     OverlaysFull(usize),
-    /// Too many block bodies wait for a commit. This is never returned, because the journal keeps any number
-    /// of them.
-    #[error("cannot store another block, because {0} blocks are already waiting to be committed")]
-    BodiesFull(usize),
 }
 
 impl LedgerError {
@@ -152,7 +148,6 @@ impl LedgerError {
                 | Self::EpochEnd(_)
                 | Self::Certificate(_)
                 | Self::OverlaysFull(_)
-                | Self::BodiesFull(_)
                 | Self::Pruned { .. }
                 | Self::NotIndexed { .. }
         )

@@ -92,6 +92,8 @@ impl BlockExecutor for NativeExecutor {
 }
 
 /// The read-only state on which a block is validated and executed. Read its entries through [`StateReader`].
+#[derive(derive_more::Debug)]
+#[debug("ParentState {{ chain: {chain:?}, .. }}")]
 pub struct ParentState<'a> {
     entries: Entries<'a>,
     parameters: &'a Parameters,
@@ -145,12 +147,6 @@ impl StateReader for ParentState<'_> {
             Entries::Version(state) => state.get(key),
             Entries::Other(state) => state.get(key),
         }
-    }
-}
-
-impl fmt::Debug for ParentState<'_> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("ParentState").field("chain", &self.chain).finish_non_exhaustive()
     }
 }
 

@@ -4,9 +4,9 @@
 //! never the same one twice. The internal locks of the journal and of sled come last, because their code
 //! never calls back into the ledger.
 
+use parking_lot::{Condvar, MutexGuard, RwLockReadGuard, RwLockWriteGuard};
 use std::cell::RefCell;
 use std::ops::{Deref, DerefMut};
-use std::sync::{Condvar, MutexGuard, PoisonError, RwLockReadGuard, RwLockWriteGuard};
 use std::time::Duration;
 
 /// The locks, in the order in which a thread may take them.
@@ -75,20 +75,6 @@ impl Held {
         }
         Self(rank)
     }
-
-    /// Asserts that the thread holds no other lock while it waits, because the thread that it waits for may
-    /// need that lock.
-    fn assert_no_lock_held(&self) {
-        if cfg!(debug_assertions) {
-            HELD.with_borrow(|held| {
-                assert!(
-                    held.len() == 1,
-                    "lock order violation: the thread waits with the lock {:?} while it holds {held:?}",
-                    self.0
-                )
-            });
-        }
-    }
 }
 
 impl Drop for Held {
@@ -123,30 +109,38 @@ impl<G: DerefMut> DerefMut for Guard<G> {
 
 impl<T> Guard<MutexGuard<'_, T>> {
     /// Releases the lock until the condition is signalled or the timeout expires, and then takes it again.
-    /// Also returns whether the timeout expired.
-    pub(super) fn wait_timeout(self, condition: &Condvar, timeout: Duration) -> (Self, bool) {
-        let Self { guard, held } = self;
-        held.assert_no_lock_held();
-        let (guard, waited) = condition.wait_timeout(guard, timeout).unwrap_or_else(PoisonError::into_inner);
-        (Self { guard, held }, waited.timed_out())
+    /// Also returns whether the timeout expired. The thread must hold no other lock, because the thread that it waits
+    /// for may need that one.
+    pub(super) fn wait_timeout(mut self, condition: &Condvar, timeout: Duration) -> (Self, bool) {
+        if cfg!(debug_assertions) {
+            let rank = self.held.0;
+            HELD.with_borrow(|held| {
+                assert!(
+                    held.len() == 1,
+                    "lock order violation: the thread waits with the lock {rank:?} while it holds {held:?}"
+                );
+            });
+        }
+        let timed_out = condition.wait_for(&mut self.guard, timeout).timed_out();
+        (self, timed_out)
     }
 }
 
-/// A mutex with a rank in the lock order. It ignores poisoning by a thread that panicked.
+/// A mutex with a rank in the lock order. A panic does not poison it.
 #[derive(Debug)]
 pub(super) struct Mutex<T> {
     rank: Rank,
-    inner: std::sync::Mutex<T>,
+    inner: parking_lot::Mutex<T>,
 }
 
 impl<T> Mutex<T> {
     pub(super) const fn new(rank: Rank, value: T) -> Self {
-        Self { rank, inner: std::sync::Mutex::new(value) }
+        Self { rank, inner: parking_lot::Mutex::new(value) }
     }
 
     pub(super) fn lock(&self) -> Guard<MutexGuard<'_, T>> {
         let held = Held::new(self.rank);
-        Guard { guard: self.inner.lock().unwrap_or_else(PoisonError::into_inner), held }
+        Guard { guard: self.inner.lock(), held }
     }
 }
 
@@ -155,22 +149,22 @@ impl<T> Mutex<T> {
 #[derive(Debug)]
 pub(super) struct RwLock<T> {
     rank: Rank,
-    inner: std::sync::RwLock<T>,
+    inner: parking_lot::RwLock<T>,
 }
 
 impl<T> RwLock<T> {
     pub(super) const fn new(rank: Rank, value: T) -> Self {
-        Self { rank, inner: std::sync::RwLock::new(value) }
+        Self { rank, inner: parking_lot::RwLock::new(value) }
     }
 
     pub(super) fn read(&self) -> Guard<RwLockReadGuard<'_, T>> {
         let held = Held::new(self.rank);
-        Guard { guard: self.inner.read().unwrap_or_else(PoisonError::into_inner), held }
+        Guard { guard: self.inner.read(), held }
     }
 
     pub(super) fn write(&self) -> Guard<RwLockWriteGuard<'_, T>> {
         let held = Held::new(self.rank);
-        Guard { guard: self.inner.write().unwrap_or_else(PoisonError::into_inner), held }
+        Guard { guard: self.inner.write(), held }
     }
 }
 

@@ -62,7 +62,7 @@ impl FromStr for IndexLevel {
 pub type Probe = Arc<dyn Fn(&Path) -> Result<(), String> + Send + Sync>;
 
 /// The local settings of a ledger. None of them affects consensus.
-#[derive(Clone)]
+#[derive(Clone, derive_more::Debug)]
 pub struct LedgerOptions {
     /// Number of recent heights whose state can be read, including the tip, from 2 to [`RETAIN_STATES_MAX`].
     /// These states are in memory, so fewer are kept if they are too large, and only the tip's is available
@@ -85,6 +85,7 @@ pub struct LedgerOptions {
     /// happens only in explicit calls and when a commit reaches the lag limit, which makes runs reproducible.
     pub background: bool,
     /// An optional check that runs before a state store that was not closed cleanly is opened.
+    #[debug(skip)]
     pub probe: Option<Probe>,
     /// The size limits for new journal segments. The record limit must be large enough for a block's receipts
     /// and changes.
@@ -104,13 +105,6 @@ impl Default for LedgerOptions {
             probe: None,
             segments: Options { record_bytes_max: RECORD_BYTES_MAX, ..Options::bodies() },
         }
-    }
-}
-
-impl fmt::Debug for LedgerOptions {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { retain_states, cache_bytes, index, background, .. } = self;
-        write!(f, "LedgerOptions {{ {retain_states} states, {cache_bytes} bytes, {index}, {background} }}")
     }
 }
 

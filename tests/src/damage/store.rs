@@ -117,12 +117,6 @@ impl Store for FragileStore {
         Ok(range.take(max).map(|((_, key), value)| (key.clone(), value.clone())).collect())
     }
 
-    fn last(&self, table: Table, first: &[u8], last: &[u8], max: usize) -> Result<Pairs, StoreError> {
-        let state = self.state();
-        let range = state.now.range((table, first.to_vec())..=(table, last.to_vec())).rev();
-        Ok(range.take(max).map(|((_, key), value)| (key.clone(), value.clone())).collect())
-    }
-
     fn checkpoint(&self, applied: StoreCheckpoint, manifest: &Manifest) -> Result<(), StoreError> {
         // The power may fail before the data is durable, and again before the checkpoint is recorded.
         self.operate()?;

@@ -8,10 +8,11 @@ use super::file::PositionFiles;
 use super::positions::{CONSUMERS_MAX, Consumer, Positions, is_valid_name};
 use crate::error::LedgerError;
 use crate::locks::{Guard, Mutex, Rank};
+use parking_lot::MutexGuard;
 use quorate_journal::Disk;
 use quorate_types::{ChainId, Height};
 use std::path::PathBuf;
-use std::sync::{Arc, MutexGuard};
+use std::sync::Arc;
 
 pub(crate) struct Registry {
     stored: Mutex<Stored>,

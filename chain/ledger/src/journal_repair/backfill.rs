@@ -74,6 +74,8 @@ impl MissingBlock {
 /// Fetches the retained blocks that a ledger lacks below its first one, as after a state sync. They become part of the
 /// ledger at the first opening after [`Self::prepare`].
 /// [`SnapshotStatus::missing_blocks`](crate::SnapshotStatus::missing_blocks) reports the progress.
+#[derive(derive_more::Debug)]
+#[debug("Backfill {{ next: {next:?}, .. }}")]
 pub struct Backfill {
     reader: Reader,
     options: UpkeepOptions,
@@ -95,12 +97,6 @@ pub struct Backfill {
     progress: String,
     /// The report's sentences about adding the fetched blocks, each after a space.
     merge_advice: String,
-}
-
-impl std::fmt::Debug for Backfill {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Backfill").field("next", &self.next).finish_non_exhaustive()
-    }
 }
 
 impl Backfill {

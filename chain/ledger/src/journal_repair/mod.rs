@@ -52,6 +52,8 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 /// Repairs a ledger's journal. It keeps the store open, so drop it with the ledger.
+#[derive(derive_more::Debug)]
+#[debug("JournalRepair {{ scratch: {scratch:?}, .. }}")]
 pub struct JournalRepair {
     shared: Arc<Shared>,
     reader: Reader,
@@ -63,12 +65,6 @@ pub struct JournalRepair {
     /// The segments that were set aside, or `None` until they have been read.
     set_aside: Option<SetAside>,
     kept_bodies: KeptBodies,
-}
-
-impl std::fmt::Debug for JournalRepair {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("JournalRepair").field("scratch", &self.scratch).finish_non_exhaustive()
-    }
 }
 
 /// Records the last block that the segments which were set aside are known to hold, and the bounds of their blocks.

@@ -3,14 +3,14 @@
 use crate::locks::{Mutex, Rank};
 use crate::shared::cache::{Cache, Keyed};
 use quorate_types::ids::Height;
-use std::fmt;
 use std::sync::Arc;
 
 /// Maximum memory of one [`BlockCache`], in bytes.
 const BLOCK_CACHE_BYTES_MAX: usize = 4 * 1024 * 1024;
 
 /// A cache of 4 MiB with one value for each committed block. It evicts the values that were not used recently.
-pub struct BlockCache<T>(Mutex<Cache<Entry<T>>>);
+#[derive(derive_more::Debug)]
+pub struct BlockCache<T>(#[debug(skip)] Mutex<Cache<Entry<T>>>);
 
 struct Entry<T> {
     height: Height,
@@ -53,12 +53,6 @@ impl<T> BlockCache<T> {
 impl<T> Default for BlockCache<T> {
     fn default() -> Self {
         Self(Mutex::new(Rank::Blocks, Cache::new(BLOCK_CACHE_BYTES_MAX)))
-    }
-}
-
-impl<T> fmt::Debug for BlockCache<T> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("BlockCache").finish_non_exhaustive()
     }
 }
 

@@ -4,7 +4,6 @@ use super::Reader;
 use crate::consumers::{Consumer, StreamError};
 use crate::shared::Shared;
 use quorate_types::Height;
-use std::fmt;
 use std::sync::Arc;
 
 /// The registry of named consumers of the stream of committed blocks, such as indexers, with positions that
@@ -31,15 +30,10 @@ use std::sync::Arc;
 ///     Ok(())
 /// }
 /// ```
-#[derive(Clone)]
+#[derive(Clone, derive_more::Debug)]
+#[debug("Consumers({:?})", shared.consumers.list())]
 pub struct Consumers {
     shared: Arc<Shared>,
-}
-
-impl fmt::Debug for Consumers {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_tuple("Consumers").field(&self.list()).finish()
-    }
 }
 
 impl Reader {

@@ -72,7 +72,8 @@ const TIP_READS_MAX: usize = 16;
 pub const HISTORY_PAGE_MAX: usize = 1_000;
 
 /// A handle for reading committed blocks and state from any thread. It is cheap to clone.
-#[derive(Clone)]
+#[derive(Clone, derive_more::Debug)]
+#[debug("Reader {{ chain: {:?} }}", shared.chain)]
 pub struct Reader {
     shared: Arc<Shared>,
     recent: Arc<RecentBlocks>,
@@ -80,12 +81,6 @@ pub struct Reader {
     scrub: Arc<Scrub>,
     executor: Arc<dyn BlockExecutor>,
     outcome_upload: Arc<outcome_upload::OutcomeUpload>,
-}
-
-impl std::fmt::Debug for Reader {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Reader").field("chain", &self.shared.chain).finish()
-    }
 }
 
 impl Reader {

@@ -39,17 +39,12 @@ pub struct StateProof {
 
 /// Reads the state at one height, from any thread. Calls block on disk I/O. Once the height is no longer
 /// retained, every read returns [`LedgerError::Pruned`].
-#[derive(Clone)]
+#[derive(Clone, derive_more::Debug)]
+#[debug("StateAt {{ height: {:?} }}", tip.height)]
 pub struct StateAt {
     shared: Arc<Shared>,
     tip: Arc<Tip>,
     tree: Tree,
-}
-
-impl std::fmt::Debug for StateAt {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("StateAt").field("height", &self.tip.height).finish()
-    }
 }
 
 impl StateAt {

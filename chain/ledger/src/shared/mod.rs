@@ -56,11 +56,12 @@ use cache::Cache;
 use change_counter::{ChangedBytes, changed_bytes};
 use history::{History, PreviousEntry, RetainedState};
 use leaves::CapturingLeaves;
+use parking_lot::{Condvar, MutexGuard};
 use quorate_journal as journal;
 use quorate_types::ids::{ChainId, Height};
 use quorate_types::state::tree::{Digest, KeyHash, Pair, Tree};
 use quorate_types::state::{Entry, StateError, StateKey, StateValue, Version};
-use std::sync::{Arc, Condvar, MutexGuard, OnceLock};
+use std::sync::{Arc, OnceLock};
 use std::time::Instant;
 
 /// The ledger's data that the readers and the single writer share.
@@ -89,7 +90,7 @@ pub(super) struct Shared {
     failure: OnceLock<String>,
     /// Held from a failure of the store until the store is marked as damaged. It has no rank, because a failure can
     /// come under any lock. Its holder takes only locks under which no other lock is taken.
-    marking: std::sync::Mutex<()>,
+    marking: parking_lot::Mutex<()>,
 }
 
 /// The in-memory data that each commit updates atomically.
@@ -164,7 +165,7 @@ impl Shared {
             repair: Mutex::new(Rank::Progress, RepairStatus::default()),
             index_obstacle: Mutex::new(Rank::Progress, None),
             failure: OnceLock::new(),
-            marking: std::sync::Mutex::new(()),
+            marking: parking_lot::Mutex::new(()),
         }
     }
 

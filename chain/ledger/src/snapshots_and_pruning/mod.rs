@@ -102,6 +102,8 @@ struct BlocksSinceSnapshot {
 
 /// Creates a ledger's state snapshots and prunes its old blocks. It keeps the store open, so drop it with the
 /// ledger.
+#[derive(derive_more::Debug)]
+#[debug("Upkeep {{ options: {options:?}, counted: {counted:?} }}")]
 pub struct Upkeep {
     shared: Arc<Shared>,
     reader: Reader,
@@ -115,12 +117,6 @@ pub struct Upkeep {
     /// The height of the state snapshot that is being checked for damage, and the index of its next range
     /// (chunk).
     scrubbed: (Height, u32),
-}
-
-impl std::fmt::Debug for Upkeep {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Upkeep").field("options", &self.options).field("counted", &self.counted).finish()
-    }
 }
 
 impl Upkeep {

@@ -55,10 +55,6 @@ impl Store for WithRuns {
         self.store.range(table, first, last, max)
     }
 
-    fn last(&self, table: Table, first: &[u8], last: &[u8], max: usize) -> Result<Vec<Pair>, StoreError> {
-        self.store.last(table, first, last, max)
-    }
-
     fn checkpoint(&self, applied: StoreCheckpoint, manifest: &Manifest) -> Result<(), StoreError> {
         self.store.checkpoint(applied, manifest)
     }

@@ -3,10 +3,10 @@
 
 use super::run_directory::RUNS;
 use super::{Manifest, Pair, RunDirectory, Store, StoreCheckpoint, StoreError, Table, TreeFile, open, seal};
-use crate::locks::{Guard, Mutex, Rank};
+use crate::locks::{Mutex, Rank};
 use quorate_journal::{MemDisk, PowerLoss};
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, MutexGuard};
+use std::sync::Arc;
 
 type Tables = BTreeMap<Table, BTreeMap<Vec<u8>, Vec<u8>>>;
 
@@ -50,14 +50,10 @@ impl Default for MemoryStore {
 }
 
 impl MemoryStore {
-    fn state(&self) -> Guard<MutexGuard<'_, State>> {
-        self.state.lock()
-    }
-
     /// Loses everything since the last checkpoint.
     pub fn lose_power(&self) {
         self.disk.power_loss(PowerLoss::Drop);
-        let mut state = self.state();
+        let mut state = self.state.lock();
         state.now.tables = state.durable.clone();
     }
 
@@ -65,7 +61,7 @@ impl MemoryStore {
     /// latest value or the checkpoint's, depending on the seed.
     pub fn tear(&self, seed: u64) {
         self.disk.power_loss(PowerLoss::Tear { seed });
-        let mut state = self.state();
+        let mut state = self.state.lock();
         let mut random = seed;
         let State { now, durable, .. } = &mut *state;
         for table in Table::ALL {
@@ -91,12 +87,12 @@ impl MemoryStore {
 
     /// Lets `damage` modify the bytes of the saved Merkle tree. Returns whether a saved tree exists.
     pub fn damage_tree(&self, damage: impl FnOnce(&mut Vec<u8>)) -> bool {
-        self.state().now.tree.as_mut().map(damage).is_some()
+        self.state.lock().now.tree.as_mut().map(damage).is_some()
     }
 
     /// Lets `damage` modify a stored value's bytes, including its checksum. Returns whether the value exists.
     pub fn damage(&self, table: Table, key: &[u8], damage: impl FnOnce(&mut Vec<u8>)) -> bool {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         let value = state.now.tables.get_mut(&table).and_then(|entries| entries.get_mut(key));
         value.map(damage).is_some()
     }
@@ -104,13 +100,13 @@ impl MemoryStore {
     /// Returns the number of writes and removals since the store was created.
     #[must_use]
     pub fn sets(&self) -> u64 {
-        self.state().sets
+        self.state.lock().sets
     }
 
     /// Returns every key of a table.
     #[must_use]
     pub fn keys(&self, table: Table) -> Vec<Vec<u8>> {
-        self.state().now.tables.get(&table).map(|t| t.keys().cloned().collect()).unwrap_or_default()
+        self.state.lock().now.tables.get(&table).map(|t| t.keys().cloned().collect()).unwrap_or_default()
     }
 }
 
@@ -120,13 +116,13 @@ impl Store for MemoryStore {
     }
 
     fn get(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
-        let state = self.state();
+        let state = self.state.lock();
         let sealed = state.now.tables.get(&table).and_then(|entries| entries.get(key));
         sealed.map(|sealed| open(table, key, sealed)).transpose()
     }
 
     fn set(&self, table: Table, key: &[u8], value: Option<&[u8]>) -> Result<(), StoreError> {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         state.sets += 1;
         let entries = state.now.tables.entry(table).or_default();
         match value {
@@ -141,28 +137,17 @@ impl Store for MemoryStore {
         if let Some(interleaved) = BEFORE_RANGE.take() {
             interleaved();
         }
-        let state = self.state();
+        let state = self.state.lock();
         let Some(entries) = state.now.tables.get(&table) else { return Ok(Vec::new()) };
         entries
             .range(first.to_vec()..=last.to_vec())
-            .take(max)
-            .map(|(key, sealed)| Ok((key.clone(), open(table, key, sealed)?)))
-            .collect()
-    }
-
-    fn last(&self, table: Table, first: &[u8], last: &[u8], max: usize) -> Result<Vec<Pair>, StoreError> {
-        let state = self.state();
-        let Some(entries) = state.now.tables.get(&table) else { return Ok(Vec::new()) };
-        entries
-            .range(first.to_vec()..=last.to_vec())
-            .rev()
             .take(max)
             .map(|(key, sealed)| Ok((key.clone(), open(table, key, sealed)?)))
             .collect()
     }
 
     fn checkpoint(&self, applied: StoreCheckpoint, manifest: &Manifest) -> Result<(), StoreError> {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         state.durable = state.now.tables.clone();
         state.now.applied = Some(applied);
         state.now.manifest = manifest.clone();
@@ -170,35 +155,35 @@ impl Store for MemoryStore {
     }
 
     fn manifest(&self) -> Manifest {
-        self.state().now.manifest.clone()
+        self.state.lock().now.manifest.clone()
     }
 
     fn applied(&self) -> Option<StoreCheckpoint> {
-        self.state().now.applied
+        self.state.lock().now.applied
     }
 
     fn save_tree(&self, tree: &TreeFile) -> Result<(), StoreError> {
         let mut bytes = Vec::new();
         tree.write(&mut bytes).map_err(|error| StoreError::Failed(error.to_string()))?;
-        self.state().now.tree = Some(bytes);
+        self.state.lock().now.tree = Some(bytes);
         Ok(())
     }
 
     fn saved_tree(&self) -> Option<TreeFile> {
-        TreeFile::read(self.state().now.tree.as_deref()?).ok()
+        TreeFile::read(self.state.lock().now.tree.as_deref()?).ok()
     }
 
     fn mark_damaged(&self, what: &str) -> Result<(), StoreError> {
-        self.state().now.damaged = Some(what.to_owned());
+        self.state.lock().now.damaged = Some(what.to_owned());
         Ok(())
     }
 
     fn damaged(&self) -> Option<String> {
-        self.state().now.damaged.clone()
+        self.state.lock().now.damaged.clone()
     }
 
     fn clear(&self) -> Result<(), StoreError> {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         *state = State { sets: state.sets, ..State::default() };
         Ok(())
     }

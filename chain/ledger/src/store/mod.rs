@@ -114,13 +114,6 @@ pub trait Store: Send + Sync {
     /// Fails if the store cannot be read or a value is damaged.
     fn range(&self, table: Table, first: &[u8], last: &[u8], max: usize) -> Result<Vec<Pair>, StoreError>;
 
-    /// Returns at most `max` entries with keys from `last` down to `first`, both included, in descending
-    /// order.
-    ///
-    /// # Errors
-    /// Fails if the store cannot be read or a value is damaged.
-    fn last(&self, table: Table, first: &[u8], last: &[u8], max: usize) -> Result<Vec<Pair>, StoreError>;
-
     /// Makes all writes so far durable, and then durably records the checkpoint `applied` and the manifest,
     /// which lists the index files.
     ///

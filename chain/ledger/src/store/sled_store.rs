@@ -206,12 +206,6 @@ impl SledStore {
         if let sled::Error::Io(error) = error { self.denied(error) } else { failed(error) }
     }
 
-    fn opened(&self, table: Table, pair: sled::Result<(IVec, IVec)>) -> Result<Pair, StoreError> {
-        let (key, sealed) = pair.map_err(|error| self.failed(error))?;
-        let value = open(table, &key, &sealed)?;
-        Ok((key.to_vec(), value))
-    }
-
     fn keep_floor(&self) -> Result<(), StoreError> {
         self.floor.keep(self.database()?).map_err(|error| self.failed(error))
     }
@@ -293,18 +287,11 @@ impl Store for SledStore {
             return self.call(|| state::entries(self, first, last, max));
         }
         let tree = self.table(table.name())?;
-        let pairs = || tree.range(first.to_vec()..=last.to_vec()).take(max);
-        self.call(|| pairs().map(|pair| self.opened(table, pair)).collect())
-    }
-
-    fn last(&self, table: Table, first: &[u8], last: &[u8], max: usize) -> Result<Vec<Pair>, StoreError> {
-        // This is slow, but the ledger never reads the state backwards.
-        if table == Table::State {
-            return Ok(self.range(table, first, last, usize::MAX)?.into_iter().rev().take(max).collect());
-        }
-        let tree = self.table(table.name())?;
-        let pairs = || tree.range(first.to_vec()..=last.to_vec()).rev().take(max);
-        self.call(|| pairs().map(|pair| self.opened(table, pair)).collect())
+        let verified = |row: sled::Result<(IVec, IVec)>| {
+            let (key, sealed) = row.map_err(|error| self.failed(error))?;
+            Ok((key.to_vec(), open(table, &key, &sealed)?))
+        };
+        self.call(|| tree.range(first.to_vec()..=last.to_vec()).take(max).map(verified).collect())
     }
 
     fn checkpoint(&self, applied: StoreCheckpoint, manifest: &Manifest) -> Result<(), StoreError> {

@@ -19,7 +19,8 @@ use std::sync::Arc;
 /// It stays the same while the ledger commits further blocks, for as long as the ledger retains the state on which it
 /// is based (`retain_states`). After that, entries that it does not hold itself are read at the tip. Do not decide a vote
 /// by it, and drop it soon, because it keeps its block's changes in memory.
-#[derive(Clone)]
+#[derive(Clone, derive_more::Debug)]
+#[debug("BlockState {{ block: {parent:?}, .. }}")]
 pub struct BlockState {
     reader: Reader,
     shared: Arc<Shared>,
@@ -31,12 +32,6 @@ pub struct BlockState {
     parent: Parent,
     /// Whether the block ends its epoch and is not committed.
     ending: bool,
-}
-
-impl std::fmt::Debug for BlockState {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("BlockState").field("block", &self.parent).finish_non_exhaustive()
-    }
 }
 
 impl BlockState {

@@ -9,17 +9,14 @@ use std::sync::Arc;
 
 /// A sync of the bodies and commits that the ledger had appended at [`Ledger::prepare_sync`].
 #[must_use = "nothing is synced until `run` is called"]
+#[derive(derive_more::Debug)]
 pub struct JournalSync {
+    #[debug(skip)]
     pending: PendingSync,
+    #[debug(skip)]
     shared: Arc<Shared>,
     /// The height of the last commit that this sync covers.
     height: Height,
-}
-
-impl std::fmt::Debug for JournalSync {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("JournalSync").field("height", &self.height).finish_non_exhaustive()
-    }
 }
 
 impl JournalSync {

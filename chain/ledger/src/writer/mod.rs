@@ -57,6 +57,8 @@ pub const BODIES_MAX: usize = 1_024;
 const _: () = assert!(BODIES_MAX >= 4 * WINDOW_MAX as usize, "several windows, and one or two more a view");
 
 /// The writer of the ledger, which stores, executes and commits blocks. A single thread owns it.
+#[derive(derive_more::Debug)]
+#[debug("Ledger {{ chain: {chain:?}, tip: {:?} }}", tip.height)]
 pub struct Ledger {
     /// The background threads. They are declared first, so that they end before the journal's lock is
     /// released.
@@ -95,12 +97,6 @@ pub struct Ledger {
     /// The journal positions of the block bodies above the tip. An outage adds about 100 bytes here for each
     /// failed view.
     pub(super) bodies: BTreeMap<BlockHash, (Height, Position)>,
-}
-
-impl std::fmt::Debug for Ledger {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Ledger").field("chain", &self.chain).field("tip", &self.tip.height).finish()
-    }
 }
 
 impl Ledger {

@@ -10,9 +10,7 @@ use crate::state_and_index_updates::next_epoch;
 use crate::workers::Workers;
 use quorate_types::block::{Block, BlockResult};
 use quorate_types::execution::{BlockError, Parent};
-use quorate_types::ids::{
-    BlockHash, Epoch, Height, ResultHash, TimestampMs, TransactionId, ValidatorSetHash,
-};
+use quorate_types::ids::{BlockHash, Epoch, Height, ResultHash, TransactionId, ValidatorSetHash};
 use quorate_types::parameters::{Parameters, WINDOW_MAX};
 use quorate_types::receipt::{Receipt, receipts_root_parallel};
 use quorate_types::state::{Changes, StateError, StateKey, StateValue, Version};
@@ -154,12 +152,6 @@ impl Ledger {
     #[must_use]
     pub fn version_at(&self, block: BlockHash) -> u16 {
         self.base(block).map_or(self.context.rules, |base| base.context.rules)
-    }
-
-    /// The time of the tip or an executed block.
-    #[must_use]
-    pub fn timestamp_at(&self, block: BlockHash) -> Option<TimestampMs> {
-        self.base(block).map(|base| base.parent.timestamp_ms)
     }
 
     /// Checks whether a block is valid on its parent's state (R6). `authentic` returns true for the

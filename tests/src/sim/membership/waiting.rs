@@ -72,7 +72,7 @@ impl Waiting {
         clock: Option<TimestampMs>,
     ) -> impl Iterator<Item = &'a Transaction> {
         let is_admitted = move |change: &Transaction| {
-            let at = clock?.max(ledger.timestamp_at(parent)?.next());
+            let at = clock?.max(ledger.state_after(parent)?.block().timestamp_ms.next());
             let state = ledger.reader_at(parent)?;
             // Like the node, an honest primary waits for the time of the approvals (R53).
             if earliest_block_time(change) > at {

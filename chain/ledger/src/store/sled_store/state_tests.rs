@@ -367,8 +367,8 @@ fn who_reads_beside_folds_misses_nothing() {
         done.store(true, Relaxed);
         written.unwrap();
     });
-    let last = store.last(Table::State, &[], &END, 2).unwrap();
-    assert!(last.iter().map(|(key, _)| key).eq(all.iter().rev().take(2).map(|(key, _)| key)));
+    let after = store.range(Table::State, &[], &END, usize::MAX).unwrap();
+    assert!(after.iter().rev().take(2).map(|(key, _)| key).eq(all.iter().rev().take(2).map(|(key, _)| key)));
 }
 
 /// No entry is lost when removing the state's multi-entry pages makes sled merge its nodes, through which the

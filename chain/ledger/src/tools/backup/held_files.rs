@@ -1,10 +1,11 @@
 //! [`HeldFiles`], which keeps journal segments readable after the running node has pruned them.
 
+use parking_lot::Mutex;
 use quorate_journal::{Disk, DiskFile, DiskLock, FsDisk, ResourceShortage};
 use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 type Files = BTreeMap<PathBuf, Arc<dyn DiskFile>>;
 
@@ -14,12 +15,8 @@ type Files = BTreeMap<PathBuf, Arc<dyn DiskFile>>;
 pub(super) struct HeldFiles(Mutex<Option<Files>>);
 
 impl HeldFiles {
-    fn files(&self) -> MutexGuard<'_, Option<Files>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     pub(super) fn start_holding(&self) {
-        *self.files() = Some(Files::new());
+        *self.0.lock() = Some(Files::new());
     }
 }
 
@@ -29,7 +26,7 @@ fn read_only<T>() -> io::Result<T> {
 
 impl Disk for HeldFiles {
     fn open(&self, path: &Path) -> io::Result<Arc<dyn DiskFile>> {
-        let mut files = self.files();
+        let mut files = self.0.lock();
         let Some(held) = files.as_mut() else { return FsDisk.open(path) };
         if let Some(file) = held.get(path) {
             return Ok(Arc::clone(file));
