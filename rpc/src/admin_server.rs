@@ -30,7 +30,7 @@ pub(crate) fn routes() -> Router<Api> {
 /// still examine a node whose disk is failing.
 fn admit_read(api: &Api, grant: &Grant, event: &'static str) -> Result<(), ApiError> {
     grant.allowed.check(Scope::Read)?;
-    api.monitor.note(Event::new(event).by(&grant.actor()));
+    api.monitor.note(Event::new(event).by(&grant.actor));
     Ok(())
 }
 
@@ -53,7 +53,7 @@ async fn log(
     filter: String,
 ) -> Result<String, ApiError> {
     grant.allowed.check(Scope::Submit)?;
-    let event = Event::new("admin_log_filter").by(&grant.actor()).with("filter", &filter);
+    let event = Event::new("admin_log_filter").by(&grant.actor).with("filter", &filter);
     api.monitor.record(event).await.map_err(|_| ApiError::Internal)?;
     let confirmation = format!("the log filter is now {filter}\n");
     let changed = api.ask(|answer| Question::Log { filter, answer }).await?;

@@ -132,7 +132,9 @@ impl Authenticator {
             && let Some(identity) = login.sso.session(&request.method, &request.headers)
         {
             request.extensions.insert(identity.clone());
-            return Some(self.logged_in(&login.sso, identity).personal());
+            let mut grant = self.logged_in(&login.sso, identity);
+            grant.is_personal = true;
+            return Some(grant);
         }
         login.is_public(request.uri.path()).then(|| Grant::nothing(&self.tokens))
     }

@@ -119,7 +119,7 @@ impl Follower {
 
 fn identified(reader: &Reader, mut notices: Vec<Notice>) -> Result<Vec<Notice>, ApiError> {
     for notice in &mut notices {
-        notice.identify(reader).map_err(quorate_ledger::LedgerError::from)?;
+        notice.identify(reader)?;
     }
     Ok(notices)
 }

@@ -88,13 +88,11 @@ pub use api_monitor::ApiMonitor;
 pub use diagnosis::{Diagnosis, Disagreement, NotVoting};
 pub use errors::{ApiError, ErrorKind, UncommittedStatus, error_table};
 pub use explorer_pages::ExplorerPages;
-pub use handlers::bulk::{
-    BlockOutcomes, MANY_MAX, OUTCOME_BLOCKS_MAX, OUTCOME_TRANSACTIONS_MAX, OUTCOME_WAIT_MAX,
-};
+pub use handlers::bulk::{BlockOutcomes, OUTCOME_BLOCKS_MAX, OUTCOME_TRANSACTIONS_MAX, OUTCOME_WAIT_MAX};
 pub use handlers::epochs::ValidatorSets;
 pub use handlers::reads::Reads;
 pub use handlers::recent_activity::{BlockSigners, RecentActivity, SecondStats, VIEWS_MAX};
-pub use handlers::{Api, ApiState, PAGE_TIME_MAX, QUERY_BYTES_MAX, SEARCH_TIME_MAX};
+pub use handlers::{Api, ApiState, PAGE_TIME_MAX, SEARCH_TIME_MAX};
 pub use listener::{Listener, ServeError};
 pub use mempool_access::{AccountQueue, MempoolAccess, MempoolAnswer, MempoolContent};
 pub use narrow::visible_logs;

@@ -72,7 +72,8 @@ pub struct Listener {
     router: Router,
     config: ServerConfig,
     tls: Option<Tls>,
-    monitor: PortMonitor,
+    /// Receives the connections, the refused client certificates and the reloads of the TLS files.
+    pub(crate) monitor: PortMonitor,
 }
 
 /// The routes of one connection, with the extensions that all its requests have.
@@ -98,11 +99,6 @@ impl Listener {
         let socket = listen(config.listen).map_err(bind)?;
         let address = socket.local_addr().map_err(bind)?;
         Ok(Self { socket, address, router, config, tls, monitor: PortMonitor::default() })
-    }
-
-    /// Reports connections, refused client certificates and reloads of the TLS files to `monitor`.
-    pub(crate) fn monitored(self, monitor: PortMonitor) -> Self {
-        Self { monitor, ..self }
     }
 
     /// Returns the bound address, with the actual port if port 0 was configured.

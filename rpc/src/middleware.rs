@@ -331,7 +331,7 @@ pub(crate) async fn check_request(State(guard): State<Arc<Guard>>, request: Requ
     };
     // The login needs no body. Strangers could send one slowly, and so take the places of all clients with a credential.
     let body = if guard.authenticator.is_public(head.uri.path()) { Body::empty() } else { body };
-    let actor = grant.actor();
+    let actor = grant.actor.clone();
     let answer = serve(&guard, grant, Request::from_parts(head, body), next).await;
     let mut answer = answer.unwrap_or_else(|error| refuse(&error));
     if answer.status().as_u16() >= 400 {
@@ -349,12 +349,8 @@ async fn serve(guard: &Guard, grant: Grant, mut request: Request, next: Next) ->
     let connection = request.extensions().get::<Arc<Connection>>().cloned();
     let _active = connection.as_ref().map(Connection::begin_request);
     // Unless a handler sets another policy, a response must be revalidated before reuse.
-    let caching = "no-cache";
-    let caching = if private_requests::may_return_contents(&grant.private, request.uri().path()) {
-        "no-store"
-    } else {
-        caching
-    };
+    let is_private = private_requests::may_return_contents(&grant.private, request.uri().path());
+    let caching = if is_private { "no-store" } else { "no-cache" };
     let mut answer = restrict(grant, guard.run(request, next).await?);
     answer.headers_mut().entry(header::CACHE_CONTROL).or_insert(HeaderValue::from_static(caching));
     match connection {

@@ -5,8 +5,7 @@
 use crate::errors::ApiError;
 use crate::handlers::Api;
 use crate::narrow::Narrow::{Closed, InHandler, Own, Public, Sender};
-use crate::narrow::rules::{CODE, PRIVATE};
-use crate::narrow::rules::{OPERATIONS, OTHERS};
+use crate::narrow::rules::{CODE, OPERATIONS, OTHERS, PRIVATE};
 use crate::narrow::{Narrow, rules};
 use crate::private_params;
 use crate::typed_handler::{Handler, handler, run_within_limit};
@@ -105,9 +104,9 @@ impl CallEntry {
         };
         let request = if self.scope == Scope::Private {
             let is_parameter = |name: &str| self.parameters().any(|(known, _)| known == name);
-            private_params::parse(&text, is_parameter, |text| self.handler.parse(text))?
+            private_params::parse(&text, is_parameter, |text| (self.handler.parse)(text))?
         } else {
-            self.handler.parse(&text).map_err(|error| bad_parameters(&error))?
+            (self.handler.parse)(&text).map_err(|error| bad_parameters(&error))?
         };
         run_within_limit(request, api).await
     }
@@ -223,7 +222,7 @@ impl Calls {
         self.read("/consensus_params", Never, Public, |api, call: ConsensusParams| api.state(call));
         self.read("/rules", Never, Public, |api, call: Rules| api.state(call));
         self.read("/contract_settings", Never, Public, |api, call: ContractSettingsOf| api.state(call));
-        self.read("/ethereum_addresses/{address}", Never, rules::ethereum_address(), |api, call: EthereumAddress| api.state(call));
+        self.read("/ethereum_addresses/{address}", Never, rules::ETHEREUM_ADDRESS, |api, call: EthereumAddress| api.state(call));
         self.read("/contracts/{address}/code", Never, Closed(CODE), |api, call: FullContractCode| api.state(call));
         self.read("/vaults/{organisation}", Never, Closed(PRIVATE), |api, call: VaultsOf| api.state(call));
         self.read("/collections/{collection}", Never, Closed(PRIVATE), |api, call: CollectionOf| api.state(call));
@@ -233,7 +232,7 @@ impl Calls {
         self.read("/accounts/{address}/membership", Never, Own(|call: &Membership| call.address), |api, call: Membership| api.state(call));
         self.read("/accounts/{address}/holds", Never, Own(|call: &HoldsOf| call.address), |api, call: HoldsOf| api.large_state(call));
         self.read("/assets/{id}/controls", Never, Closed(OTHERS), |api, call: AssetControls| api.state(call));
-        self.read("/holds/{id}", Never, rules::hold(), |api, call: HoldOf| api.state(call));
+        self.read("/holds/{id}", Never, rules::HOLD, |api, call: HoldOf| api.state(call));
         self.read("/services", Never, Closed(CODE), |api, _: AvailableServices| async move { Ok(api.available_services()) });
         self.read("/validators", Never, Closed(OPERATIONS), |api, call: Validators| api.state(call));
         self.read("/seats/{identity}", Never, Closed(OPERATIONS), |api, call: SeatOf| api.state(call));
@@ -245,7 +244,7 @@ impl Calls {
         self.read("/data/{namespace}/{key}", Never, Own(|call: &Data| call.namespace), |api, call: Data| api.state(call));
         self.read("/folders/{folder}", Never, Closed(OTHERS), |api, call: FileAt| api.large_state(call));
         self.read("/documents/{account}/{digest}", Never, Own(|call: &Document| call.account), |api, call: Document| api.state(call));
-        self.read("/state/{key}", Never, rules::state_entry(), |api, call: QueryState| api.state(call));
+        self.read("/state/{key}", Never, rules::STATE_ENTRY, |api, call: QueryState| api.state(call));
         self.read("/blocks/{height}", OnChain, Closed(OTHERS), |api, call: Block| api.block(call));
         self.read("/blocks/by_hash/{hash}", Always, Closed(OTHERS), |api, call: BlockByHash| api.block_by_hash(call));
         self.read("/blocks/{height}/results", OnChain, Closed(OTHERS), |api, call: BlockResults| api.block_results(call));
@@ -254,11 +253,11 @@ impl Calls {
         self.read("/blocks", Never, Closed(OTHERS), |api, call: Search<Blockchain>| api.clone().searched(api.blockchain(call.0)));
         self.read("/block_search", Never, Closed(OTHERS), |api, call: Search<BlockSearch>| api.clone().searched(api.block_search(call.0)));
         self.read("/transactions", Never, InHandler, |api, call: Search<TxSearch>| api.clone().searched(api.tx_search(call.0)));
-        self.read("/transactions/{id}", Always, rules::transaction(), |api, call: Tx| api.transaction(call));
-        self.read("/accounts/{address}/sent/{nonce}", OnChain, rules::sent(), |api, call: SentTx| api.sent(call));
-        self.read("/transactions/{id}/status", Never, rules::status(), |api, call: TxStatus| api.tx_status(call));
+        self.read("/transactions/{id}", Always, rules::TRANSACTION, |api, call: Tx| api.transaction(call));
+        self.read("/accounts/{address}/sent/{nonce}", OnChain, rules::SENT, |api, call: SentTx| api.sent(call));
+        self.read("/transactions/{id}/status", Never, rules::STATUS, |api, call: TxStatus| api.tx_status(call));
         self.read("/transactions/{id}/trace", Never, Closed(CODE), |api, call: TraceTx| api.trace_tx(call));
-        self.read("/accounts/{address}/payment", Never, rules::payment_status(), |api, call: PaymentStatus| api.payment_status(call));
+        self.read("/accounts/{address}/payment", Never, rules::PAYMENT_STATUS, |api, call: PaymentStatus| api.payment_status(call));
         self.read("/accounts/{address}/nonce", Never, Sender(|call: &PendingNonce| call.address), |api, call: PendingNonce| api.pending_nonce(call));
         self.read("/events/poll", Never, InHandler, |api, call: PollEvents| api.poll_events(call));
         self.read("/light/{from}", Never, Public, |api, call: Light| api.light(call));
@@ -274,7 +273,7 @@ impl Calls {
         self.read("/assets", Never, Public, |api, call: ListAssets| api.indexed_list(move |query| query.list_assets(&call)));
         self.read("/assets/{id}/holders", Never, Closed(OTHERS), |api, call: ListHolders| api.indexed_list(move |query| query.list_holders(&call)));
         self.read("/organisations", Never, Closed(OPERATIONS), |api, call: ListOrganisations| api.indexed_list(move |query| query.list_organisations(&call)));
-        self.read("/organisations/{id}/activity", Never, rules::activity(), |api, call: OrganisationActivity| api.indexed(move |query| query.organisation_activity(&call)));
+        self.read("/organisations/{id}/activity", Never, rules::ACTIVITY, |api, call: OrganisationActivity| api.indexed(move |query| query.organisation_activity(&call)));
         self.read("/accounts", Never, InHandler, |api, call: ListAccounts| api.list(|api| api.list_accounts(call)));
         self.read("/accounts/{address}/balance_history", Never, Own(|call: &BalanceHistory| call.address), |api, call: BalanceHistory| api.indexed(move |query| query.balance_history(&call)));
         self.read("/accounts/{address}/statement", Never, Own(|call: &StatementOf| call.address), |api, call: StatementOf| api.statement(call));
@@ -295,7 +294,7 @@ impl Calls {
         self.post("/transactions/prepare", Scope::Read, Sender(|call: &PrepareTx| call.account), |api, call: PrepareTx| api.prepare_tx(call));
         self.post("/transactions/assemble", Scope::Read, Public, |api, call: AssembleTx| api.assemble_tx(call));
         self.post("/transactions/decode", Scope::Read, Public, |api, call: DecodeTx| api.decode_tx(call));
-        self.post("/transactions/status", Scope::Read, rules::signed_status(), |api, call: SignedTxStatus| api.signed_tx_status(call));
+        self.post("/transactions/status", Scope::Read, rules::SIGNED_STATUS, |api, call: SignedTxStatus| api.signed_tx_status(call));
         self.post("/transactions/check", Scope::Read, InHandler, |api, call: CheckTx| api.check_tx(call));
         self.post("/transactions/simulate", Scope::Read, InHandler, |api, call: SimulateTx| api.simulate_tx(call));
         self.post("/transactions/async", Scope::Submit, InHandler, |api, call: BroadcastTxAsync| api.submit_async(call));

@@ -137,12 +137,9 @@ impl Server {
             .layer(middleware::cors(&guard))
             .layer(CatchPanicLayer::custom(middleware::panicked))
             .layer(axum::middleware::from_fn_with_state(guard.monitor.clone(), api_requests::observe));
-        Ok(Self {
-            listener: Listener::bind(config, router)?.monitored(guard.monitor.clone()),
-            name,
-            guard,
-            stopping,
-        })
+        let mut listener = Listener::bind(config, router)?;
+        listener.monitor = guard.monitor.clone();
+        Ok(Self { listener, name, guard, stopping })
     }
 
     /// Counts this server's requests in the metrics of `monitor`, and writes to its audit log. Only the first

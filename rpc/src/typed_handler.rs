@@ -17,14 +17,8 @@ pub(crate) struct Handler {
     pub(crate) method: &'static str,
     /// The reason why a narrow credential cannot make this call, whatever the parameters are.
     pub(crate) closed: Option<&'static str>,
-    parse: Box<Parse>,
-}
-
-impl Handler {
     /// Parses the JSON text of the call's parameters.
-    pub(crate) fn parse(&self, text: &str) -> serde_json::Result<Box<dyn Request>> {
-        (self.parse)(text)
-    }
+    pub(crate) parse: Box<Parse>,
 }
 
 /// Combines the function that answers a call with the call's treatment of narrow credentials.

@@ -2,7 +2,7 @@
 //! queries.
 
 use quorate_ledger::{Reader, Tip};
-use quorate_rpc_types::node::{InFlightView, PeerSaid};
+use quorate_rpc_types::node::{InFlightView, PeerView};
 use quorate_rpc_types::recovery::{Check, Supervised};
 use quorate_rpc_types::submit::EvidenceView;
 use quorate_types::proof::SignedAttestation;
@@ -140,15 +140,7 @@ pub struct Presence {
 }
 
 /// A connected peer.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct PeerInfo {
-    /// The peer's network key.
-    pub network: PublicKey,
-    /// The peer's validator index, if it is a validator.
-    pub validator: Option<ValidatorIndex>,
-    /// The peer's last status message.
-    pub said: Option<PeerSaid>,
-}
+pub type PeerInfo = PeerView;
 
 /// A query that only the node itself can answer. A dropped reply channel means that the node is stopping.
 #[derive(Debug)]

@@ -44,7 +44,8 @@ pub struct Grant {
     pub is_personal: bool,
     /// Whether the public permissions are those that the server gives to everyone.
     pub is_open: bool,
-    actor: Actor,
+    /// The caller's identity for the audit log.
+    pub actor: Actor,
     token: Option<Arc<KnownToken>>,
     expires: Option<SystemTime>,
     /// The futures that complete when the login or the client certificate is no longer valid.
@@ -126,12 +127,6 @@ impl Grant {
         self
     }
 
-    /// Keeps the response out of every cache.
-    #[must_use]
-    pub fn personal(self) -> Self {
-        Self { is_personal: true, ..self }
-    }
-
     /// Adds the client's address and certificate to the caller's identity. The grant ends with that certificate.
     #[must_use]
     pub fn with_peer(mut self, address: Option<IpAddr>, certificate: Option<&ClientCertificate>) -> Self {
@@ -139,12 +134,6 @@ impl Grant {
         self.actor = self.actor.at(address).with_certificate(name);
         self.endings.extend(certificate.map(|certificate| certificate.refused.clone()));
         self
-    }
-
-    /// Returns the caller's identity for the audit log.
-    #[must_use]
-    pub fn actor(&self) -> Actor {
-        self.actor.clone()
     }
 
     /// Waits until the request's token is removed, changed or expired, or its login or certificate has ended.
@@ -163,7 +152,7 @@ impl Grant {
 
     fn is_outdated(&self, tokens: &Tokens) -> bool {
         (self.is_open && tokens.are_required())
-            || self.token.as_ref().is_some_and(|token| tokens.get(&token.hash) != Some(token))
+            || self.token.as_ref().is_some_and(|token| tokens.by_hash.get(&token.hash) != Some(token))
     }
 
     /// Waits until the credential expires, and meanwhile counts the token as in use.

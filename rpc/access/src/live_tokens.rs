@@ -25,7 +25,7 @@ impl LiveTokens {
     /// Replaces the tokens for all later requests. Event streams, downloads and WebSocket connections end if their token
     /// is gone or has other permissions now. Other calls that are under way are completed.
     pub fn replace(&self, tokens: Tokens) {
-        self.uses.lock().retain(|hash, _| tokens.get(hash).is_some());
+        self.uses.lock().retain(|hash, _| tokens.by_hash.contains_key(hash));
         self.current.send_replace(tokens);
     }
 
@@ -35,7 +35,7 @@ impl LiveTokens {
     pub fn last_uses(&self) -> BTreeMap<String, Option<SystemTime>> {
         let tokens = self.current.borrow().clone();
         let uses = self.uses.lock();
-        tokens.hashes().map(|hash| (hash.clone(), uses.get(hash).copied())).collect()
+        tokens.by_hash.keys().map(|hash| (hash.clone(), uses.get(hash).copied())).collect()
     }
 
     /// Returns whether the current tokens make calls that do not concern private data require a token.

@@ -56,7 +56,7 @@ impl Rights {
             Some(AccountLimit::Accounts(all)) if !(1..=LIMIT_ACCOUNTS_MAX).contains(&all.len()) => {
                 Err(RightsError::Accounts(all.len()))
             }
-            Some(_) if self.metrics || self.admin || self.has_private() => {
+            Some(_) if self.metrics || self.admin || self.private.is_some() => {
                 Err(RightsError::LimitWithOtherRights)
             }
             _ => Ok(()),
@@ -74,10 +74,6 @@ impl Rights {
     #[must_use]
     pub fn is_expired(&self, now: SystemTime) -> bool {
         self.expires.is_some_and(|expires| expires <= now)
-    }
-
-    const fn has_private(&self) -> bool {
-        self.private.is_some()
     }
 }
 

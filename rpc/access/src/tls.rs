@@ -123,7 +123,7 @@ impl Loaded {
                     .to_owned(),
             );
         }
-        if let Some(issuer) = self.content.revoked.outdated_issuer() {
+        if let Some(issuer) = &self.content.revoked.outdated_issuer {
             return Some(format!(
                 "the revocation list of {issuer} in tls_client_crl is older than the one in use, which stays in force. \
                  Fetch the current list before you restart the node, because a restart would undo the later revocations"

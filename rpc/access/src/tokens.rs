@@ -45,7 +45,7 @@ pub(crate) struct KnownToken {
 pub struct Tokens {
     /// Whether calls that do not concern private data need a token.
     are_required: bool,
-    by_hash: Arc<BTreeMap<String, Arc<KnownToken>>>,
+    pub(crate) by_hash: Arc<BTreeMap<String, Arc<KnownToken>>>,
     /// The reason why there are no tokens for the time being.
     pub(crate) suspension: Option<&'static str>,
 }
@@ -91,21 +91,8 @@ impl Tokens {
     /// Returns the token in an `Authorization` header, even if it has expired. It compares hashes, so that timing
     /// reveals nothing about a token.
     pub(crate) fn find(&self, header: &str) -> Option<&Arc<KnownToken>> {
-        self.get(&hash(header)?)
+        self.by_hash.get(blake3::hash(secret(header)?.as_bytes()).to_hex().as_str())
     }
-
-    pub(crate) fn get(&self, hash: &str) -> Option<&Arc<KnownToken>> {
-        self.by_hash.get(hash)
-    }
-
-    pub(crate) fn hashes(&self) -> impl Iterator<Item = &String> {
-        self.by_hash.keys()
-    }
-}
-
-/// Returns the hash of the token in a header.
-fn hash(header: &str) -> Option<String> {
-    secret(header).map(|secret| blake3::hash(secret.as_bytes()).to_hex().to_string())
 }
 
 /// Returns whether the header uses Basic authentication, which a browser may have sent automatically.

@@ -9,7 +9,7 @@ use crate::keys::damaged;
 use crate::memory::MemoryLimit;
 use crate::old_index::{self, OldIndex};
 use crate::store::{Coverage, Scrub, Store};
-use crate::{History, Indexed, Options, damaged_index};
+use crate::{Flags, History, Indexed, Options, damaged_index};
 use pass::Pass;
 use quorate_ledger::Reader;
 use quorate_types::{BlockHash, Height};
@@ -29,7 +29,6 @@ const LONGEST_PAUSE: Duration = Duration::from_secs(300);
 #[derive(Debug)]
 pub struct Follower {
     history: History,
-    stop: Arc<AtomicBool>,
     thread: Option<JoinHandle<()>>,
 }
 
@@ -40,27 +39,12 @@ impl Follower {
     /// Fails if the thread cannot be created.
     pub fn start(reader: Reader, options: Options) -> std::io::Result<Self> {
         let (indexed, receiver) = watch::channel(None);
-        let stop = Arc::new(AtomicBool::new(false));
+        let flags = Arc::default();
         let with_history = options.history;
-        let is_damaged = Arc::new(AtomicBool::new(false));
-        let keeps_damaged = Arc::new(AtomicBool::new(false));
-        let worker = Worker {
-            reader,
-            options,
-            indexed,
-            stop: Arc::clone(&stop),
-            is_damaged: Arc::clone(&is_damaged),
-            keeps_damaged: Arc::clone(&keeps_damaged),
-        };
+        let worker = Worker { reader, options, indexed, flags: Arc::clone(&flags) };
         let thread = thread::Builder::new().name("index".to_owned()).spawn(move || worker.run())?;
-        let history = History {
-            indexed: receiver,
-            with_history,
-            is_damaged,
-            keeps_damaged,
-            thread: thread.thread().clone(),
-        };
-        Ok(Self { history, stop, thread: Some(thread) })
+        let history = History { indexed: receiver, with_history, flags, thread: thread.thread().clone() };
+        Ok(Self { history, thread: Some(thread) })
     }
 
     /// Returns a handle for queries.
@@ -72,7 +56,7 @@ impl Follower {
 
 impl Drop for Follower {
     fn drop(&mut self) {
-        self.stop.store(true, Ordering::Relaxed);
+        self.history.flags.is_stopping.store(true, Ordering::Relaxed);
         self.history.thread.unpark();
         drop(self.thread.take().map(JoinHandle::join));
     }
@@ -82,9 +66,7 @@ struct Worker {
     reader: Reader,
     options: Options,
     indexed: watch::Sender<Option<Indexed>>,
-    stop: Arc<AtomicBool>,
-    is_damaged: Arc<AtomicBool>,
-    keeps_damaged: Arc<AtomicBool>,
+    flags: Arc<Flags>,
 }
 
 /// How the work on the index begins.
@@ -123,7 +105,7 @@ fn guarded(work: impl FnOnce() -> Result<()>) -> Result<()> {
 
 impl Worker {
     fn is_stopping(&self) -> bool {
-        self.stop.load(Ordering::Relaxed)
+        self.flags.is_stopping.load(Ordering::Relaxed)
     }
 
     const fn memory_limit(&self) -> MemoryLimit {
@@ -192,7 +174,7 @@ impl Worker {
             Ok(store) => store.coverage() != recorded,
             Err(error) => matches!(error, HistoryError::Unusable(_)),
         });
-        self.is_damaged.fetch_or(lacks_run, Ordering::Relaxed);
+        self.flags.is_damaged.fetch_or(lacks_run, Ordering::Relaxed);
         let store = opened?;
         let Coverage { chain, history, floor, durable, block } = store.coverage();
         let first = self.reader.first_block().previous();
@@ -288,7 +270,7 @@ impl Worker {
             while !is_done() {
                 let first_retained = self.reader.snapshot_catalog().first_retained();
                 let is_kept = damaged_index::review(&self.options, store.coverage(), first_retained);
-                self.keeps_damaged.store(is_kept, Ordering::Relaxed);
+                self.flags.keeps_damaged.store(is_kept, Ordering::Relaxed);
                 if !store.merge(first_retained.previous(), &is_done)? {
                     store.repair_manifest();
                     scrub.step(&store)?;
@@ -308,7 +290,7 @@ impl Worker {
             followed
         });
         let is_damaged = store.check().is_err() || matches!(failure.get(), Some(HistoryError::Unusable(_)));
-        self.is_damaged.fetch_or(is_damaged, Ordering::Relaxed);
+        self.flags.is_damaged.fetch_or(is_damaged, Ordering::Relaxed);
         let ended = store.check().and(failure.into_inner().map_or(followed, Err));
         match ended {
             // The older runs are intact, so the next opening continues from them.

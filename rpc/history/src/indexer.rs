@@ -5,12 +5,10 @@ use crate::keys::{Position, Table, inverted, symbol_hash};
 use crate::past_tree::PastTree;
 use crate::rows;
 use crate::store::{Batch, Store};
-use crate::terms::Term;
-use crate::terms::TermFinder;
+use crate::terms::{Term, TermFinder};
 use hashbrown::HashMap;
 use quorate_ledger::{BlockWithChanges, CommittedBlock, StateAt};
-use quorate_rpc_types::movements::Effects;
-use quorate_rpc_types::movements::TransactionRow;
+use quorate_rpc_types::movements::{Effects, TransactionRow};
 use quorate_rpc_types::publishers::PUBLICATION_PREFIX;
 use quorate_types::receipt::{Event, Receipt};
 use quorate_types::state::{Account, Changes, StateKey, StateReader, StateValue};
@@ -28,7 +26,8 @@ pub(crate) struct Indexer<'a> {
     /// accounts and holders. A transfer between these accounts need not write their list entries again.
     listed: HashMap<AccountId, (bool, Option<OrganisationId>)>,
     terms: TermFinder,
-    calls_floor: Height,
+    /// The height above which the contract calls of all blocks are indexed.
+    pub(crate) calls_floor: Height,
     batch: Batch,
 }
 
@@ -77,11 +76,6 @@ impl<'a> Indexer<'a> {
         }
         self.write(header.height);
         Ok(())
-    }
-
-    /// Returns the height above which the contract calls of all blocks are indexed.
-    pub(crate) const fn calls_floor(&self) -> Height {
-        self.calls_floor
     }
 
     /// Indexes the contract calls of the block at [`Self::calls_floor`]. `height` is the last indexed height.

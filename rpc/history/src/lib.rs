@@ -47,8 +47,7 @@ pub use error::HistoryError;
 pub use follower::Follower;
 pub use legacy_form::LegacyForm;
 pub use old_index::{has_history, set_aside};
-pub use query::LogBlocks;
-pub use query::{PastState, Query};
+pub use query::{LogBlocks, PastState, Query};
 
 use quorate_ledger::GenesisState;
 use quorate_types::Height;
@@ -121,13 +120,22 @@ struct Indexed {
     calls_floor: Height,
 }
 
+/// The flags that the threads of an index share with its handles.
+#[derive(Debug, Default)]
+struct Flags {
+    is_stopping: AtomicBool,
+    /// Whether a file was found missing or damaged, and the index has not caught up since.
+    is_damaged: AtomicBool,
+    /// Whether a previous index is kept for a repair (see `damaged_index.rs`).
+    keeps_damaged: AtomicBool,
+}
+
 /// A handle to a running index. It is cheap to clone.
 #[derive(Clone, Debug)]
 pub struct History {
     indexed: watch::Receiver<Option<Indexed>>,
     with_history: bool,
-    is_damaged: Arc<AtomicBool>,
-    keeps_damaged: Arc<AtomicBool>,
+    flags: Arc<Flags>,
     thread: Thread,
 }
 
@@ -149,14 +157,14 @@ impl History {
     /// Returns whether a file of the index was found missing or damaged, and the index has not caught up since.
     #[must_use]
     pub fn is_damaged(&self) -> bool {
-        self.is_damaged.load(Ordering::Relaxed)
+        self.flags.is_damaged.load(Ordering::Relaxed)
     }
 
     /// Returns the height at which the history starts, if the earlier part is only in an index that a rebuild could not use.
     #[must_use]
     pub fn missing_before(&self) -> Option<Height> {
         let coverage = self.indexed.borrow().as_ref()?.store.coverage();
-        (coverage.history && self.keeps_damaged.load(Ordering::Relaxed)).then_some(coverage.floor)
+        (coverage.history && self.flags.keeps_damaged.load(Ordering::Relaxed)).then_some(coverage.floor)
     }
 
     /// Returns the size of the index on disk, in bytes.

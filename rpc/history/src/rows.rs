@@ -7,8 +7,7 @@ use crate::error::Result;
 use crate::keys::{Position, Table, damaged};
 use crate::store::{Batch, Store};
 use borsh::BorshDeserialize;
-use quorate_rpc_types::movements::TransactionRow;
-use quorate_rpc_types::movements::{Action, Effects, StepEffects};
+use quorate_rpc_types::movements::{Action, Effects, StepEffects, TransactionRow};
 use quorate_types::contracts::{ESCROW, Log, REGISTRY};
 use quorate_types::receipt::Receipt;
 

@@ -3,16 +3,8 @@
 use axum::http::StatusCode;
 use std::fmt::Write;
 
-/// The properties of one error kind, which form one row of the error reference.
-struct Row {
-    code: i32,
-    status: StatusCode,
-    reason: &'static str,
-    meaning: &'static str,
-    data: &'static str,
-}
-
-/// Defines [`ErrorKind`] from a table with one [`Row`] for each kind.
+/// Defines [`ErrorKind`] from a table with one row for each kind: its code, HTTP status, reason, the other fields in
+/// its `data`, and its meaning.
 macro_rules! error_kinds {
     ($(
         $kind:ident => ($code:literal, $status:ident, $reason:literal, $data:literal, $meaning:literal),
@@ -27,16 +19,27 @@ macro_rules! error_kinds {
             /// All error kinds, in the order of the error reference.
             pub const ALL: [Self; 63] = [$(Self::$kind,)*];
 
-            const fn row(self) -> Row {
-                match self {
-                    $(Self::$kind => Row {
-                        code: $code,
-                        status: StatusCode::$status,
-                        reason: $reason,
-                        meaning: $meaning,
-                        data: $data,
-                    },)*
-                }
+            /// Returns the numeric error code that JSON-RPC and REST responses carry.
+            #[must_use]
+            pub const fn code(self) -> i32 {
+                match self { $(Self::$kind => $code,)* }
+            }
+
+            /// Returns the machine-readable name that responses carry in `data.reason`.
+            #[must_use]
+            pub const fn reason(self) -> &'static str {
+                match self { $(Self::$kind => $reason,)* }
+            }
+
+            /// Returns the HTTP status of a REST response with this error.
+            #[must_use]
+            pub const fn status(self) -> StatusCode {
+                match self { $(Self::$kind => StatusCode::$status,)* }
+            }
+
+            /// Returns the last two cells of this kind's row in the error reference.
+            const fn description(self) -> &'static str {
+                match self { $(Self::$kind => concat!($data, " | ", $meaning),)* }
             }
         }
     };
@@ -108,26 +111,6 @@ error_kinds! {
     TooFewCopies => (3015, SERVICE_UNAVAILABLE, "too_few_copies", "stored, needed, silent", "Only `stored` of the `needed` members stored the private record, and `silent` lists the others with the reason."),
 }
 
-impl ErrorKind {
-    /// Returns the numeric error code that JSON-RPC and REST responses carry.
-    #[must_use]
-    pub const fn code(self) -> i32 {
-        self.row().code
-    }
-
-    /// Returns the machine-readable name that responses carry in `data.reason`.
-    #[must_use]
-    pub const fn reason(self) -> &'static str {
-        self.row().reason
-    }
-
-    /// Returns the HTTP status of a REST response with this error.
-    #[must_use]
-    pub const fn status(self) -> StatusCode {
-        self.row().status
-    }
-}
-
 /// The table of all errors in Markdown, as in `docs/reference/errors.md`.
 #[must_use]
 pub fn error_table() -> String {
@@ -135,13 +118,10 @@ pub fn error_table() -> String {
         "| Code | Reason | HTTP status | Other fields in `data` | Meaning |\n| --- | --- | --- | --- | --- |\n",
     );
     for kind in ErrorKind::ALL {
-        let row = kind.row();
-        let code = row.code;
-        let status = row.status.as_u16();
-        let reason = row.reason;
-        let meaning = row.meaning;
+        let status = kind.status().as_u16();
         // Writing into a String cannot fail.
-        let _ = writeln!(table, "| {code} | `{reason}` | {status} | {} | {meaning} |", row.data);
+        let _ =
+            writeln!(table, "| {} | `{}` | {status} | {} |", kind.code(), kind.reason(), kind.description());
     }
     table
 }

@@ -19,6 +19,7 @@ use quorate_rpc_types::RpcError;
 use quorate_rpc_types::node::HealthStatus;
 use quorate_types::proof::Proof;
 use quorate_types::rejection::Rejection;
+use quorate_types::state::StateError;
 use quorate_types::{Height, TransactionId};
 use serde_json::{Map, Value, json};
 
@@ -332,6 +333,31 @@ impl ApiError {
     pub fn object(&self) -> ErrorObjectOwned {
         ErrorObjectOwned::owned(self.kind().code(), self.message(), Some(self.data()))
     }
+
+    /// Builds an HTTP response with this error's status and the given body. It adds `Retry-After` and
+    /// `WWW-Authenticate` headers where they apply.
+    pub(crate) fn answer(&self, body: impl IntoResponse) -> Response {
+        let mut response = (self.kind().status(), body).into_response();
+        response.extensions_mut().insert(self.kind());
+        // Derive the delay with the same code that clients use to read the response.
+        let as_received = RpcError { code: self.kind().code(), message: String::new(), data: self.data() };
+        if let Some(after) = as_received.retry_after() {
+            let seconds = after.as_millis().div_ceil(1_000) as u64;
+            response.headers_mut().insert(header::RETRY_AFTER, HeaderValue::from(seconds));
+        }
+        if matches!(self, Self::Unauthenticated) {
+            // Browsers ignore a header that lists several authentication schemes.
+            for way in
+                ["Basic realm=\"Quorate: enter any user name, and the API token as the password\"", "Bearer"]
+            {
+                response.headers_mut().append(header::WWW_AUTHENTICATE, HeaderValue::from_static(way));
+            }
+        } else if self.kind() == ErrorKind::Unauthenticated {
+            // Private calls accept no passwords.
+            response.headers_mut().insert(header::WWW_AUTHENTICATE, HeaderValue::from_static("Bearer"));
+        }
+        response
+    }
 }
 
 const fn rejection_kind(rejection: &Rejection) -> ErrorKind {
@@ -427,36 +453,15 @@ impl From<LedgerError> for ApiError {
     }
 }
 
-impl From<ApiError> for ErrorObjectOwned {
-    fn from(error: ApiError) -> Self {
-        error.object()
+impl From<StateError> for ApiError {
+    fn from(error: StateError) -> Self {
+        LedgerError::from(error).into()
     }
 }
 
-impl ApiError {
-    /// Builds an HTTP response with this error's status and the given body. It adds `Retry-After` and
-    /// `WWW-Authenticate` headers where they apply.
-    pub(crate) fn answer(&self, body: impl IntoResponse) -> Response {
-        let mut response = (self.kind().status(), body).into_response();
-        response.extensions_mut().insert(self.kind());
-        // Derive the delay with the same code that clients use to read the response.
-        let as_received = RpcError { code: self.kind().code(), message: String::new(), data: self.data() };
-        if let Some(after) = as_received.retry_after() {
-            let seconds = after.as_millis().div_ceil(1_000) as u64;
-            response.headers_mut().insert(header::RETRY_AFTER, HeaderValue::from(seconds));
-        }
-        if matches!(self, Self::Unauthenticated) {
-            // Browsers ignore a header that lists several authentication schemes.
-            for way in
-                ["Basic realm=\"Quorate: enter any user name, and the API token as the password\"", "Bearer"]
-            {
-                response.headers_mut().append(header::WWW_AUTHENTICATE, HeaderValue::from_static(way));
-            }
-        } else if self.kind() == ErrorKind::Unauthenticated {
-            // Private calls accept no passwords.
-            response.headers_mut().insert(header::WWW_AUTHENTICATE, HeaderValue::from_static("Bearer"));
-        }
-        response
+impl From<ApiError> for ErrorObjectOwned {
+    fn from(error: ApiError) -> Self {
+        error.object()
     }
 }
 

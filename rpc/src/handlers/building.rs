@@ -7,22 +7,32 @@ use quorate_ledger::Reader;
 use quorate_rpc_types::building::{
     AssembleTx, AssembledView, DecodeTx, EncodedTxView, KeySignature, PrepareTx,
 };
-use quorate_rpc_types::description::{AssetLabel, assets_of, describe};
+use quorate_rpc_types::contract_calls::{Estimated, GasEstimate, tokens_needing_a_link};
+use quorate_rpc_types::description::{AssetLabel, assets_of, describe, tokens_of};
 use quorate_rpc_types::idempotency::protect;
 use quorate_rpc_types::key_changes::check_not_weaker;
+use quorate_rpc_types::operations::explain_system_failure;
 use quorate_rpc_types::payees;
 use quorate_rpc_types::state::{Account, Asset, StateCall};
 use quorate_rpc_types::status::PendingNonce;
 use quorate_rpc_types::steps::{WrittenStep, read_steps};
+use quorate_rpc_types::version_3::{check_version_3, needs_version_3};
+use quorate_rpc_types::version_4::{check_version_4, needs_version_4};
 use quorate_types::codec::{List, decode};
+use quorate_types::contracts::system_abi;
+use quorate_types::crypto::{Domain, KeyKind, signed_bytes};
 use quorate_types::instruction::INSTRUCTIONS_MAX;
 use quorate_types::rejection::Rejection;
-use quorate_types::rules::check_form;
+use quorate_types::rules::{ProtocolVersion, check_form};
+use quorate_types::state::ContractReader;
 use quorate_types::transaction::WITNESSES_MAX;
 use quorate_types::{
     AccountId, AssetId, Height, Instruction, PublicKey, Signature, Step, Transaction, TransactionBody,
 };
 use std::hash::{BuildHasher, RandomState};
+
+/// The number of simulations after which `prepare_tx` gives up an estimate. Two are usual.
+const ESTIMATE_ROUNDS: usize = 3;
 
 impl Api {
     pub(crate) async fn prepare_tx(self, call: PrepareTx) -> Result<EncodedTxView, ApiError> {
@@ -65,7 +75,7 @@ impl Api {
             sponsor: call.sponsor,
             instructions,
         };
-        let body = version_3::complete(&self, body).await?;
+        let body = complete(&self, body).await?;
         self.reads.run(move |reader| view(reader, &body, None)).await
     }
 
@@ -141,121 +151,88 @@ fn check_key_changes(
     Ok(())
 }
 
-use version_3::assemble;
-
-fn assemble_ed25519(body: TransactionBody, signatures: &[KeySignature]) -> Result<Transaction, ApiError> {
-    let signatures = signatures.iter().map(KeySignature::ed25519).collect::<Result<_, _>>();
-    Ok(Transaction::with_signatures(body, signatures.map_err(ApiError::BadParameters)?)
+fn assemble(
+    reader: &Reader,
+    body: TransactionBody,
+    signatures: &[KeySignature],
+) -> Result<Transaction, ApiError> {
+    if signatures.iter().all(|one| KeyKind::of(one.key) == KeyKind::Ed25519) {
+        let signatures = signatures.iter().map(KeySignature::ed25519).collect::<Result<_, _>>();
+        let signatures = signatures.map_err(ApiError::BadParameters)?;
+        return Ok(Transaction::with_signatures(body, signatures).map_err(Rejection::from)?);
+    }
+    check_version(reader, &body, signatures.iter().map(|one| one.key))?;
+    let message = signed_bytes(Domain::Transaction, reader.chain(), &body);
+    let witnesses = signatures.iter().map(|one| one.to_witness(&message)).collect::<Result<_, _>>();
+    Ok(Transaction::with_witnesses(body, witnesses.map_err(ApiError::BadParameters)?)
         .map_err(Rejection::from)?)
 }
 
-mod version_3 {
-    use super::{Api, ApiError, KeySignature, PublicKey, Reader, Rejection, Transaction, TransactionBody};
-    use quorate_ledger::LedgerError;
-    use quorate_rpc_types::contract_calls::{Estimated, GasEstimate, tokens_needing_a_link};
-    use quorate_rpc_types::description::tokens_of;
-    use quorate_rpc_types::operations::explain_system_failure;
-    use quorate_rpc_types::version_3::{check_version_3, needs_version_3};
-    use quorate_rpc_types::version_4::{check_version_4, needs_version_4};
-    use quorate_types::contracts::system_abi;
-    use quorate_types::crypto::{Domain, KeyKind, signed_bytes};
-    use quorate_types::rules::ProtocolVersion;
-    use quorate_types::state::ContractReader;
-    use quorate_types::{AssetId, Instruction};
-
-    /// The number of simulations after which `prepare_tx` gives up an estimate. Two are usual.
-    const ESTIMATE_ROUNDS: usize = 3;
-
-    pub(super) fn assemble(
-        reader: &Reader,
-        body: TransactionBody,
-        signatures: &[KeySignature],
-    ) -> Result<Transaction, ApiError> {
-        if signatures.iter().all(|one| KeyKind::of(one.key) == KeyKind::Ed25519) {
-            return super::assemble_ed25519(body, signatures);
-        }
-        check_version(reader, &body, signatures.iter().map(|one| one.key))?;
-        let message = signed_bytes(Domain::Transaction, reader.chain(), &body);
-        let witnesses = signatures.iter().map(|one| one.to_witness(&message)).collect::<Result<_, _>>();
-        Ok(Transaction::with_witnesses(body, witnesses.map_err(ApiError::BadParameters)?)
-            .map_err(Rejection::from)?)
-    }
-
-    /// Rejects a transaction body that this chain cannot accept, before anybody signs it. Estimates its gas if it calls
-    /// only built-in contracts, as all operations do.
-    pub(super) async fn complete(api: &Api, body: TransactionBody) -> Result<TransactionBody, ApiError> {
-        let body = api.reads.run(move |reader| check_prepared(reader, &body).map(|()| body)).await?;
-        let Some(mut estimate) = GasEstimate::new(&body) else { return Ok(body) };
-        let mut cause = None;
-        for _ in 0..ESTIMATE_ROUNDS {
-            let request = estimate.request().map_err(ApiError::BadParameters)?;
-            match estimate.advance(api.clone().simulate_tx(request).await?.receipt) {
-                Estimated::Done(body) => return Ok(*body),
-                Estimated::Fails(receipt) => {
-                    let explained = explain_system_failure(&body.instructions, &receipt);
-                    cause = explained.or_else(|| receipt.error.map(|error| error.to_string()));
-                    break;
-                }
-                _ => {}
+/// Rejects a transaction body that this chain cannot accept, before anybody signs it. Estimates its gas if it calls
+/// only built-in contracts, as all operations do.
+async fn complete(api: &Api, body: TransactionBody) -> Result<TransactionBody, ApiError> {
+    let body = api.reads.run(move |reader| check_prepared(reader, &body).map(|()| body)).await?;
+    let Some(mut estimate) = GasEstimate::new(&body) else { return Ok(body) };
+    let mut cause = None;
+    for _ in 0..ESTIMATE_ROUNDS {
+        let request = estimate.request().map_err(ApiError::BadParameters)?;
+        match estimate.advance(api.clone().simulate_tx(request).await?.receipt) {
+            Estimated::Done(body) => return Ok(*body),
+            Estimated::Fails(receipt) => {
+                let explained = explain_system_failure(&body.instructions, &receipt);
+                cause = explained.or_else(|| receipt.error.map(|error| error.to_string()));
+                break;
             }
+            _ => {}
         }
-        Err(ApiError::BadParameters(format!(
-            "the transaction fails in a simulation: {}. To prepare it anyway, give each call a gas limit in `gas`",
-            cause.as_deref().unwrap_or("its result depends on the gas limit")
-        )))
     }
+    Err(ApiError::BadParameters(format!(
+        "the transaction fails in a simulation: {}. To prepare it anyway, give each call a gas limit in `gas`",
+        cause.as_deref().unwrap_or("its result depends on the gas limit")
+    )))
+}
 
-    fn check_prepared(reader: &Reader, body: &TransactionBody) -> Result<(), ApiError> {
-        if let Some(call) = needs_version_4(&body.instructions) {
-            check_version_4(call, version(reader)?).map_err(ApiError::BadParameters)?;
-        }
-        check_version(reader, body, [])?;
-        if GasEstimate::new(body).is_some() { check_estimable(reader, body) } else { Ok(()) }
+fn check_prepared(reader: &Reader, body: &TransactionBody) -> Result<(), ApiError> {
+    if let Some(call) = needs_version_4(&body.instructions) {
+        check_version_4(call, version(reader)?).map_err(ApiError::BadParameters)?;
     }
+    check_version(reader, body, [])?;
+    if GasEstimate::new(body).is_some() { check_estimable(reader, body) } else { Ok(()) }
+}
 
-    /// Checks that a transaction calls only built-in contracts. An asset's address has no code until it is linked.
-    fn check_estimable(reader: &Reader, body: &TransactionBody) -> Result<(), ApiError> {
-        let calls_other_code = body.instructions.iter().any(|step| {
+/// Checks that a transaction calls only built-in contracts. An asset's address has no code until it is linked.
+fn check_estimable(reader: &Reader, body: &TransactionBody) -> Result<(), ApiError> {
+    let calls_other_code = body.instructions.iter().any(|step| {
             matches!(step.instruction, Instruction::CallContract { address, .. } if system_abi(address).is_none())
         });
-        if calls_other_code {
-            let message =
-                "a call_contract step needs a gas limit in `gas`. simulate_tx shows how much gas it uses";
-            return Err(ApiError::BadParameters(message.to_owned()));
+    if calls_other_code {
+        let message =
+            "a call_contract step needs a gas limit in `gas`. simulate_tx shows how much gas it uses";
+        return Err(ApiError::BadParameters(message.to_owned()));
+    }
+    for token in tokens_needing_a_link(&body.instructions, |_| true) {
+        if reader.latest()?.linked_asset(token)?.is_none() {
+            return Err(ApiError::BadParameters(format!(
+                "the address {} is not linked to an asset, so a call of it would succeed without effect. Check the \
+                 asset, or let its issuer send a link_address step first",
+                token.checksummed()
+            )));
         }
-        for token in tokens_needing_a_link(&body.instructions, |_| true) {
-            if reader.latest()?.linked_asset(token).map_err(LedgerError::from)?.is_none() {
-                return Err(ApiError::BadParameters(format!(
-                    "the address {} is not linked to an asset, so a call of it would succeed without effect. Check the \
-                     asset, or let its issuer send a link_address step first",
-                    token.checksummed()
-                )));
-            }
-        }
-        Ok(())
     }
+    Ok(())
+}
 
-    /// Returns the assets that a transaction names by their ERC-20 addresses.
-    pub(super) fn linked_assets(reader: &Reader, body: &TransactionBody) -> Result<Vec<AssetId>, ApiError> {
-        let mut assets = Vec::new();
-        for token in tokens_of(body).into_iter().filter(|token| token.is_asset()) {
-            assets.extend(reader.latest()?.linked_asset(token).map_err(LedgerError::from)?);
-        }
-        Ok(assets)
-    }
+fn check_version(
+    reader: &Reader,
+    body: &TransactionBody,
+    signers: impl IntoIterator<Item = PublicKey>,
+) -> Result<(), ApiError> {
+    let Some(feature) = needs_version_3(body, signers) else { return Ok(()) };
+    check_version_3(&feature, version(reader)?).map_err(ApiError::BadParameters)
+}
 
-    fn check_version(
-        reader: &Reader,
-        body: &TransactionBody,
-        signers: impl IntoIterator<Item = PublicKey>,
-    ) -> Result<(), ApiError> {
-        let Some(feature) = needs_version_3(body, signers) else { return Ok(()) };
-        check_version_3(&feature, version(reader)?).map_err(ApiError::BadParameters)
-    }
-
-    fn version(reader: &Reader) -> Result<u16, ApiError> {
-        Ok(ProtocolVersion::after(&reader.latest()?).map_err(LedgerError::from)?.version)
-    }
+fn version(reader: &Reader) -> Result<u16, ApiError> {
+    Ok(ProtocolVersion::after(&reader.latest()?)?.version)
 }
 
 fn view(
@@ -267,8 +244,11 @@ fn view(
     let placeholder = vec![(PublicKey(body.account.0), Signature([0; 64]))];
     let smallest = Transaction::with_signatures(body.clone(), placeholder).map_err(Rejection::from)?;
     check_form(&smallest, reader.chain(), Height::ZERO).map_err(Rejection::from)?;
-    let assets = assets_of(body);
-    let assets = [assets, version_3::linked_assets(reader, body)?].concat();
+    let mut assets = assets_of(body);
+    // A call names an asset by its ERC-20 address.
+    for token in tokens_of(body).into_iter().filter(|token| token.is_asset()) {
+        assets.extend(reader.latest()?.linked_asset(token)?);
+    }
     Ok(EncodedTxView::new(reader.chain(), body, signed, describe(body, &labels(reader, assets)?)))
 }
 

@@ -6,6 +6,7 @@ use super::{Api, submission};
 use crate::errors::ApiError;
 use quorate_ledger::{CommittedBlock, Reader};
 use quorate_rpc_types::At;
+use quorate_rpc_types::submit::MANY_MAX;
 use quorate_types::codec::{Bytes, List, decode, encode};
 use quorate_types::receipt::ReceiptStatus;
 use quorate_types::rejection::Rejection;
@@ -16,8 +17,6 @@ use serde_json::{Value, json};
 use std::time::Duration;
 use tokio::time::{Instant, timeout_at};
 
-/// The maximum number of transactions in one batch submission.
-pub const MANY_MAX: usize = quorate_rpc_types::submit::MANY_MAX;
 /// The maximum number of blocks in one response of `/v1/outcomes`.
 pub const OUTCOME_BLOCKS_MAX: usize = 64;
 /// The number of transactions after which a response of `/v1/outcomes` takes no further block.
@@ -104,9 +103,7 @@ impl Api {
                 "the parameter from must be at least 1, because the first block is at height 1".to_owned(),
             ));
         }
-        let Ok(_waiting) = self.waiting.try_acquire() else {
-            return Err(Rejection::Busy.into());
-        };
+        let _waiting = self.waiting.try_acquire().map_err(|_| Rejection::Busy)?;
         let deadline = Instant::now() + wait.min(OUTCOME_WAIT_MAX);
         let mut committed = self.view.committed.clone();
         while *committed.borrow_and_update() < from {

@@ -29,8 +29,7 @@ impl Api {
         self,
         call: PrivateDisclose,
     ) -> Result<PrivateDiscloseView, ApiError> {
-        let vault = self.vault_for(PrivateRight::Read, call.collection)?;
-        self.wait_for_optional_height(call.min_height).await?;
+        let vault = self.vault_for(PrivateRight::Read, call.collection, call.min_height).await?;
         let (record, contents) =
             vault.get_contents(request(call.collection, call.commitment, call.retained)).await?;
         let contents = committed(&record, contents).ok_or_else(|| unavailable(&record))?;
@@ -61,8 +60,7 @@ impl Api {
     }
 
     pub(crate) async fn private_open(self, call: PrivateOpen) -> Result<PrivateOpenView, ApiError> {
-        let vault = self.vault_for(PrivateRight::Read, call.collection)?;
-        self.wait_for_optional_height(call.min_height).await?;
+        let vault = self.vault_for(PrivateRight::Read, call.collection, call.min_height).await?;
         let mut view = PrivateOpenView::default();
         let mut bytes = 0;
         let mut read = Vec::new();

@@ -7,7 +7,7 @@ use crate::narrow::rules::require_organisation;
 use crate::narrow::{Viewer, refusal};
 use quorate_access::AccountLimit;
 use quorate_history::{HistoryError, Query};
-use quorate_ledger::{LedgerError, Reader};
+use quorate_ledger::Reader;
 use quorate_rpc_types::idempotency::IdempotencyKey;
 use quorate_rpc_types::lists::{AccountRow, ListAccounts, ListTransactions, Order, Page};
 use quorate_rpc_types::movements::{Action, TransactionRow};
@@ -63,7 +63,7 @@ impl Api {
         };
         self.check_limit(|viewer| check_conditions(viewer, &call))?;
         let search = move |query: &Query<'_>| {
-            Viewer::read(&limit, query.reader(), |viewer| {
+            Viewer::read(&limit, query.reader, |viewer| {
                 query.list_visible_transactions(&call, &|row| {
                     cut_row(viewer, row);
                     shows_asset_and_reference(viewer, row, &call)
@@ -97,7 +97,7 @@ fn listed_accounts(
     let height = reader.tip().height;
     let mut rows = Vec::new();
     for id in accounts {
-        let account = reader.account_entry(*id).map_err(LedgerError::from)?;
+        let account = reader.account_entry(*id)?;
         rows.extend(account.map(|account| AccountRow::new(*id, &account)));
     }
     rows.retain(|row| call.organisation.is_none_or(|wanted| row.organisation == Some(wanted)));

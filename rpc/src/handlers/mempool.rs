@@ -30,7 +30,7 @@ impl Api {
             Some(StateValue::Account(account)) => Ok((state.height(), Some(account.nonce))),
             _ => Ok((state.height(), None)),
         };
-        self.reads.now(|reader| Ok(reader.at_tip(read)?))
+        Ok(self.view.reader.at_tip(read)?)
     }
 
     pub(super) async fn queue_of(&self, account: AccountId) -> Result<AccountQueue, ApiError> {

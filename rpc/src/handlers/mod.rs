@@ -43,7 +43,7 @@ use crate::view::{NodeStatus, NodeView};
 use quorate_access::audit::Actor;
 use quorate_access::{AccountLimit, Allowed, Grant, PrivateGrant, Scope, ServerConfig};
 use quorate_ledger::Reader;
-use quorate_types::{Height, TimestampMs};
+use quorate_types::{Height, Rejection, TimestampMs};
 use reads::Reads;
 use recent_activity::RecentActivity;
 use recent_submissions::RecentSubmissions;
@@ -55,9 +55,6 @@ use std::sync::atomic::AtomicU64;
 use std::time::Duration;
 use tokio::sync::{Semaphore, watch};
 use tokio::time::{Instant, timeout_at};
-
-/// The maximum length of a query, in bytes.
-pub const QUERY_BYTES_MAX: usize = quorate_rpc_types::query_language::QUERY_BYTES_MAX;
 
 /// A handle to the API's handlers and their state, which all transports use.
 #[derive(Clone, Debug)]
@@ -149,8 +146,7 @@ impl Api {
             commit_timeout: config.commit_timeout,
             recent: RecentActivity::default(),
             recent_submissions: RecentSubmissions::default(),
-            private: config.tokens.are_required()
-                || config.tls.as_ref().is_some_and(|tls| tls.client_ca.is_some()),
+            private: config.tokens.are_required() || config.requires_certificates(),
             stopping,
             genesis: RawValue::from_string(view.genesis_json.to_string())?.into(),
             genesis_time: genesis.as_ref().map(|fields| fields.timestamp_ms),
@@ -182,7 +178,7 @@ impl Api {
         Self {
             shared: Arc::clone(&self.shared),
             client: self.client,
-            actor: grant.actor(),
+            actor: grant.actor.clone(),
             limit: grant.limit.clone(),
             private_grant: grant.private.clone(),
             search_clock: self.search_clock,
@@ -224,9 +220,7 @@ impl Api {
         if *committed.borrow_and_update() >= height {
             return Ok(());
         }
-        let Ok(_waiting) = self.waiting.try_acquire() else {
-            return Err(quorate_types::Rejection::Busy.into());
-        };
+        let _waiting = self.waiting.try_acquire().map_err(|_| Rejection::Busy)?;
         let deadline = Instant::now() + self.check_timeout;
         if let Ok(Err(_)) = timeout_at(deadline, committed.wait_for(|tip| *tip >= height)).await {
             return Err(ApiError::Stopping);

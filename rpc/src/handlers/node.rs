@@ -8,8 +8,8 @@ use quorate_ledger::Tip;
 use quorate_rpc_types::block::TransactionView;
 use quorate_rpc_types::links::LinksView;
 use quorate_rpc_types::node::{
-    Attest, AttestSettled, ConsensusView, Health, HealthStatus, NetInfoView, NumUnconfirmedView, PeerView,
-    Status, Trust, UnconfirmedTxs, UnconfirmedView,
+    Attest, AttestSettled, ConsensusView, Health, HealthStatus, NetInfoView, NumUnconfirmedView, Status,
+    Trust, UnconfirmedTxs, UnconfirmedView,
 };
 use quorate_rpc_types::state::PER_PAGE_MAX;
 use quorate_rpc_types::submit::{BroadcastEvidence, EvidenceView};
@@ -152,13 +152,7 @@ impl Api {
     /// Returns the connected peers.
     #[must_use]
     pub fn net_info(&self) -> NetInfoView {
-        let peers = self.node().peers.into_iter();
-        let peer = |peer: crate::view::PeerInfo| PeerView {
-            network: peer.network,
-            validator: peer.validator,
-            said: peer.said,
-        };
-        NetInfoView { peers: peers.map(peer).collect(), trust: Trust::Node }
+        NetInfoView { peers: self.node().peers, trust: Trust::Node }
     }
 
     /// Returns the measurements of the connections to peers.

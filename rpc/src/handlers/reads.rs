@@ -22,12 +22,6 @@ impl Reads {
         Self { reader, permits: Arc::new(Semaphore::new(reads_max)) }
     }
 
-    /// Runs a read on the current thread. Use it for reads of microseconds, where waking another thread would
-    /// cost more.
-    pub(crate) fn now<T>(&self, read: impl FnOnce(&Reader) -> Result<T, ApiError>) -> Result<T, ApiError> {
-        read(&self.reader)
-    }
-
     /// Waits for a permit and runs `read` on a blocking thread. The permit is held until `read` returns, even
     /// if the caller is cancelled.
     ///
@@ -43,9 +37,7 @@ impl Reads {
 
     /// Implements [`Self::run`] without its types, so that Tokio's task is compiled once and not for each read.
     async fn run_boxed(&self, read: BoxedRead) -> Result<Box<dyn Any + Send>, ApiError> {
-        let Ok(permit) = Arc::clone(&self.permits).acquire_owned().await else {
-            return Err(ApiError::Stopping);
-        };
+        let permit = Arc::clone(&self.permits).acquire_owned().await.map_err(|_| ApiError::Stopping)?;
         let reader = self.reader.clone();
         let task = tokio::task::spawn_blocking(move || {
             let answer = read(&reader);

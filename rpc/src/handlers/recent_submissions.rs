@@ -6,6 +6,7 @@ use hashlink::LinkedHashMap;
 use parking_lot::Mutex;
 use quorate_ledger::{LedgerError, Reader, TransactionRecord};
 use quorate_types::{Transaction, TransactionId};
+use std::hash::RandomState;
 
 /// The maximum memory used by remembered transactions, in bytes.
 const REMEMBERED_BYTES_MAX: usize = 8 * 1024 * 1024;
@@ -40,7 +41,7 @@ pub(crate) struct RecentSubmissions(Mutex<Entries>);
 #[derive(Debug, Default)]
 struct Entries {
     /// The transactions, oldest first.
-    transactions: LinkedHashMap<TransactionId, Transaction>,
+    transactions: LinkedHashMap<TransactionId, Transaction, RandomState>,
     bytes: usize,
 }
 

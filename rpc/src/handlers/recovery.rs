@@ -4,7 +4,6 @@
 
 use super::{Api, now};
 use crate::errors::ApiError;
-use quorate_ledger::Reader;
 use quorate_rpc_types::node::Trust;
 use quorate_rpc_types::recovery::{RecoveryView, SeatRecovery};
 use quorate_types::state::{StateKey, StateValue};
@@ -15,17 +14,13 @@ impl Api {
     /// # Errors
     /// Fails if the ledger cannot be read.
     pub fn recovery(&self) -> Result<RecoveryView, ApiError> {
-        self.reads.now(|reader| self.read_recovery(reader))
-    }
-
-    fn read_recovery(&self, reader: &Reader) -> Result<RecoveryView, ApiError> {
         let (node, tip) = self.view.status_with_tip();
         let time_ms = now();
         let mut reports =
             self.sources.recoveries.as_ref().map(|reports| reports.borrow().clone()).unwrap_or_default();
         let mut seats = Vec::new();
         for (validator, seat) in tip.validators.enumerate() {
-            let entry = match reader.get(&StateKey::Seat(seat.identity))? {
+            let entry = match self.view.reader.get(&StateKey::Seat(seat.identity))? {
                 Some(StateValue::Seat(entry)) => Some(entry),
                 _ => None,
             };

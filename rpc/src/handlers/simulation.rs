@@ -74,7 +74,7 @@ impl Api {
             let _permit = permit;
             let state = reader.latest()?;
             let account = transaction.body().account;
-            if state.account_entry(account).map_err(LedgerError::from)?.is_none() {
+            if state.account_entry(account)?.is_none() {
                 return Err(Rejection::UnknownAccount(account).into());
             }
             check_runnable(&state, &transaction)?;
@@ -100,13 +100,11 @@ fn calls_contracts(transaction: &Transaction) -> bool {
 fn check_runnable(state: &StateAt, transaction: &Transaction) -> Result<(), ApiError> {
     use quorate_types::contracts::ContractRejection;
     use quorate_types::state::ContractReader;
-    let rules = ProtocolVersion::after(state).map_err(LedgerError::from)?;
+    let rules = ProtocolVersion::after(state)?;
     if transaction.protocol_version() > rules.version.max(2) {
         return Err(Rejection::NotYet { rules: rules.version }.into());
     }
-    if rules.needs_contracts(transaction)
-        && !state.contracts_entry().map_err(LedgerError::from)?.settings.is_enabled()
-    {
+    if rules.needs_contracts(transaction) && !state.contracts_entry()?.settings.is_enabled() {
         return Err(Rejection::Contract(ContractRejection::Disabled).into());
     }
     Ok(())
@@ -117,7 +115,7 @@ fn check(reader: &Reader, transaction: &Transaction) -> Result<CheckedView, ApiE
     let body = transaction.body();
     let refuse = |error: InvalidTransaction| ApiError::from(Rejection::from(error));
     check_form(transaction, reader.chain(), state.height().next()).map_err(refuse)?;
-    let parameters = state.parameters().map_err(LedgerError::from)?;
+    let parameters = state.parameters()?;
     let mut admission = Admission::new(&state, &parameters, now()).on(reader.chain());
     let expected = admission.check(transaction).map_err(refuse)?;
     if body.nonce < expected {
@@ -139,7 +137,7 @@ fn check(reader: &Reader, transaction: &Transaction) -> Result<CheckedView, ApiE
 fn simulate(reader: &Reader, state: &StateAt, transaction: Transaction) -> Result<SimulatedView, ApiError> {
     let tip = state.tip();
     let id = transaction.id();
-    let rules = ProtocolVersion::after(state).map_err(LedgerError::from)?;
+    let rules = ProtocolVersion::after(state)?;
     let work = rules.work(&transaction);
     let transactions = vec![transaction];
     let header = Header {
@@ -154,7 +152,7 @@ fn simulate(reader: &Reader, state: &StateAt, transaction: Transaction) -> Resul
         proposer: quorate_types::ValidatorIndex(0),
     };
     let transactions = List::new(transactions).map_err(|_| ApiError::Internal)?;
-    let parameters = state.parameters().map_err(LedgerError::from)?;
+    let parameters = state.parameters()?;
     let parent = ParentState::new(state, &parameters, reader.chain());
     let executed = reader.executor().execute(&parent, &Block { header, transactions });
     let executed = executed.map_err(LedgerError::from)?;

@@ -8,8 +8,8 @@ use quorate_ledger::{LedgerError, Reader, StateAt};
 use quorate_rpc_types::node::HealthStatus;
 use quorate_rpc_types::state::{Account, After, DataMany, DataManyView, ReadOptions, StateAnswer, StateCall};
 use quorate_rpc_types::{At, Call};
+use quorate_types::Height;
 use quorate_types::proof::Proof;
-use quorate_types::{Height, TimestampMs};
 
 /// The number of entries that can be read in less time than it takes to wake another thread.
 const FEW_KEYS: usize = 2;
@@ -31,7 +31,8 @@ impl Api {
         self.clone().state(call).await
     }
 
-    /// Serves a call that reads a few state entries, on the current thread. It does not check the credential's account limit.
+    /// Serves a call that reads a few state entries. It runs on the current thread, because waking another would take
+    /// longer than the read. It does not check the credential's account limit.
     ///
     /// # Errors
     /// Fails if the entry does not exist, or if the node lacks the state at that height.
@@ -41,7 +42,7 @@ impl Api {
     ) -> Result<StateAnswer<C::Value>, ApiError> {
         let options = self.wait_for_min_height(call.options()).await?;
         let stale = self.staleness(options);
-        match self.reads.now(|reader| answer(reader, &call, options)) {
+        match answer(&self.view.reader, &call, options) {
             Err(ApiError::Pruned { .. }) if self.has_history() => self.past_state(call, options).await,
             answer => with_staleness(answer, stale),
         }
@@ -70,9 +71,9 @@ impl Api {
         let height = options.height.height().unwrap_or_else(|| self.view.reader.tip().height);
         let read = move |query: &Query<'_>| {
             let state = query.state_at(height)?;
-            let value = call.read(&state, state.after())?;
+            let value = call.read(&state, state.after)?;
             let proof = if options.prove { state.prove()?.map(Box::new) } else { None };
-            Ok(respond(&call, options, Read { after: state.after(), value, proof }))
+            Ok(respond(&call, options, Read { after: state.after, value, proof }))
         };
         self.indexed_at(height, true, read).await?
     }
@@ -142,7 +143,7 @@ fn respond<C: StateCall>(
     if options.prove && proof.is_none() {
         return Err(ApiError::NotProvable);
     }
-    let age_ms = age(after.timestamp_ms);
+    let age_ms = now().0.saturating_sub(after.timestamp_ms.0);
     if let Some(max) = options.max_age_ms.filter(|max| age_ms > *max) {
         return Err(ApiError::Stale { age_ms, max });
     }
@@ -153,10 +154,6 @@ fn respond<C: StateCall>(
         }
         None => Err(ApiError::NotFound { what: call.name(), height: after.height, proof, stale: None }),
     }
-}
-
-fn age(of: TimestampMs) -> u64 {
-    now().0.saturating_sub(of.0)
 }
 
 fn read<C: StateCall>(

@@ -54,9 +54,7 @@ impl Api {
         if bytes <= TRANSACTION_BYTES_BEFORE_V3 {
             return Ok(());
         }
-        let max = ProtocolVersion::after(&self.view.reader.latest()?)
-            .map_err(LedgerError::from)?
-            .transaction_bytes_max();
+        let max = ProtocolVersion::after(&self.view.reader.latest()?)?.transaction_bytes_max();
         if bytes > max { Err(Rejection::TooLarge { bytes, max }.into()) } else { Ok(()) }
     }
 
@@ -66,20 +64,13 @@ impl Api {
         Ok(from_hex(digits)?)
     }
 
-    pub(crate) async fn submit_async(self, call: BroadcastTxAsync) -> Result<SubmittedView, ApiError> {
-        self.broadcast_async(self.decode_hex(&call.tx)?)
-    }
-
     pub(crate) async fn submit_sync(self, call: BroadcastTxSync) -> Result<SubmittedView, ApiError> {
         self.broadcast_sync(self.decode_hex(&call.tx)?).await
     }
 
-    pub(crate) async fn submit_commit(self, call: BroadcastTxCommit) -> Result<CommittedView, ApiError> {
-        self.broadcast_commit(self.decode_hex(&call.tx)?).await
-    }
-
     /// Submits a transaction without waiting for its admission check.
-    fn broadcast_async(&self, transaction: Transaction) -> Result<SubmittedView, ApiError> {
+    pub(crate) async fn submit_async(self, call: BroadcastTxAsync) -> Result<SubmittedView, ApiError> {
+        let transaction = self.decode_hex(&call.tx)?;
         let id = transaction.id();
         self.enqueue(transaction)?;
         Ok(SubmittedView { id })
@@ -122,10 +113,9 @@ impl Api {
     /// Submits a transaction and waits for its commit. Submitting a pending or committed transaction again is
     /// no error, so a client that lost the response can retry. A committed one is rejected for its nonce if
     /// the node lacks its block or the transaction index.
-    pub(crate) async fn broadcast_commit(&self, transaction: Transaction) -> Result<CommittedView, ApiError> {
-        let Ok(_waiting) = self.waiting.try_acquire() else {
-            return Err(Rejection::Busy.into());
-        };
+    pub(crate) async fn submit_commit(self, call: BroadcastTxCommit) -> Result<CommittedView, ApiError> {
+        let transaction = self.decode_hex(&call.tx)?;
+        let _waiting = self.waiting.try_acquire().map_err(|_| Rejection::Busy)?;
         let before = *self.view.committed.borrow();
         let checked = self.enqueue(transaction.clone())?;
         match self.checked(checked, Instant::now() + self.check_timeout).await {
@@ -219,31 +209,34 @@ impl Api {
     async fn wait_for_commit(
         &self,
         transaction: Transaction,
-        seen: Height,
+        mut seen: Height,
     ) -> Result<CommittedView, ApiError> {
-        let mut awaited = AwaitedTransaction { transaction: transaction.clone(), seen };
         let deadline = Instant::now() + self.commit_wait();
         let mut committed = self.view.committed.clone();
         loop {
             committed.mark_unchanged();
-            if let Some(found) = self.poll_commit(&mut awaited).await? {
+            if let Some(found) = self.poll_commit(&transaction, &mut seen).await? {
                 return Ok(found);
             }
             match timeout_at(deadline, committed.changed()).await {
                 Ok(Ok(())) => {}
                 Ok(Err(_)) => return Err(ApiError::Stopping),
-                Err(_) => return self.commit_timeout_error(transaction, awaited).await,
+                Err(_) => return self.commit_timeout_error(transaction, seen).await,
             }
         }
     }
 
-    /// Returns the awaited transaction's receipt if it is committed, even with other signatures.
+    /// Returns the transaction's receipt if it is committed, even with other signatures. `seen` is the latest height at
+    /// which it appeared to be pending, and advances if it still is.
     ///
     /// # Errors
     /// Fails if the transaction has expired or its nonce is used. The status `never` tells a client to pay again, so it
     /// is given only if a transaction with another body is known to have used the nonce.
-    async fn poll_commit(&self, awaited: &mut AwaitedTransaction) -> Result<Option<CommittedView>, ApiError> {
-        let AwaitedTransaction { transaction, seen } = awaited;
+    async fn poll_commit(
+        &self,
+        transaction: &Transaction,
+        seen: &mut Height,
+    ) -> Result<Option<CommittedView>, ApiError> {
         let body = transaction.body();
         let (height, next) = self.committed_nonce(body.account)?;
         if next > Some(body.nonce) {
@@ -297,9 +290,9 @@ impl Api {
     async fn commit_timeout_error(
         &self,
         transaction: Transaction,
-        mut awaited: AwaitedTransaction,
+        mut seen: Height,
     ) -> Result<CommittedView, ApiError> {
-        let again = match self.enqueue(transaction) {
+        let again = match self.enqueue(transaction.clone()) {
             Ok(checked) => self.checked(checked, Instant::now() + self.check_timeout).await,
             Err(error) => Err(error),
         };
@@ -307,30 +300,16 @@ impl Api {
             Ok(()) | Err(ApiError::Rejected(Rejection::Duplicate)) => UncommittedStatus::Pending,
             // The transaction may have been committed just now.
             Err(ApiError::Rejected(Rejection::WrongNonce { .. } | Rejection::Expired { .. })) => {
-                match self.poll_commit(&mut awaited).await? {
+                match self.poll_commit(&transaction, &mut seen).await? {
                     Some(found) => return Ok(found),
                     None => UncommittedStatus::Unseen,
                 }
             }
             Err(_) => UncommittedStatus::Unseen,
         };
-        Err(ApiError::CommitTimeout { id: awaited.transaction.id(), known })
+        Err(ApiError::CommitTimeout { id: transaction.id(), known })
     }
-}
 
-/// Treats data that is being repaired as absent, because the error `busy` would tell the client that its transaction
-/// was not accepted.
-fn unless_damaged<T>(read: Result<Option<T>, LedgerError>) -> Result<Option<T>, LedgerError> {
-    read.or_else(|error| if error.is_under_repair() { Ok(None) } else { Err(error) })
-}
-
-/// A transaction whose commit is awaited, and the latest height at which it appeared to be pending.
-struct AwaitedTransaction {
-    transaction: Transaction,
-    seen: Height,
-}
-
-impl Api {
     /// Builds the status of a transaction whose nonce another one has used, with a proof of the sender's
     /// account unless the credential is narrow.
     async fn never_committed(&self, account: AccountId) -> UncommittedStatus {
@@ -342,6 +321,12 @@ impl Api {
         let read = self.reads.run(move |reader| answer(reader, &call, options)).await;
         UncommittedStatus::Never(read.ok().and_then(|account| account.proof))
     }
+}
+
+/// Treats data that is being repaired as absent, because the error `busy` would tell the client that its transaction
+/// was not accepted.
+fn unless_damaged<T>(read: Result<Option<T>, LedgerError>) -> Result<Option<T>, LedgerError> {
+    read.or_else(|error| if error.is_under_repair() { Ok(None) } else { Err(error) })
 }
 
 fn log_failure(rejection: &Rejection) {

@@ -9,9 +9,7 @@ use quorate_rpc_types::traces::{TraceTx, TraceView};
 
 impl Api {
     pub(crate) async fn contract_read(self, call: ContractRead) -> Result<ContractReadView, ApiError> {
-        if let Some(height) = call.min_height {
-            self.wait_for_height(height).await?;
-        }
+        self.wait_for_height(call.min_height.unwrap_or_default()).await?;
         let absent = || ApiError::NotIndexed("this server does not run contracts. Use a node".to_owned());
         self.sources.traces.as_ref().ok_or_else(absent)?.read(self.client, call).await
     }

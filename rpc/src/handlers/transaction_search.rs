@@ -82,7 +82,7 @@ impl<'a> Positions<'a> {
         time: Duration,
         clock: fn() -> Instant,
     ) -> Self {
-        let top = Cursor { height: filter.last.min(query.reader().tip().height), index: None };
+        let top = Cursor { height: filter.last.min(query.reader.tip().height), index: None };
         // A cursor without an index sorts after all transactions of its block.
         let at = before.filter(|before| before.height <= top.height).unwrap_or(top);
         let until = clock() + time;
@@ -129,7 +129,7 @@ impl<'a> Positions<'a> {
 
     /// Returns the lowest height that the filter covers and the node stores.
     fn first(&self) -> Height {
-        self.filter.first.max(self.query.reader().first_block())
+        self.filter.first.max(self.query.reader.first_block())
     }
 
     fn last_of(&mut self, height: Height) -> Result<Option<(Height, u32)>, ApiError> {
@@ -144,7 +144,7 @@ impl<'a> Positions<'a> {
         if let Some(block) = self.block.as_ref().filter(|block| block.block.header.height == height) {
             return Ok(Arc::clone(block));
         }
-        let block = find_block(self.query.reader(), At::Height(height))?;
+        let block = find_block(self.query.reader, At::Height(height))?;
         self.block = Some(Arc::clone(&block));
         Ok(block)
     }
@@ -181,7 +181,7 @@ pub(crate) fn find_match(
             return Ok(None);
         }
         let mut answer = TransactionAnswer::new(header, index, transaction, receipt);
-        answer.identify(reader).map_err(quorate_ledger::LedgerError::from)?;
+        answer.identify(reader)?;
         return Ok(Some(answer));
     };
     Viewer::with(limit, reader, |viewer| matching(viewer, filter, header, index, (transaction, receipt)))
@@ -209,7 +209,7 @@ impl Api {
                 && let Some((block, index)) = positions.next()?
             {
                 if let Some(answer) =
-                    find_match(positions.query.reader(), limit.as_deref(), positions.filter, &block, index)?
+                    find_match(positions.query.reader, limit.as_deref(), positions.filter, &block, index)?
                     && page.admits_result()
                 {
                     bytes += page_bytes(&answer);

@@ -93,7 +93,7 @@ pub(super) fn show_transaction(
     let mut value = TransactionAnswer::new(&header, found.index, &found.transaction, &found.receipt);
     // A verifier rejects a response that has more than its proof shows.
     if !proven {
-        value.identify(reader).map_err(LedgerError::from)?;
+        value.identify(reader)?;
     }
     let prove = || find(reader, at, |reader, _| reader.prove_transaction(found));
     Ok(BlockAnswer { value, proof: proven.then(prove).transpose()?.map(Box::new) })

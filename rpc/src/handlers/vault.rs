@@ -31,14 +31,17 @@ impl Api {
     }
 
     /// Returns the private data vault if the request's token has the given right in a collection of private
-    /// records.
-    pub(crate) fn vault_for(
+    /// records. It first waits until `min_height` is committed here.
+    pub(super) async fn vault_for(
         &self,
         right: PrivateRight,
         collection: CollectionId,
+        min_height: Option<Height>,
     ) -> Result<&dyn VaultAccess, ApiError> {
         self.private_grant.check(right, Some(collection))?;
-        self.own_vault()
+        let vault = self.own_vault()?;
+        self.wait_for_height(min_height.unwrap_or_default()).await?;
+        Ok(vault)
     }
 
     fn own_vault(&self) -> Result<&dyn VaultAccess, ApiError> {
@@ -49,14 +52,8 @@ impl Api {
         })
     }
 
-    /// Waits until a height is committed here, if one is given.
-    pub(crate) async fn wait_for_optional_height(&self, height: Option<Height>) -> Result<(), ApiError> {
-        self.wait_for_height(height.unwrap_or_default()).await
-    }
-
     pub(crate) async fn private_put(self, call: PrivatePut) -> Result<PrivatePutView, ApiError> {
-        let vault = self.vault_for(PrivateRight::Write, call.collection)?;
-        self.wait_for_optional_height(call.min_height).await?;
+        let vault = self.vault_for(PrivateRight::Write, call.collection, call.min_height).await?;
         let collection = call.collection;
         let view = vault.put(call).await?;
         // Without the step in the response, the record cannot be committed.
@@ -65,8 +62,7 @@ impl Api {
     }
 
     pub(crate) async fn private_get(self, call: PrivateGet) -> Result<PrivateRecord, ApiError> {
-        let vault = self.vault_for(PrivateRight::Read, call.collection)?;
-        self.wait_for_optional_height(call.min_height).await?;
+        let vault = self.vault_for(PrivateRight::Read, call.collection, call.min_height).await?;
         let collection = call.collection;
         let (mut record, contents) = vault.get_contents(call).await?;
         let read = contents.is_some().then_some(record.commitment);
@@ -76,8 +72,7 @@ impl Api {
     }
 
     pub(crate) async fn private_list(self, call: PrivateList) -> Result<PrivateListView, ApiError> {
-        let vault = self.vault_for(PrivateRight::Read, call.collection)?;
-        self.wait_for_optional_height(call.min_height).await?;
+        let vault = self.vault_for(PrivateRight::Read, call.collection, call.min_height).await?;
         let name = if call.matching.is_some() { "private_search" } else { "private_list" };
         let collection = call.collection;
         let view = vault.list(call).await?;
@@ -88,8 +83,7 @@ impl Api {
     }
 
     pub(crate) async fn private_erase(self, call: PrivateErase) -> Result<PrivateEraseView, ApiError> {
-        let vault = self.vault_for(PrivateRight::Erase, call.collection)?;
-        self.wait_for_optional_height(call.min_height).await?;
+        let vault = self.vault_for(PrivateRight::Erase, call.collection, call.min_height).await?;
         let event = used("private_erase", call.collection, [call.commitment]);
         self.audit(event.with("own_copy", call.own_copy)).await?;
         vault.erase(call).await
@@ -97,14 +91,14 @@ impl Api {
 
     pub(crate) async fn private_export(self, call: PrivateExport) -> Result<PrivateExportView, ApiError> {
         let collection = call.collection;
-        let view = self.vault_for(PrivateRight::Read, collection)?.export(call).await?;
+        let view = self.vault_for(PrivateRight::Read, collection, None).await?.export(call).await?;
         let exported: Vec<_> = view.records.iter().map(|record| record.commitment).collect();
         self.audit(used("private_export", collection, exported)).await?;
         Ok(view)
     }
 
     pub(crate) async fn private_import(self, call: PrivateImport) -> Result<PrivateImportView, ApiError> {
-        let vault = self.vault_for(PrivateRight::Write, call.collection)?;
+        let vault = self.vault_for(PrivateRight::Write, call.collection, None).await?;
         let imported: Vec<_> = call.records.iter().map(|record| record.commitment).collect();
         self.audit(used("private_import", call.collection, imported)).await?;
         vault.import(call).await

@@ -8,14 +8,11 @@ use quorate_rpc_types::Call;
 use quorate_rpc_types::block::{BlockAnswer, SentTx, TransactionAnswer, Tx};
 use quorate_rpc_types::contracts::{AnyAddress, EthereumAddress};
 use quorate_rpc_types::history::OrganisationActivity;
-use quorate_rpc_types::state::QueryState;
+use quorate_rpc_types::state::{QueryState, StateAnswer};
 use quorate_rpc_types::status::{
     PaymentStatus, SignedTxStatus, StatusReason, TxState, TxStatus, TxStatusView,
 };
-use quorate_rpc_types::{
-    state::StateAnswer,
-    system_state::{HoldOf, HoldView},
-};
+use quorate_rpc_types::system_state::{HoldOf, HoldView};
 use quorate_types::state::StateKey;
 use quorate_types::{AccountId, Height, OrganisationId, Transaction};
 
@@ -97,7 +94,7 @@ impl<C: Call> Narrow<C> {
 }
 
 /// Allows the raw state entries of the credential's accounts, and those about the whole chain.
-pub(crate) fn state_entry() -> Narrow<QueryState> {
+pub(crate) const STATE_ENTRY: Narrow<QueryState> =
     Narrow::Checked(|viewer, call: &QueryState| match &call.key.0 {
         StateKey::Parameters | StateKey::Rules | StateKey::Asset(_) => Ok(()),
         StateKey::Account(account)
@@ -107,13 +104,11 @@ pub(crate) fn state_entry() -> Narrow<QueryState> {
         | StateKey::DataValue(account, _)
         | StateKey::Document(account, _) => viewer.require(*account),
         _ => Err(refusal("it cannot read this kind of state entry")),
-    })
-}
+    });
 
 /// Allows the activity of the organisation to which the credential is limited.
-pub(crate) fn activity() -> Narrow<OrganisationActivity> {
-    Narrow::Checked(|viewer, call: &OrganisationActivity| require_organisation(viewer, call.id))
-}
+pub(crate) const ACTIVITY: Narrow<OrganisationActivity> =
+    Narrow::Checked(|viewer, call: &OrganisationActivity| require_organisation(viewer, call.id));
 
 /// Fails unless the credential is limited to this organisation.
 pub(crate) fn require_organisation(viewer: &Viewer<'_>, id: OrganisationId) -> Result<(), ApiError> {
@@ -124,19 +119,16 @@ pub(crate) fn require_organisation(viewer: &Viewer<'_>, id: OrganisationId) -> R
 }
 
 /// Allows the Ethereum addresses of assets and of the credential's accounts.
-pub(crate) fn ethereum_address() -> Narrow<EthereumAddress> {
+pub(crate) const ETHEREUM_ADDRESS: Narrow<EthereumAddress> =
     Narrow::Checked(|viewer, call: &EthereumAddress| match call.address {
         AnyAddress::Account(id) if viewer.is_asset(quorate_types::AssetId(id.0)) => Ok(()),
         AnyAddress::Account(id) => viewer.require(id),
         AnyAddress::Ethereum(address) if address.is_asset() || viewer.owns_address(address) => Ok(()),
         _ => Err(refusal("it does not cover that address")),
-    })
-}
+    });
 
 /// Allows a hold to its payer, its beneficiary and its arbiter.
-pub(crate) fn hold() -> Narrow<HoldOf> {
-    Narrow::Filtered(|_, _| Ok(()), cut_hold)
-}
+pub(crate) const HOLD: Narrow<HoldOf> = Narrow::Filtered(|_, _| Ok(()), cut_hold);
 
 fn cut_hold(
     viewer: &Viewer<'_>,
@@ -158,14 +150,11 @@ fn not_found(kind: &str, height: Height) -> ApiError {
 }
 
 /// Allows the visible part of any transaction that concerns the credential's accounts.
-pub(crate) fn transaction() -> Narrow<Tx> {
-    Narrow::Filtered(|_, _| Ok(()), cut_transaction)
-}
+pub(crate) const TRANSACTION: Narrow<Tx> = Narrow::Filtered(|_, _| Ok(()), cut_transaction);
 
 /// Allows the transactions that the credential's accounts have sent.
-pub(crate) fn sent() -> Narrow<SentTx> {
-    Narrow::Filtered(|viewer, call: &SentTx| viewer.require(call.address), cut_transaction)
-}
+pub(crate) const SENT: Narrow<SentTx> =
+    Narrow::Filtered(|viewer, call: &SentTx| viewer.require(call.address), cut_transaction);
 
 fn cut_transaction(
     viewer: &Viewer<'_>,
@@ -188,15 +177,12 @@ fn cut_transaction(
     Ok(answer)
 }
 
-/// Allows the status of a transaction that [`transaction`] allows, or that one of the credential's accounts has submitted.
-pub(crate) fn status() -> Narrow<TxStatus> {
-    Narrow::Filtered(|_, _| Ok(()), cut_status)
-}
+/// Allows the status of a transaction that [`TRANSACTION`] allows, or that one of the credential's accounts has
+/// submitted.
+pub(crate) const STATUS: Narrow<TxStatus> = Narrow::Filtered(|_, _| Ok(()), cut_status);
 
 /// Allows the status of a signed transaction to its sender, because it reveals that account's nonce.
-pub(crate) fn signed_status() -> Narrow<SignedTxStatus> {
-    Narrow::Filtered(check_signed, cut_status)
-}
+pub(crate) const SIGNED_STATUS: Narrow<SignedTxStatus> = Narrow::Filtered(check_signed, cut_status);
 
 fn check_signed(viewer: &Viewer<'_>, call: &SignedTxStatus) -> Result<(), ApiError> {
     // The handler reports a transaction that does not decode.
@@ -206,9 +192,8 @@ fn check_signed(viewer: &Viewer<'_>, call: &SignedTxStatus) -> Result<(), ApiErr
 
 /// Allows the status of a payment to its payer. It omits a proof that cannot be shown, because clients then read the entry
 /// of the idempotency key instead.
-pub(crate) fn payment_status() -> Narrow<PaymentStatus> {
-    Narrow::Filtered(|viewer, call: &PaymentStatus| viewer.require_sender(call.address), cut_payment_status)
-}
+pub(crate) const PAYMENT_STATUS: Narrow<PaymentStatus> =
+    Narrow::Filtered(|viewer, call: &PaymentStatus| viewer.require_sender(call.address), cut_payment_status);
 
 fn cut_payment_status(
     viewer: &Viewer<'_>,

@@ -57,10 +57,7 @@ pub(super) const fn is_deadline(instruction: &Instruction) -> bool {
 
 /// Returns whether a step's outcome depends on no balance and no data entry.
 fn is_independent_of_state(instruction: &Instruction) -> bool {
-    if matches!(RegistryCall::of(instruction), Some(RegistryCall::Consent(_))) {
-        return true;
-    }
-    is_deadline(instruction)
+    matches!(RegistryCall::of(instruction), Some(RegistryCall::Consent(_))) || is_deadline(instruction)
 }
 
 /// Returns the account that a step reads or manages in addition to its actor. Fails for a step that is not allowed.
@@ -72,8 +69,8 @@ fn subject(instruction: &Instruction) -> Result<Option<AccountId>, ApiError> {
         | Instruction::Burn { .. }
         | Instruction::FreezeHolder { .. }
         | Instruction::AnchorDocument { .. }
-        | Instruction::RegisterAccount { .. } => Ok(None),
-        Instruction::LinkAddress { .. } => Ok(None),
+        | Instruction::RegisterAccount { .. }
+        | Instruction::LinkAddress { .. } => Ok(None),
         Instruction::SetAccountKeys { account, .. }
         | Instruction::SetAccountRoles { account, .. }
         | Instruction::SetAccountStatus { account, .. }

@@ -2,7 +2,6 @@
 
 use crate::errors::ApiError;
 use quorate_access::AccountLimit;
-use quorate_ledger::LedgerError;
 use quorate_rpc_types::address::visible;
 use quorate_rpc_types::movements::Movement;
 use quorate_rpc_types::system_state::PartyView;
@@ -44,7 +43,7 @@ impl<'a> Viewer<'a> {
         state: &'a dyn StateReader,
         run: impl FnOnce(&Viewer<'_>) -> Result<T, ApiError>,
     ) -> Result<T, ApiError> {
-        Self::read(limit, state, run).map_err(LedgerError::from)?
+        Self::read(limit, state, run)?
     }
 
     fn unless_failed(&self, found: Result<bool, StateError>) -> bool {

@@ -60,13 +60,14 @@ pub(super) struct Chain {
     /// The last entry, which may be pending.
     head: Head,
     /// The last entry that is on disk, or `None` until [`Self::resume`] has read the existing files.
-    durable: Option<Head>,
+    pub(super) durable: Option<Head>,
     /// The number of the last file that this process has created.
     number: u64,
     current: Option<Current>,
     /// The entry about a flaw or a missing head, until the next file has been created for it.
     unrecorded: Option<Event>,
-    is_damaged: bool,
+    /// Whether this writer has found a flaw that a power loss does not explain.
+    pub(super) is_damaged: bool,
 }
 
 impl Chain {
@@ -86,16 +87,6 @@ impl Chain {
 
     pub(super) const fn series(&self) -> Series {
         self.head.series
-    }
-
-    /// Returns the last entry that is on disk, if it is known.
-    pub(super) const fn durable(&self) -> Option<Head> {
-        self.durable
-    }
-
-    /// Returns whether this writer has found a flaw that a power loss does not explain.
-    pub(super) const fn is_damaged(&self) -> bool {
-        self.is_damaged
     }
 
     /// Returns whether an entry about the existing files waits for [`Self::prepare`].

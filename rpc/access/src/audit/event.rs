@@ -18,7 +18,7 @@ pub struct Actor {
     /// The entry's field for the name, and the name of the token or the subject of the login.
     name: Option<(&'static str, Arc<str>)>,
     certificate: Option<Arc<str>>,
-    address: Option<IpAddr>,
+    pub(super) address: Option<IpAddr>,
 }
 
 impl Actor {
@@ -50,10 +50,6 @@ impl Actor {
     #[must_use]
     pub const fn is_named(&self) -> bool {
         self.name.is_some()
-    }
-
-    pub(crate) const fn address(&self) -> Option<IpAddr> {
-        self.address
     }
 }
 

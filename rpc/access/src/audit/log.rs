@@ -108,7 +108,7 @@ impl AuditLog {
     /// Records a refusal without waiting, or only counts it if there have been too many in this minute.
     pub fn note_refusal(&self, actor: &Actor, event: impl FnOnce() -> Event) {
         let Some(shared) = &self.0 else { return };
-        let is_admitted = shared.queues.lock().admit_refusal(actor.address());
+        let is_admitted = shared.queues.lock().admit_refusal(actor.address);
         if is_admitted {
             let event = event().by(actor);
             shared.change(|queues| queues.of(Series::Refusals).push(event, None));

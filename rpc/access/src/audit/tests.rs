@@ -62,7 +62,7 @@ fn three_runs() -> (MemDisk, Head) {
     for _ in 0..3 {
         let mut chain = start(&disk);
         ["a", "b", "c"].into_iter().for_each(|label| write(&mut chain, label).unwrap());
-        head = chain.durable();
+        head = chain.durable;
     }
     (disk, head.unwrap())
 }
@@ -124,7 +124,7 @@ fn rotation_keeps_the_limit_and_differs_from_a_deletion() {
     let mut chain = start(&disk);
     let label = "x".repeat(1_000);
     write(&mut chain, "first").unwrap();
-    let first = chain.durable().unwrap();
+    let first = chain.durable.unwrap();
     (0..500).for_each(|_| write(&mut chain, &label).unwrap());
     let mut kept = files(&disk);
     let bytes = kept.values().map(Vec::len).sum::<usize>() as u64;
@@ -144,7 +144,7 @@ fn a_power_loss_at_any_moment_keeps_confirmed_entries_and_breaks_no_chain() {
             let label = "x".repeat(1_500);
             disk.cut_power_after(Some(operations));
             while write(&mut chain, &label).is_ok() {}
-            let confirmed: Vec<_> = chain.durable().into_iter().collect();
+            let confirmed: Vec<_> = chain.durable.into_iter().collect();
             disk.power_loss(loss);
             write(&mut start(&disk), "after").unwrap();
             disk.power_loss(PowerLoss::Drop);
@@ -164,7 +164,7 @@ fn a_torn_line_stays_visible_and_is_no_problem() {
     write(&mut chain, "after").unwrap();
     let report = check(&files(&disk), &[head]);
     assert_eq!((kinds(&report.problems), kinds(&report.notes)), (vec![], vec!["torn_line", "damage_found"]));
-    assert!(!chain.is_damaged());
+    assert!(!chain.is_damaged);
 }
 
 #[test]
@@ -188,7 +188,7 @@ fn a_damaged_or_unreadable_file_is_left_alone_and_reported() {
         let before = disk.contents(&path).unwrap();
         let mut chain = start(&disk);
         write(&mut chain, "after").unwrap();
-        assert!(chain.is_damaged() && disk.contents(&path).unwrap() == before);
+        assert!(chain.is_damaged && disk.contents(&path).unwrap() == before);
         assert_eq!(kinds(&check(&files(&disk), &[]).problems)[0], "damaged_line");
     }
 }
@@ -200,7 +200,7 @@ fn entries_do_not_vanish_into_a_file_that_was_removed() {
     write(&mut chain, "before").unwrap();
     disk.remove(&Path::new(DIRECTORY).join(name(1))).unwrap();
     write(&mut chain, "after").unwrap();
-    assert!(chain.is_damaged() && text(&disk).contains("after"));
+    assert!(chain.is_damaged && text(&disk).contains("after"));
     assert_eq!(kinds(&check(&files(&disk), &[]).problems), ["missing_entries"]);
 }
 

@@ -133,8 +133,7 @@ impl Writer {
             Err(error) if ResourceShortage::has_blocked_read(&error) => return Err(error),
             loaded => loaded.unwrap_or_default(),
         };
-        for Output { chain, .. } in self.outputs.iter_mut().filter(|output| output.chain.durable().is_none())
-        {
+        for Output { chain, .. } in self.outputs.iter_mut().filter(|output| output.chain.durable.is_none()) {
             chain.resume(recorded.iter().copied().find(|head| head.series == chain.series()))?;
         }
         self.save_heads()?;
@@ -143,7 +142,7 @@ impl Writer {
     }
 
     fn save_heads(&self) -> io::Result<()> {
-        let durable = self.outputs.iter().filter_map(|output| output.chain.durable());
+        let durable = self.outputs.iter().filter_map(|output| output.chain.durable);
         heads::save(self.disk.as_ref(), &self.shared.directory, durable)
     }
 
@@ -183,7 +182,7 @@ impl Writer {
         let mut queues = self.shared.queues.lock();
         queues.failing =
             self.outputs.iter().find(|output| output.is_failing).map(|output| output.chain.series());
-        queues.is_damaged = self.outputs.iter().any(|output| output.chain.is_damaged());
+        queues.is_damaged = self.outputs.iter().any(|output| output.chain.is_damaged);
     }
 
     /// Publishes whether a series is short of space. A directory that cannot be read is reported by the next write.
@@ -195,7 +194,7 @@ impl Writer {
     /// Copies new heads to the ordinary log, which an intruder cannot rewrite once it has left the machine.
     fn anchor(&mut self) {
         for output in &mut self.outputs {
-            if let Some(head) = output.chain.durable().filter(|head| head.seq > 0)
+            if let Some(head) = output.chain.durable.filter(|head| head.seq > 0)
                 && output.anchored.replace(head) != Some(head)
             {
                 tracing::info!(target: LOG_TARGET, %head, "the audit log has a new head");

@@ -124,8 +124,8 @@ pub(super) struct RevocationLists {
     lists: Vec<Arc<List>>,
     /// The last list of each series that only earlier versions of the file had. It still revokes, but admits nobody.
     dropped: Vec<Arc<List>>,
-    /// The issuer of a list in the file that is older than the one in force.
-    outdated_issuer: Option<String>,
+    /// The issuer of a list in the file that is ignored, because an earlier version of the file had a newer one.
+    pub(super) outdated_issuer: Option<String>,
 }
 
 impl RevocationLists {
@@ -174,11 +174,6 @@ impl RevocationLists {
     pub(super) fn dropped_issuer(&self) -> Option<&str> {
         let dropped = self.dropped.iter().find(|list| SystemTime::now() < list.next_update)?;
         Some(&dropped.series.issuer)
-    }
-
-    /// Returns the issuer of a list in the file that is ignored, because an earlier version of the file had a newer one.
-    pub(super) fn outdated_issuer(&self) -> Option<&str> {
-        self.outdated_issuer.as_deref()
     }
 
     /// Checks whether an authority's key has signed one of the lists.

@@ -288,11 +288,11 @@ impl Chain {
             Err(error) if error.is_pruned() && self.has_history() => {
                 let query = self.index(height);
                 let state = query.state_at(height)?;
-                let parent_result = state.header().map(|header| header.parent_result);
+                let parent_result = state.header.as_ref().map(|header| header.parent_result);
                 read(&StateView {
                     state: &state,
                     height,
-                    timestamp_ms: state.after().timestamp_ms,
+                    timestamp_ms: state.after.timestamp_ms,
                     parent_result,
                 })
             }

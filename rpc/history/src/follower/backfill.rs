@@ -18,7 +18,7 @@ pub(super) struct Backfill {
 impl Backfill {
     /// Indexes one more block, and returns whether there was one. `height` is the last indexed height.
     pub(super) fn step(&mut self, reader: &Reader, indexer: &mut Indexer<'_>, height: Height) -> bool {
-        let next = indexer.calls_floor();
+        let next = indexer.calls_floor;
         let is_complete = next < reader.first_block().max(Height(1));
         if is_complete || self.failed_at.is_some_and(|time| time.elapsed() < RETRY_AFTER) {
             return false;

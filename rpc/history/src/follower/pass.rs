@@ -124,12 +124,12 @@ impl Pass<'_> {
                     && self.worker.reader.tip().height.0 <= height.0 + interval;
                 true
             } else {
-                self.worker.is_damaged.store(false, Ordering::Relaxed);
+                self.worker.flags.is_damaged.store(false, Ordering::Relaxed);
                 backfill.step(&self.worker.reader, &mut indexer, height)
             };
             if has_advanced {
                 is_unsaved = true;
-                self.publish(height, indexer.calls_floor());
+                self.publish(height, indexer.calls_floor);
             } else {
                 thread::park_timeout(POLL);
             }

@@ -37,7 +37,8 @@ const ATTEMPTS_MAX: usize = 4;
 /// The ledger and its index as of one block.
 #[derive(Debug)]
 pub struct Query<'a> {
-    reader: &'a Reader,
+    /// The ledger that the queries read.
+    pub reader: &'a Reader,
     history: Option<&'a History>,
     indexed: Option<Indexed>,
     height: Height,
@@ -66,12 +67,6 @@ impl<'a> Query<'a> {
             has_predecessor: false,
             search_time: SEARCH_TIME,
         }
-    }
-
-    /// Returns the ledger that the queries read.
-    #[must_use]
-    pub const fn reader(&self) -> &'a Reader {
-        self.reader
     }
 
     /// Sets whether the chain replaced another one in a disaster recovery. If so, a period must not start before genesis.

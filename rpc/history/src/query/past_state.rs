@@ -24,8 +24,10 @@ const EVER_HELD_MAX: usize = 10_000;
 pub struct PastState<'a> {
     query: &'a Query<'a>,
     store: &'a Store,
-    after: After,
-    header: Option<Header>,
+    /// The height and time of the block.
+    pub after: After,
+    /// The header of the block, or `None` for the state with which the index starts.
+    pub header: Option<Header>,
     read: RefCell<BTreeSet<StateKey>>,
 }
 
@@ -50,18 +52,6 @@ impl Query<'_> {
 }
 
 impl PastState<'_> {
-    /// Returns the height and time of the block.
-    #[must_use]
-    pub const fn after(&self) -> After {
-        self.after
-    }
-
-    /// Returns the header of the block, or `None` for the state with which the index starts.
-    #[must_use]
-    pub const fn header(&self) -> Option<&Header> {
-        self.header.as_ref()
-    }
-
     /// Returns a result only if the height was not pruned while it was read.
     fn kept<T>(&self, result: Result<T>) -> Result<T> {
         self.query.check_kept(Some(self.store), self.after.height)?;

@@ -77,7 +77,7 @@ impl Query<'_> {
             let state = self.state_at(height)?;
             let mut at = BalanceAt::default();
             at.height = height;
-            at.timestamp_ms = (height > Height::ZERO).then_some(state.after().timestamp_ms);
+            at.timestamp_ms = (height > Height::ZERO).then_some(state.after.timestamp_ms);
             at.balance = balance_of(&state, call.address, asset)?;
             Ok::<_, HistoryError>(at)
         };

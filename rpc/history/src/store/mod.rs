@@ -56,7 +56,8 @@ pub(crate) struct Store {
     committed: RwLock<(Coverage, Arc<[Arc<Run>]>)>,
     /// Held while the manifest is replaced.
     committing: Mutex<()>,
-    numbers: AtomicU64,
+    /// The number of the next run that is written.
+    next_number: AtomicU64,
     damage: OnceLock<String>,
     sections: Arc<SectionCache>,
     newest: values::NewestVersions,
@@ -111,7 +112,7 @@ impl Store {
     }
 
     fn bytes_beside_memtable(&self) -> usize {
-        let directories: usize = self.runs().iter().map(|run| run.memory_bytes()).sum();
+        let directories: usize = self.runs().iter().map(|run| run.directory.memory_bytes).sum();
         directories + self.sections.bytes() + self.newest.bytes() + self.indexer_bytes.load(Ordering::Relaxed)
     }
 
@@ -197,10 +198,6 @@ impl Store {
         manifest::write(self.disk.as_ref(), &self.directory, coverage, &ids)?;
         *self.committed.write() = (coverage, runs.into());
         Ok(())
-    }
-
-    fn next_number(&self) -> u64 {
-        self.numbers.fetch_add(1, Ordering::Relaxed)
     }
 
     /// Returns whether the disk can take `bytes` more, and still has the space that the ledger needs.

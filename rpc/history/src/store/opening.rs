@@ -64,7 +64,7 @@ impl Store {
             memtable: RwLock::new(Memtable::new(memory_limit.memtable(0) / 4 * 5)),
             committed: RwLock::new((coverage, runs.into())),
             committing: Mutex::new(()),
-            numbers: AtomicU64::new(ids.iter().map(|id| id.number.saturating_add(1)).max().unwrap_or(0)),
+            next_number: AtomicU64::new(ids.iter().map(|id| id.number.saturating_add(1)).max().unwrap_or(0)),
             damage: OnceLock::new(),
             sections,
             newest: Cache::new(memory_limit.versions()),

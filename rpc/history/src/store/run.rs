@@ -39,7 +39,7 @@ pub(super) struct Run {
     pub(super) id: RunId,
     pub(super) bytes: u64,
     file: Arc<dyn DiskFile>,
-    directory: Directory,
+    pub(super) directory: Directory,
     is_damaged: AtomicBool,
     /// Whether the disk has failed a read, in which case the file may be intact.
     has_read_error: AtomicBool,
@@ -65,10 +65,6 @@ impl Run {
             })
         };
         open().map_err(|error| unopened(&format!("the run {}", id.number), error))
-    }
-
-    pub(super) const fn memory_bytes(&self) -> usize {
-        self.directory.memory_bytes
     }
 
     /// Returns whether a read has met damage.

@@ -8,6 +8,7 @@ use crate::error::Result;
 use quorate_ledger::sorted_runs::{Encoding, NewFile};
 use std::io::BufRead;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
 /// The target size in bytes of a page in a run (sorted index file). The writer appends whole entries to a
 /// page until the page is at least this large, and then starts the next one.
@@ -31,7 +32,7 @@ pub(super) struct RunWriter<'a> {
 
 impl<'a> RunWriter<'a> {
     pub(super) fn new(store: &'a Store, first_height: u64) -> Self {
-        let id = RunId { number: store.next_number(), first_height };
+        let id = RunId { number: store.next_number.fetch_add(1, Ordering::Relaxed), first_height };
         let path = id.path(&store.directory);
         // After a crash, the next start removes this file like any run that the manifest does not name.
         let items = NewFile::new(Arc::clone(&store.disk), path.with_extension("directory.run"));

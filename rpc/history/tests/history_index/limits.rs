@@ -150,7 +150,7 @@ fn past_balances_of_an_account_that_held_too_many_assets_are_refused_and_not_cut
     let query = chain.query();
     let read = |height| {
         let state = query.state_at(Height(height)).unwrap();
-        Account::new(id(0)).read(&state, state.after())
+        Account::new(id(0)).read(&state, state.after)
     };
     read(8).unwrap().unwrap();
     read(9).unwrap_err();

@@ -2,7 +2,8 @@
 
 use crate::http::client::{get, post, reason};
 use crate::http::node::{Conduct, Node, bob, body, key, payment, transfer};
-use quorate_rpc::{BlockOutcomes, MANY_MAX, OUTCOME_BLOCKS_MAX, OUTCOME_TRANSACTIONS_MAX, OUTCOME_WAIT_MAX};
+use quorate_rpc::{BlockOutcomes, OUTCOME_BLOCKS_MAX, OUTCOME_TRANSACTIONS_MAX, OUTCOME_WAIT_MAX};
+use quorate_rpc_types::submit::MANY_MAX;
 use quorate_types::codec::{decode, encode};
 use quorate_types::{Height, Transaction, TransactionId};
 use serde_json::json;
