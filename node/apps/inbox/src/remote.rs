@@ -89,21 +89,19 @@ impl RemoteBoard {
         Err(match (error.reason(), id) {
             ("not_found", Some(id)) => BoardError::NotFound(id),
             ("damaged", _) => BoardError::Damaged(error.message),
-            ("unauthenticated", _) => self.failure(
-                "the token is missing or wrong. Set --board-token or QUORATE_BOARD_TOKEN".to_owned(),
-            ),
+            ("unauthenticated", _) => {
+                self.failure("the token is missing or wrong. Set --board-token or QUORATE_BOARD_TOKEN")
+            }
             _ => self.failure(error.message),
         })
     }
 
-    fn failure(&self, cause: String) -> BoardError {
-        BoardError::Server { url: self.client.url().to_owned(), cause }
+    fn failure(&self, cause: impl Into<String>) -> BoardError {
+        BoardError::Server { url: self.client.url().to_owned(), cause: cause.into() }
     }
 
     fn not_an_inbox(&self) -> BoardError {
-        self.failure(
-            "the response is not that of `quorate inbox serve`. Check --board, and any proxy".to_owned(),
-        )
+        self.failure("the response is not that of `quorate inbox serve`. Check --board, and any proxy")
     }
 }
 

@@ -3,25 +3,20 @@
 //! Logs name a native account or an asset by its reserved Ethereum address. The table `ethereum_addresses` leads back to the id.
 
 use crate::batch::{ActionFact, Changes};
-use crate::error::IndexError;
+use crate::error::{IndexError, Result};
 use crate::rows::account_row;
-use crate::store::{Store, parsed};
+use crate::store::{Store, stored};
 use crate::tables::Value::{self, Bool, Id, Null, Number, Text};
-use crate::tables::{ACCOUNTS, ACTIONS, ETHEREUM_ADDRESSES, HOLDS, Row, Table};
+use crate::tables::{ACCOUNTS, ACTIONS, ETHEREUM_ADDRESSES, HOLDS, Row, text_key};
 use quorate_rpc_client::types::movements::{Action, ActionKind};
 use quorate_rpc_client::types::system_state::{HoldView, PartyView};
 use quorate_types::contracts::{ESCROW, REGISTRY};
 use quorate_types::state::{Account, HoldState, Roles};
 use quorate_types::{Address, Digest, Height, Word};
-use std::collections::{BTreeMap, BTreeSet};
-use std::str::FromStr;
+use std::collections::HashMap;
 
 /// Adds the rows for facts, which are in the order of the chain, to `changes`.
-pub(crate) fn add_rows(
-    store: &mut dyn Store,
-    facts: Vec<ActionFact>,
-    changes: &mut Changes,
-) -> Result<(), IndexError> {
+pub(crate) fn add_rows(store: &mut dyn Store, facts: Vec<ActionFact>, changes: &mut Changes) -> Result<()> {
     let mut writer = Writer::load(store, &facts, changes)?;
     for fact in facts {
         match fact {
@@ -36,25 +31,10 @@ pub(crate) fn add_rows(
 
 struct Writer<'a> {
     /// The owners of the addresses that the facts name.
-    ids: BTreeMap<Address, Digest>,
+    ids: HashMap<Address, Digest>,
     /// The amounts in the holds that the facts name.
-    remaining: BTreeMap<Word, u128>,
+    remaining: HashMap<Word, u128>,
     changes: &'a mut Changes,
-}
-
-/// Reads a column of the rows that exist for some keys.
-pub(crate) fn stored<K: Ord + ToString, V: FromStr>(
-    store: &mut dyn Store,
-    table: &Table,
-    column: &str,
-    keys: BTreeSet<K>,
-) -> Result<BTreeMap<K, V>, IndexError> {
-    if keys.is_empty() {
-        return Ok(BTreeMap::new());
-    }
-    let rows: Vec<_> = keys.iter().map(|key| vec![Text(key.to_string())]).collect();
-    let found = keys.into_iter().zip(store.look_up(table, column, &rows)?).filter(|(_, text)| text.is_some());
-    found.map(|(key, text)| Ok((key, parsed(text.as_ref())?))).collect()
 }
 
 fn text(value: Option<impl ToString>) -> Value {
@@ -66,17 +46,13 @@ fn account(party: Option<PartyView>) -> Value {
 }
 
 impl<'a> Writer<'a> {
-    fn load(
-        store: &mut dyn Store,
-        facts: &[ActionFact],
-        changes: &'a mut Changes,
-    ) -> Result<Self, IndexError> {
-        let mut addresses = BTreeSet::new();
-        let mut holds = BTreeSet::new();
+    fn load(store: &mut dyn Store, facts: &[ActionFact], changes: &'a mut Changes) -> Result<Self> {
+        let mut addresses = Vec::new();
+        let mut holds = Vec::new();
         for fact in facts {
             match fact {
                 ActionFact::Address(..) => {}
-                ActionFact::SystemContracts(_) => addresses.extend([ESCROW]),
+                ActionFact::SystemContracts(_) => addresses.push(ESCROW),
                 ActionFact::InheritedHold(hold) => {
                     addresses.extend(hold.arbiter.map(|one| one.ethereum_address))
                 }
@@ -87,8 +63,8 @@ impl<'a> Writer<'a> {
                 }
             }
         }
-        let ids = stored(store, &ETHEREUM_ADDRESSES, "id", addresses)?;
-        Ok(Self { ids, remaining: stored(store, &HOLDS, "remaining", holds)?, changes })
+        let ids = stored(store, &ETHEREUM_ADDRESSES, "id", addresses, text_key)?;
+        Ok(Self { ids, remaining: stored(store, &HOLDS, "remaining", holds, text_key)?, changes })
     }
 
     fn add_address(&mut self, address: Address, id: [u8; 32]) {
@@ -132,12 +108,7 @@ impl<'a> Writer<'a> {
         self.changes.update(&HOLDS, vec![text(created.hold)], &columns);
     }
 
-    fn add_action(
-        &mut self,
-        height: Height,
-        position: [usize; 3],
-        mut action: Action,
-    ) -> Result<(), IndexError> {
+    fn add_action(&mut self, height: Height, position: [usize; 3], mut action: Action) -> Result<()> {
         self.identify(&mut action);
         let mut row = vec![Value::height(height)];
         row.extend(position.map(Value::integer));
@@ -155,7 +126,7 @@ impl<'a> Writer<'a> {
         action.hold.map_or(Ok(()), |id| self.change_hold(id, &action, height))
     }
 
-    fn change_hold(&mut self, id: Word, action: &Action, height: Height) -> Result<(), IndexError> {
+    fn change_hold(&mut self, id: Word, action: &Action, height: Height) -> Result<()> {
         let amount = action.amount.unwrap_or_default().0;
         let remaining = self.remaining.entry(id).or_default();
         let decided =

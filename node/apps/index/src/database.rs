@@ -1,7 +1,7 @@
 //! Migrates a database and writes batches to it, each exactly once.
 
 use crate::batch::{Batch, BlockHashes, Rows};
-use crate::error::IndexError;
+use crate::error::{IndexError, Result};
 use crate::location::Location;
 use crate::store::{Store, parsed};
 use crate::tables::CHAIN;
@@ -12,7 +12,7 @@ use quorate_genesis::Genesis;
 use quorate_types::genesis::GenesisState;
 use quorate_types::{ChainId, Height};
 use std::sync::atomic::AtomicBool;
-use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
+use std::time::{Duration, Instant};
 
 /// How long an indexer waits for another one to disconnect. PostgreSQL notices a killed client only after its statement.
 const CLAIM_WAIT: Duration = Duration::from_secs(3);
@@ -24,6 +24,13 @@ pub(crate) struct Position {
     pub(crate) last: BlockHashes,
 }
 
+/// Returns the database's schema version. Fails if a newer release has migrated it.
+fn schema_version(store: &mut dyn Store) -> Result<u64> {
+    let found = parsed(store.first_row("SELECT coalesce(max(version), 0) FROM quorate_migrations")?.first())?;
+    let supported = store.migrations().len() as u64;
+    if found > supported { Err(IndexError::NewerSchema { found, supported }) } else { Ok(found) }
+}
+
 /// A connection to a database with the current schema. After an error it must be dropped.
 pub(crate) struct Database<'a> {
     store: Box<dyn Store + 'a>,
@@ -31,48 +38,37 @@ pub(crate) struct Database<'a> {
 
 impl<'a> Database<'a> {
     /// Connects as the only indexer, and applies the migrations that the database lacks in one transaction.
-    pub(crate) fn open(location: &Location, stop: &'a AtomicBool) -> Result<Self, IndexError> {
-        let mut database = Self { store: location.open(stop)? };
+    pub(crate) fn open(location: &Location, stop: &'a AtomicBool) -> Result<Self> {
+        let mut store = location.open(stop)?;
         let started = Instant::now();
-        while !database.store.claim()? {
+        while !store.claim()? {
             if started.elapsed() >= CLAIM_WAIT {
                 return Err(IndexError::InUse(location.to_string()));
             }
             std::thread::sleep(Duration::from_millis(50));
         }
-        database.store.begin()?;
-        database
-            .store
-            .execute("CREATE TABLE IF NOT EXISTS quorate_migrations (version INTEGER PRIMARY KEY)")?;
-        let applied = database.schema_version()?;
-        for (version, sql) in (1..).zip(database.store.migrations()).filter(|(version, _)| *version > applied)
-        {
-            database.store.execute(sql)?;
-            database.store.execute(&format!("INSERT INTO quorate_migrations VALUES ({version})"))?;
+        store.begin()?;
+        store.execute("CREATE TABLE IF NOT EXISTS quorate_migrations (version INTEGER PRIMARY KEY)")?;
+        let applied = schema_version(&mut *store)?;
+        for (version, sql) in (1..).zip(store.migrations()).filter(|(version, _)| *version > applied) {
+            store.execute(sql)?;
+            store.execute(&format!("INSERT INTO quorate_migrations VALUES ({version})"))?;
         }
-        backfill::run(&mut *database.store, applied)?;
-        database.store.execute("COMMIT")?;
-        Ok(database)
-    }
-
-    fn schema_version(&mut self) -> Result<u64, IndexError> {
-        let found = parsed(
-            self.store.first_row("SELECT coalesce(max(version), 0) FROM quorate_migrations")?.first(),
-        )?;
-        let supported = self.store.migrations().len() as u64;
-        if found > supported { Err(IndexError::NewerSchema { found, supported }) } else { Ok(found) }
+        backfill::run(&mut *store, applied)?;
+        store.execute("COMMIT")?;
+        Ok(Self { store })
     }
 
     /// Fails if an SQLite database was deleted, moved or replaced since it was opened. For PostgreSQL, it
     /// checks nothing.
-    pub(crate) fn check_in_place(&mut self) -> Result<(), IndexError> {
+    pub(crate) fn check_in_place(&mut self) -> Result<()> {
         self.store.check_in_place()
     }
 
     /// Returns how far the index has come, or `None` if it is empty.
-    pub(crate) fn position(&mut self) -> Result<Option<Position>, IndexError> {
+    pub(crate) fn position(&mut self) -> Result<Option<Position>> {
         // A newer release may have migrated the database since it was opened.
-        self.schema_version()?;
+        schema_version(&mut *self.store)?;
         let row = self.store.first_row(
             "SELECT id, height, coalesce((SELECT hash FROM blocks WHERE height = chain.height), ''), \
              coalesce((SELECT result_hash FROM blocks WHERE height = chain.height), '') FROM chain",
@@ -94,7 +90,7 @@ impl<'a> Database<'a> {
         document: &Genesis,
         state: &GenesisState,
         node_height: Height,
-    ) -> Result<(), IndexError> {
+    ) -> Result<()> {
         self.store.begin()?;
         if self.position()?.is_none() {
             genesis::write_rows(document, state, |rows| write(&mut *self.store, rows))?;
@@ -117,19 +113,18 @@ impl<'a> Database<'a> {
         mut batch: Batch,
         verified: bool,
         node_height: Height,
-    ) -> Result<bool, IndexError> {
+    ) -> Result<bool> {
         self.check_in_place()?;
         self.store.begin()?;
         let continues = self.position()? == Some(Position { chain, last: batch.parent });
         if continues {
-            let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
             let height = Value::height(batch.last.height);
             let verified = verified && batch.last != batch.parent;
             let columns = [
                 ("verified_height", if verified { height.clone() } else { Null }),
                 ("height", height),
                 ("node_height", Value::height(node_height)),
-                ("checked_ms", Value::integer(now.as_millis())),
+                ("checked_ms", Value::integer(quorate_system::now().0)),
             ];
             batch.rows.changes.update(&CHAIN, vec![Id(chain.0)], &columns);
             write(&mut *self.store, batch.rows)?;

@@ -5,6 +5,8 @@ use quorate_rpc_client::ClientError;
 use quorate_types::proof::ProofError;
 use quorate_types::{ChainId, Height};
 
+pub(crate) type Result<T, E = IndexError> = std::result::Result<T, E>;
+
 /// The reason why indexing stopped. The database is consistent up to its stored height after every error.
 #[derive(Debug, thiserror::Error)]
 pub enum IndexError {

@@ -4,7 +4,7 @@
 //! signature therefore also authenticates everything that was indexed before it.
 
 use crate::batch::{Batch, BlockHashes};
-use crate::error::IndexError;
+use crate::error::{IndexError, Result};
 use crate::rows;
 use quorate_rpc_client::{Client, ClientError};
 use quorate_types::Height;
@@ -27,7 +27,7 @@ struct BlockResponse {
     proof: Proof,
 }
 
-fn request(node: &Client, method: &str, height: Height) -> Result<Proof, IndexError> {
+fn request(node: &Client, method: &str, height: Height) -> Result<Proof> {
     let mut retries = 0..QUIET_RETRIES;
     loop {
         match node.call::<BlockResponse>(method, &json!({ "height": height, "prove": true })) {
@@ -41,7 +41,7 @@ fn request(node: &Client, method: &str, height: Height) -> Result<Proof, IndexEr
     }
 }
 
-fn fetch_block(node: &Client, height: Height, trusted: Option<&LightClient>) -> Result<Batch, IndexError> {
+fn fetch_block(node: &Client, height: Height, trusted: Option<&LightClient>) -> Result<Batch> {
     let unverified = |source| IndexError::Unverified { height, source };
     let other = |what: &str| unverified(ProofError::Other(what.to_owned()));
     let body = request(node, "block", height)?;
@@ -66,7 +66,7 @@ fn fetch_block(node: &Client, height: Height, trusted: Option<&LightClient>) -> 
     rows::from_block(block, executed).ok_or_else(|| other("receipts that do not match their transactions"))
 }
 
-type Fetched = Result<Batch, IndexError>;
+type Fetched = Result<Batch>;
 
 /// Joins the workers' blocks into batches, in order of height. The blocks before an error are still delivered.
 fn collect(workers: &[Receiver<Fetched>], parent: BlockHashes, batches: &SyncSender<Fetched>) {
@@ -100,8 +100,8 @@ pub(crate) fn fetch_range(
     trusted: Option<&LightClient>,
     parent: BlockHashes,
     last: Height,
-    mut write: impl FnMut(Batch) -> Result<bool, IndexError>,
-) -> Result<(), IndexError> {
+    mut write: impl FnMut(Batch) -> Result<bool>,
+) -> Result<()> {
     thread::scope(|scope| {
         let mut workers = Vec::new();
         for (client, first) in clients.iter().zip(parent.height.next().0..=last.0) {

@@ -2,7 +2,7 @@
 
 use crate::batch::Batch;
 use crate::database::{Database, Position};
-use crate::error::IndexError;
+use crate::error::{IndexError, Result};
 use crate::fetch::fetch_range;
 use crate::location::Location;
 use quorate_genesis::Genesis;
@@ -15,8 +15,9 @@ use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-/// The pause after a failure doubles from the first of these values to the second.
-const PAUSES: (Duration, Duration) = (Duration::from_millis(100), Duration::from_secs(3));
+/// The pause after the first failure. It doubles with each further one, up to `LONGEST_PAUSE`.
+const FIRST_PAUSE: Duration = Duration::from_millis(100);
+const LONGEST_PAUSE: Duration = Duration::from_secs(3);
 /// How long one request waits for a new block. A stop takes effect after it.
 const BLOCK_WAIT: Duration = Duration::from_secs(1);
 /// How often an idle indexer updates `chain.checked_ms`.
@@ -98,7 +99,7 @@ pub fn run(
     options: &Options,
     stop: &AtomicBool,
     report: &mut dyn FnMut(Report<'_>),
-) -> Result<Progress, IndexError> {
+) -> Result<Progress> {
     let genesis = options.genesis.as_deref().map(Genesis::load).transpose()?;
     let mut indexer = Indexer {
         node,
@@ -127,7 +128,7 @@ pub fn run(
             break;
         }
         (indexer.report)(Report::Retrying(&error));
-        let pause = (pause * 2).clamp(PAUSES.0, PAUSES.1);
+        let pause = (pause * 2).clamp(FIRST_PAUSE, LONGEST_PAUSE);
         indexer.outage = Some((since, pause));
         std::thread::sleep(pause);
         if stop.load(Ordering::Relaxed) {
@@ -137,12 +138,12 @@ pub fn run(
     Ok(indexer.progress)
 }
 
-fn same_chain(what: &'static str, found: ChainId, node: ChainId) -> Result<(), IndexError> {
+fn same_chain(what: &'static str, found: ChainId, node: ChainId) -> Result<()> {
     if found == node { Ok(()) } else { Err(IndexError::OtherChain { what, found, node }) }
 }
 
 impl Indexer<'_> {
-    fn status(&self) -> Result<Status, IndexError> {
+    fn status(&self) -> Result<Status> {
         let status = self.node.status()?;
         if let Some(genesis) = &self.genesis {
             same_chain("genesis document", genesis.chain_id(), status.chain_id)?;
@@ -151,7 +152,7 @@ impl Indexer<'_> {
     }
 
     /// Follows the chain over one database connection. Each round starts from the position that the database has stored.
-    fn follow(&mut self) -> Result<(), IndexError> {
+    fn follow(&mut self) -> Result<()> {
         let mut database = Database::open(&self.options.database, self.stop)?;
         loop {
             database.check_in_place()?;
@@ -197,7 +198,7 @@ impl Indexer<'_> {
         }
     }
 
-    fn initialise(&self, database: &mut Database<'_>, chain: ChainId) -> Result<(), IndexError> {
+    fn initialise(&self, database: &mut Database<'_>, chain: ChainId) -> Result<()> {
         let node_height = self.progress.node_height;
         if let (Some(genesis), Some(path)) = (&self.genesis, &self.options.genesis) {
             return database.initialise(genesis, &genesis.load_state(path)?, node_height);
@@ -210,12 +211,7 @@ impl Indexer<'_> {
         database.initialise(&genesis, &genesis.to_state(), node_height)
     }
 
-    fn catch_up(
-        &mut self,
-        database: &mut Database<'_>,
-        position: Position,
-        status: &Status,
-    ) -> Result<(), IndexError> {
+    fn catch_up(&mut self, database: &mut Database<'_>, position: Position, status: &Status) -> Result<()> {
         if let Some(verifier) =
             self.verifier.as_mut().filter(|verifier| verifier.trusted().epoch() < status.epoch)
         {

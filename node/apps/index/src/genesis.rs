@@ -1,7 +1,7 @@
 //! Converts the state at height 0 into rows. After a disaster recovery, that is the whole last state of the old chain.
 
 use crate::batch::{ActionFact, PositionedMovement, Rows};
-use crate::error::IndexError;
+use crate::error::{IndexError, Result};
 use crate::private_data::{collection_row, record_row};
 use crate::rows::{account_row, asset_row, data_row, document_row, organisation_row};
 use crate::tables::Value::{self, Bool, Id, Integer, Null, Text};
@@ -28,8 +28,8 @@ const ENTRIES_PER_PART: usize = 5_000;
 pub(crate) fn write_rows(
     genesis: &Genesis,
     state: &GenesisState,
-    mut write: impl FnMut(Rows) -> Result<(), IndexError>,
-) -> Result<(), IndexError> {
+    mut write: impl FnMut(Rows) -> Result<()>,
+) -> Result<()> {
     // Assets come first, because each balance adds to the supply of its asset.
     let is_asset = |(key, _): &(&StateKey, &StateValue)| matches!(key, StateKey::Asset(_));
     let entries =
@@ -90,10 +90,7 @@ impl Holdings for GenesisReader<'_> {
 }
 
 /// Passes the inherited holds that are not empty to `write`.
-fn write_holds(
-    state: &GenesisState,
-    mut write: impl FnMut(Rows) -> Result<(), IndexError>,
-) -> Result<(), IndexError> {
+fn write_holds(state: &GenesisState, mut write: impl FnMut(Rows) -> Result<()>) -> Result<()> {
     let unreadable = |error: StateError| IndexError::Inconsistent(error.to_string());
     if GenesisReader(state).code_hash(ESCROW).map_err(unreadable)?.is_none() {
         return Ok(());

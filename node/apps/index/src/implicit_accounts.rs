@@ -1,7 +1,7 @@
 //! Adds the accounts that contract calls create without an `account_registered` event.
 
 use crate::batch::ImplicitAccountFact;
-use crate::error::IndexError;
+use crate::error::Result;
 use crate::rows::account_row;
 use crate::store::{Change, Store};
 use crate::tables::ACCOUNTS;
@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 /// Inserts the accounts that the table lacks, and records the chain parameter `open`, which allows accounts
 /// to be created without an admin. Call it before applying the other changes of the same blocks, because
 /// those may update or replace these rows.
-pub(crate) fn write(store: &mut dyn Store, facts: &[ImplicitAccountFact]) -> Result<(), IndexError> {
+pub(crate) fn write(store: &mut dyn Store, facts: &[ImplicitAccountFact]) -> Result<()> {
     if facts.is_empty() {
         return Ok(());
     }
@@ -30,11 +30,7 @@ pub(crate) fn write(store: &mut dyn Store, facts: &[ImplicitAccountFact]) -> Res
         };
         accounts.entry(account).or_insert_with(|| account_row(account, &Account::new(None, roles), height));
     }
-    store.execute(if is_open {
-        "UPDATE chain SET is_open = TRUE"
-    } else {
-        "UPDATE chain SET is_open = FALSE"
-    })?;
+    store.execute(&format!("UPDATE chain SET is_open = {is_open}"))?;
     let keys: Vec<_> = accounts.keys().map(|account| vec![Id(account.0)]).collect();
     let stored = store.look_up(&ACCOUNTS, "status", &keys)?;
     let missing = accounts.into_values().zip(stored).filter(|(_, stored)| stored.is_none());

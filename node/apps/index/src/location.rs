@@ -1,6 +1,6 @@
 //! Parses the path or connection string of a database. No error or description contains the password.
 
-use crate::error::IndexError;
+use crate::error::{IndexError, Result};
 use crate::libpq::{self, Environment, Server};
 use crate::postgres::Postgres;
 use crate::sqlite::Sqlite;
@@ -28,7 +28,7 @@ impl Location {
     /// # Errors
     /// Returns [`IndexError::Location`] if a setting is invalid or not supported, or if a certificate or key cannot be
     /// read. The error names the setting.
-    pub fn parse(text: &str, password: Option<&str>) -> Result<Self, IndexError> {
+    pub fn parse(text: &str, password: Option<&str>) -> Result<Self> {
         Self::parse_in(text, &|variable| match (variable, password) {
             ("PGPASSWORD", Some(password)) => Some(password.into()),
             ("HOME", _) => env::home_dir().map(PathBuf::into_os_string),
@@ -36,7 +36,7 @@ impl Location {
         })
     }
 
-    fn parse_in(text: &str, environment: Environment<'_>) -> Result<Self, IndexError> {
+    fn parse_in(text: &str, environment: Environment<'_>) -> Result<Self> {
         if libpq::is_connection_string(text) {
             return Ok(Self(Kind::Postgres(Box::new(Server::parse(text, environment)?))));
         }
@@ -52,7 +52,7 @@ impl Location {
     }
 
     /// Connects to the database. Setting `stop` ends any wait for a PostgreSQL server.
-    pub(crate) fn open<'a>(&self, stop: &'a AtomicBool) -> Result<Box<dyn Store + 'a>, IndexError> {
+    pub(crate) fn open<'a>(&self, stop: &'a AtomicBool) -> Result<Box<dyn Store + 'a>> {
         Ok(match &self.0 {
             Kind::Sqlite(path) => Box::new(Sqlite::open(path, self.to_string())?),
             Kind::Postgres(server) => Box::new(Postgres::open(server, stop)?),

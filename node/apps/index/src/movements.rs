@@ -1,14 +1,11 @@
 //! Writes the table `movements` with its running balances, and the balances and supplies that result.
 
-use crate::actions::stored;
 use crate::batch::{ActionFact, Changes, PositionedMovement};
-use crate::error::IndexError;
-use crate::store::{Store, parsed};
+use crate::error::{IndexError, Result};
+use crate::store::{Store, parsed, stored};
 use crate::tables::Value::{self, Id, Null, Number};
-use crate::tables::{ASSETS, BALANCES, ETHEREUM_ADDRESSES, Row, Table};
+use crate::tables::{ASSETS, BALANCES, ETHEREUM_ADDRESSES, Row, text_key};
 use quorate_types::{AccountId, AssetId, Digest};
-use std::collections::{BTreeMap, BTreeSet, HashMap};
-use std::hash::Hash;
 
 /// Returns the rows of movements, and adds the new balances and supplies to `changes`. `facts` has the Ethereum addresses
 /// that are not stored yet.
@@ -17,7 +14,7 @@ pub(crate) fn rows(
     mut movements: Vec<PositionedMovement>,
     facts: &[ActionFact],
     changes: &mut Changes,
-) -> Result<Vec<Row>, IndexError> {
+) -> Result<Vec<Row>> {
     if movements.is_empty() {
         return Ok(Vec::new());
     }
@@ -26,25 +23,23 @@ pub(crate) fn rows(
     let balance_key = |(account, asset): (AccountId, AssetId)| vec![Id(account.0), Id(asset.0)];
     let holders =
         all().flat_map(|one| one.from.into_iter().chain(one.to).map(|account| (account, one.asset)));
-    let mut balances = amounts(store, (&BALANCES, "amount"), holders, balance_key)?;
+    let mut balances = stored(store, &BALANCES, "amount", holders, balance_key)?;
     let issued = all().filter(|one| one.from.is_none() || one.to.is_none());
     let mut supplies =
-        amounts(store, (&ASSETS, "supply"), issued.map(|one| one.asset), |asset| vec![Id(asset.0)])?;
+        stored(store, &ASSETS, "supply", issued.map(|one| one.asset), |asset| vec![Id(asset.0)])?;
     let last_id: u64 = parsed(store.first_row("SELECT coalesce(max(id), 0) FROM movements")?.first())?;
     let mut rows = Vec::with_capacity(movements.len());
     for (id, positioned) in (last_id + 1..).zip(movements) {
         let movement = &positioned.movement;
         let asset = movement.asset;
         let apply = |total: &mut u128, operation: fn(u128, u128) -> Option<u128>| {
-            let impossible = || {
-                format!(
-                    "block {} moves more of asset {asset} than the stored amounts allow",
-                    positioned.height
-                )
-            };
-            *total =
-                operation(*total, movement.amount.0).ok_or_else(|| IndexError::Inconsistent(impossible()))?;
-            Ok::<_, IndexError>(Number(*total))
+            *total = operation(*total, movement.amount.0).ok_or_else(|| {
+                let height = positioned.height;
+                IndexError::Inconsistent(format!(
+                    "block {height} moves more of asset {asset} than the stored amounts allow"
+                ))
+            })?;
+            Ok::<_>(Number(*total))
         };
         let sender_balance = match movement.from {
             Some(sender) => apply(balances.entry((sender, asset)).or_default(), u128::checked_sub)?,
@@ -68,38 +63,14 @@ pub(crate) fn rows(
     Ok(rows)
 }
 
-/// Reads the stored amounts for the given keys. A missing row counts as zero.
-pub(crate) fn amounts<K: Copy + Eq + Hash + Ord>(
-    store: &mut dyn Store,
-    (table, column): (&Table, &str),
-    keys: impl Iterator<Item = K>,
-    key_row: impl Fn(K) -> Row,
-) -> Result<HashMap<K, u128>, IndexError> {
-    let mut amounts: HashMap<K, u128> = keys.map(|key| (key, 0)).collect();
-    let sorted: BTreeMap<K, Row> = amounts.keys().map(|key| (*key, key_row(*key))).collect();
-    let (keys, rows): (Vec<K>, Vec<Row>) = sorted.into_iter().unzip();
-    if !keys.is_empty() {
-        for (key, stored) in keys.into_iter().zip(store.look_up(table, column, &rows)?) {
-            if stored.is_some() {
-                amounts.insert(key, parsed(stored.as_ref())?);
-            }
-        }
-    }
-    Ok(amounts)
-}
-
 /// Replaces the Ethereum addresses that stand in for the ids of accounts and assets.
-fn identify(
-    store: &mut dyn Store,
-    movements: &mut [PositionedMovement],
-    facts: &[ActionFact],
-) -> Result<(), IndexError> {
-    let addresses: BTreeSet<_> =
+fn identify(store: &mut dyn Store, movements: &mut [PositionedMovement], facts: &[ActionFact]) -> Result<()> {
+    let addresses: Vec<_> =
         movements.iter().flat_map(|positioned| positioned.movement.unidentified()).collect();
     if addresses.is_empty() {
         return Ok(());
     }
-    let mut ids = stored(store, &ETHEREUM_ADDRESSES, "id", addresses)?;
+    let mut ids = stored(store, &ETHEREUM_ADDRESSES, "id", addresses, text_key)?;
     for fact in facts {
         if let ActionFact::Address(address, id) = fact {
             ids.insert(*address, Digest(*id));

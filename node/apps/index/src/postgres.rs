@@ -1,6 +1,6 @@
 //! The PostgreSQL store. It appends rows with a binary `COPY`, and sends each kind of change as one statement.
 
-use crate::error::IndexError;
+use crate::error::{IndexError, Result};
 use crate::libpq::{Server, Session};
 use crate::store::{Change, Store};
 use crate::tables::{Row, Table, Value, joined};
@@ -109,7 +109,7 @@ fn key_condition(table: &Table) -> String {
 }
 
 impl<'a> Postgres<'a> {
-    pub(crate) fn open(server: &Server, stop: &'a AtomicBool) -> Result<Self, IndexError> {
+    pub(crate) fn open(server: &Server, stop: &'a AtomicBool) -> Result<Self> {
         let mut store = Self(Session::open(server, stop)?);
         let encoding = store.first_row("SHOW server_encoding")?.concat();
         if encoding != "UTF8" {
@@ -135,19 +135,19 @@ impl Store for Postgres<'_> {
          WHERE confrelid IN ('movements'::regclass, 'balances'::regclass)"
     }
 
-    fn claim(&mut self) -> Result<bool, IndexError> {
+    fn claim(&mut self) -> Result<bool> {
         Ok(self.first_row(CLAIM)? == ["t"])
     }
 
-    fn begin(&mut self) -> Result<(), IndexError> {
+    fn begin(&mut self) -> Result<()> {
         self.execute(BEGIN)
     }
 
-    fn execute(&mut self, sql: &str) -> Result<(), IndexError> {
+    fn execute(&mut self, sql: &str) -> Result<()> {
         self.0.run(async |client| client.batch_execute(sql).await)
     }
 
-    fn rows(&mut self, sql: &str) -> Result<Vec<Vec<String>>, IndexError> {
+    fn rows(&mut self, sql: &str) -> Result<Vec<Vec<String>>> {
         let texts = |message: &SimpleQueryMessage| match message {
             SimpleQueryMessage::Row(row) => {
                 Some((0..row.len()).map(|index| row.get(index).unwrap_or_default().to_owned()).collect())
@@ -158,7 +158,7 @@ impl Store for Postgres<'_> {
         Ok(messages.iter().filter_map(texts).collect())
     }
 
-    fn append(&mut self, table: &Table, rows: &[Row]) -> Result<(), IndexError> {
+    fn append(&mut self, table: &Table, rows: &[Row]) -> Result<()> {
         let sql = format!("COPY {} ({}) FROM STDIN (FORMAT binary)", table.name, table.columns.join(", "));
         self.0.run(async |client| {
             let mut sink = pin!(client.copy_in(&sql).await?);
@@ -173,7 +173,7 @@ impl Store for Postgres<'_> {
         })
     }
 
-    fn change(&mut self, table: &Table, change: Change, rows: &[Row]) -> Result<usize, IndexError> {
+    fn change(&mut self, table: &Table, change: Change, rows: &[Row]) -> Result<usize> {
         let name = table.name;
         let others = table.other_columns();
         let given = given(table);
@@ -200,12 +200,7 @@ impl Store for Postgres<'_> {
         Ok(self.0.run(async |client| client.execute_typed(&sql, &[(&records, Type::TEXT)]).await)? as usize)
     }
 
-    fn look_up(
-        &mut self,
-        table: &Table,
-        column: &str,
-        keys: &[Row],
-    ) -> Result<Vec<Option<String>>, IndexError> {
+    fn look_up(&mut self, table: &Table, column: &str, keys: &[Row]) -> Result<Vec<Option<String>>> {
         let sql = format!(
             "SELECT (SELECT stored.{column}::text FROM {name} AS stored WHERE {}) \
              FROM json_populate_recordset(NULL::{name}, $1::json) WITH ORDINALITY AS given ORDER BY given.ordinality",
@@ -214,12 +209,8 @@ impl Store for Postgres<'_> {
         );
         let records = records(table, keys);
         self.0.run(async |client| {
-            client
-                .query_typed(&sql, &[(&records, Type::TEXT)])
-                .await?
-                .iter()
-                .map(|row| row.try_get(0))
-                .collect()
+            let rows = client.query_typed(&sql, &[(&records, Type::TEXT)]).await?;
+            rows.iter().map(|row| row.try_get(0)).collect()
         })
     }
 }

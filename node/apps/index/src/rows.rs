@@ -197,11 +197,9 @@ pub(crate) fn add_movements(
 ) {
     for (step, movements) in Effects::of(body, events).by_step(body.account) {
         let position = Some((index, step.event_index));
-        rows.movements.extend(movements.into_iter().map(|movement| PositionedMovement {
-            height,
-            position,
-            movement,
-        }));
+        for movement in movements {
+            rows.movements.push(PositionedMovement { height, position, movement });
+        }
     }
 }
 
@@ -284,11 +282,9 @@ fn add_implicit(facts: &mut Vec<ImplicitAccountFact>, event: &Event, step: Optio
             facts.push(ImplicitAccountFact::Open(parameters.open))
         }
         (Event::ContractsSet { settings }, _) if settings.is_enabled() => {
-            facts.extend(
-                PREINSTALLED
-                    .iter()
-                    .map(|(address, _)| ImplicitAccountFact::Preinstalled(address.account(), height)),
-            );
+            for (address, _) in PREINSTALLED.iter() {
+                facts.push(ImplicitAccountFact::Preinstalled(address.account(), height));
+            }
         }
         (Event::ContractRan { balances, .. }, _) => {
             let funded =

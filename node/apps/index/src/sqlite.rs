@@ -1,6 +1,6 @@
 //! The SQLite store.
 
-use crate::error::IndexError;
+use crate::error::{IndexError, Result};
 use crate::store::{Change, Store};
 use crate::tables::{Row, Table, Value, joined};
 use rusqlite::types::ValueRef;
@@ -116,7 +116,7 @@ fn insert(table: &Table, on_conflict: &str) -> String {
 }
 
 impl Sqlite {
-    pub(crate) fn open(path: &Path, description: String) -> Result<Self, IndexError> {
+    pub(crate) fn open(path: &Path, description: String) -> Result<Self> {
         // A new database is for its owner alone, and SQLite gives its `-wal` and `-shm` files the same permissions. If the file
         // cannot be created, SQLite reports the cause.
         let _ = File::options().write(true).create_new(true).mode(0o600).open(path);
@@ -145,11 +145,11 @@ impl Sqlite {
         }
     }
 
-    fn with<T>(&self, work: impl FnOnce(&Connection) -> rusqlite::Result<T>) -> Result<T, IndexError> {
+    fn with<T>(&self, work: impl FnOnce(&Connection) -> rusqlite::Result<T>) -> Result<T> {
         work(&self.connection).map_err(|error| failure(&self.description, &error))
     }
 
-    fn for_each_row(&self, sql: &str, rows: &[Row]) -> Result<usize, IndexError> {
+    fn for_each_row(&self, sql: &str, rows: &[Row]) -> Result<usize> {
         self.with(|connection| {
             let mut statement = connection.prepare_cached(sql)?;
             let count = statement.parameter_count();
@@ -172,7 +172,7 @@ impl Store for Sqlite {
          WHERE type = 'table' AND lower(link.\"table\") IN ('movements', 'balances')"
     }
 
-    fn claim(&mut self) -> Result<bool, IndexError> {
+    fn claim(&mut self) -> Result<bool> {
         // The lock needs its own file, because closing a second handle of the database would release SQLite's locks.
         let locked = companion(&self.path, "-lock").and_then(|name| {
             let file = File::options().create(true).append(true).open(name)?;
@@ -198,7 +198,7 @@ impl Store for Sqlite {
         Ok(self.lock.is_some())
     }
 
-    fn check_in_place(&mut self) -> Result<(), IndexError> {
+    fn check_in_place(&mut self) -> Result<()> {
         let Some((path, _)) = self.files.iter().find(|(path, claimed)| identity(path) != *claimed) else {
             return Ok(());
         };
@@ -217,15 +217,15 @@ impl Store for Sqlite {
         Err(IndexError::Database { database: self.description.clone(), cause, transient: false })
     }
 
-    fn begin(&mut self) -> Result<(), IndexError> {
+    fn begin(&mut self) -> Result<()> {
         self.execute("BEGIN IMMEDIATE")
     }
 
-    fn execute(&mut self, sql: &str) -> Result<(), IndexError> {
+    fn execute(&mut self, sql: &str) -> Result<()> {
         self.with(|connection| connection.execute_batch(sql))
     }
 
-    fn rows(&mut self, sql: &str) -> Result<Vec<Vec<String>>, IndexError> {
+    fn rows(&mut self, sql: &str) -> Result<Vec<Vec<String>>> {
         let text = |row: &rusqlite::Row<'_>, index: usize| match row.get_ref(index)? {
             ValueRef::Integer(number) => Ok(number.to_string()),
             ValueRef::Blob(digits) => Ok(String::from_utf8_lossy(digits).into_owned()),
@@ -238,11 +238,11 @@ impl Store for Sqlite {
         })
     }
 
-    fn append(&mut self, table: &Table, rows: &[Row]) -> Result<(), IndexError> {
+    fn append(&mut self, table: &Table, rows: &[Row]) -> Result<()> {
         self.for_each_row(&insert(table, ""), rows).map(drop)
     }
 
-    fn change(&mut self, table: &Table, change: Change, rows: &[Row]) -> Result<usize, IndexError> {
+    fn change(&mut self, table: &Table, change: Change, rows: &[Row]) -> Result<usize> {
         let name = table.name;
         let others = table.other_columns();
         let sql = match change {
@@ -260,12 +260,7 @@ impl Store for Sqlite {
         self.for_each_row(&sql, rows)
     }
 
-    fn look_up(
-        &mut self,
-        table: &Table,
-        column: &str,
-        keys: &[Row],
-    ) -> Result<Vec<Option<String>>, IndexError> {
+    fn look_up(&mut self, table: &Table, column: &str, keys: &[Row]) -> Result<Vec<Option<String>>> {
         let sql = format!("SELECT CAST({column} AS TEXT) FROM {} WHERE {}", table.name, key_condition(table));
         self.with(|connection| {
             let mut statement = connection.prepare_cached(&sql)?;

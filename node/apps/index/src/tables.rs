@@ -75,6 +75,11 @@ impl Table {
     }
 }
 
+/// Returns the primary key of a table whose rows are identified by one text column.
+pub(crate) fn text_key(key: impl ToString) -> Row {
+    vec![Value::Text(key.to_string())]
+}
+
 /// Formats each column for an SQL statement, and joins the results.
 pub(crate) fn joined(columns: &[&str], separator: &str, format: impl Fn(&str) -> String) -> String {
     columns.iter().map(|column| format(column)).collect::<Vec<_>>().join(separator)

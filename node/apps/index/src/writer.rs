@@ -1,17 +1,16 @@
 //! Writes rows inside a transaction. It first completes those that depend on stored values, such as running balances.
 
 use crate::batch::{Changes, NO_ORGANISATION, Rows};
-use crate::error::IndexError;
-use crate::movements::amounts;
+use crate::error::{IndexError, Result};
 use crate::private_data::{PrivateChange, PrivateChangeKind, collection_row, record_row};
-use crate::store::{Change, Store};
+use crate::store::{Change, Store, stored};
 use crate::tables::Value::{self, Bool, Id};
 use crate::tables::{ACCOUNTS, BLOCKS, COLLECTIONS, EVENTS, MOVEMENTS, PRIVATE_RECORDS, TRANSACTIONS};
 use crate::{actions, implicit_accounts, movements};
 use quorate_types::private::RecordEntry;
 use quorate_types::{CollectionId, Commitment, TimestampMs};
 
-pub(crate) fn write(store: &mut dyn Store, rows: Rows) -> Result<(), IndexError> {
+pub(crate) fn write(store: &mut dyn Store, rows: Rows) -> Result<()> {
     let Rows { blocks, transactions, events, movements, mut changes, implicit, private, actions } = rows;
     implicit_accounts::write(store, &implicit)?;
     let movements = movements::rows(store, movements, &actions, &mut changes)?;
@@ -37,15 +36,11 @@ pub(crate) fn write(store: &mut dyn Store, rows: Rows) -> Result<(), IndexError>
 
 /// Adds the rows of private data collections and private records to `changes`. It numbers new records and
 /// sets their expiry times.
-fn add_private_rows(
-    store: &mut dyn Store,
-    all: &[PrivateChange],
-    changes: &mut Changes,
-) -> Result<(), IndexError> {
+fn add_private_rows(store: &mut dyn Store, all: &[PrivateChange], changes: &mut Changes) -> Result<()> {
     let ids = || all.iter().map(|change| change.collection);
     let key = |id: CollectionId| vec![Id(id.0)];
-    let mut counts = amounts(store, (&COLLECTIONS, "records"), ids(), key)?;
-    let mut lifetimes = amounts(store, (&COLLECTIONS, "lifetime_ms"), ids(), key)?;
+    let mut counts = stored::<_, u128>(store, &COLLECTIONS, "records", ids(), key)?;
+    let mut lifetimes = stored::<_, u128>(store, &COLLECTIONS, "lifetime_ms", ids(), key)?;
     let narrow = |number: u128| u64::try_from(number).unwrap_or(u64::MAX);
     for &PrivateChange { collection, height, ref kind } in all {
         let count = counts.entry(collection).or_default();

@@ -8,17 +8,21 @@ use quorate_rpc_types::search::Cursor;
 use quorate_types::{ChainId, Height, TimestampMs};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use std::fmt;
 use std::path::{Path, PathBuf};
 
 /// The reason why a target receives nothing until the operator resumes it, or its missing blocks are
 /// restored.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 #[serde(tag = "reason", rename_all = "snake_case")]
 pub enum Stop {
     /// The receiver responded with 410 Gone.
+    #[error("the receiver responded with 410 Gone. Run `quorate webhook resume` or `quorate webhook remove`")]
     Gone,
     /// The node no longer has blocks that the target has not received.
+    #[error(
+        "blocks {from} to {to} were pruned or skipped by state sync before their events were delivered. Fetch those \
+         events from an archive node, and then run `quorate webhook resume` with --since {to}"
+    )]
     BlocksLost {
         /// The first missing block.
         from: Height,
@@ -27,6 +31,10 @@ pub enum Stop {
     },
     /// The webhook target's start cursor (`since`) is a position in another chain, such as the one before a
     /// disaster recovery.
+    #[error(
+        "its start position belongs to another chain. Run `quorate webhook resume` with --since 0 to deliver this \
+         chain from its start"
+    )]
     OtherChain,
 }
 
@@ -37,26 +45,6 @@ impl Stop {
             Self::Gone => "gone",
             Self::BlocksLost { .. } => "blocks_lost",
             Self::OtherChain => "other_chain",
-        }
-    }
-}
-
-impl fmt::Display for Stop {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Gone => f.write_str(
-                "the receiver responded with 410 Gone. Run `quorate webhook resume` or `quorate webhook remove`",
-            ),
-            Self::BlocksLost { from, to } => write!(
-                f,
-                "blocks {from} to {to} were pruned or skipped by state sync before their events were \
-                 delivered. Fetch those events from an archive node, and then run `quorate webhook resume` \
-                 with --since {to}"
-            ),
-            Self::OtherChain => f.write_str(
-                "its start position belongs to another chain. Run `quorate webhook resume` with --since 0 to \
-                 deliver this chain from its start",
-            ),
         }
     }
 }
@@ -166,9 +154,7 @@ impl SavedProgress {
     /// Replaces the file atomically and durably.
     pub(crate) fn save(&self, home: &Path) -> Result<(), PlatformError> {
         let path = Self::path(home);
-        replace(
-            &path,
-            &serde_json::to_vec_pretty(self).map_err(|error| PlatformError::in_file(&path, error))?,
-        )
+        let json = serde_json::to_vec_pretty(self).map_err(|error| PlatformError::in_file(&path, error))?;
+        replace(&path, &json)
     }
 }

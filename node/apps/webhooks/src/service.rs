@@ -158,8 +158,7 @@ impl Webhooks {
     }
 
     fn publish(&self) {
-        let report = self.report();
-        *self.monitor.0.lock() = report;
+        *self.monitor.0.lock() = self.report();
     }
 
     /// Does the periodic work of webhook delivery that can fail, such as saving the cursors. A failure does
@@ -195,10 +194,8 @@ impl Webhooks {
     fn retain_blocks(&self) -> Result<(), String> {
         let durable = self.running.iter().filter_map(|(name, running)| {
             let saved = self.saved.as_ref().and_then(|saved| saved.webhooks.get(name));
-            Some((
-                name.clone(),
-                Progress::for_target(&*running.shared.target()?, self.reader.chain(), saved.cloned()),
-            ))
+            let target = running.shared.target()?;
+            Some((name.clone(), Progress::for_target(&target, self.reader.chain(), saved.cloned())))
         });
         retention::update(&self.reader, &durable.collect()).map_err(|error| {
             format!("cannot protect the undelivered blocks of a webhook from pruning: {error}")

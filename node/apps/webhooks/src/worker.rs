@@ -88,8 +88,7 @@ impl Worker<'_> {
         for mut notice in self.target.filter.notices(&block.block, &block.receipts, after) {
             if notice.lacks_ids() {
                 let ledger = self.ledger.read();
-                let reader =
-                    ledger.as_ref().ok_or_else(|| Failure::new("the ledger is being replaced".to_owned()))?;
+                let reader = ledger.as_ref().ok_or_else(|| Failure::new("the ledger is being replaced"))?;
                 notice
                     .identify(reader)
                     .map_err(|error| Failure::new(format!("cannot read the state: {error}")))?;

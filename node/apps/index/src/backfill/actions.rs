@@ -5,7 +5,7 @@
 
 use super::stored::{for_each_id, from_json};
 use crate::batch::{ActionFact, NO_ORGANISATION, Rows};
-use crate::error::IndexError;
+use crate::error::Result;
 use crate::rows::{SYSTEM_CONTRACTS_VERSION, add_actions};
 use crate::store::{Store, parsed};
 use crate::tables::ACCOUNTS;
@@ -20,7 +20,7 @@ pub(super) const SCHEMA_VERSION: u64 = 5;
 /// The number of events that are read at a time. One can have 4 MiB of logs.
 const EVENTS_PER_PAGE: usize = 100;
 
-pub(super) fn run(store: &mut dyn Store) -> Result<(), IndexError> {
+pub(super) fn run(store: &mut dyn Store) -> Result<()> {
     for_each_id(store, "accounts", "address", |rows, id| {
         rows.actions.extend(ActionFact::from_account(AccountId(id.0)))
     })?;
@@ -35,7 +35,7 @@ pub(super) fn run(store: &mut dyn Store) -> Result<(), IndexError> {
 }
 
 /// Reads the stored events again, from the first block of protocol version 4.
-fn replay(store: &mut dyn Store, first: Height) -> Result<(), IndexError> {
+fn replay(store: &mut dyn Store, first: Height) -> Result<()> {
     let mut departed = BTreeSet::new();
     let mut after = format!("{first}, -1, -1");
     loop {

@@ -5,11 +5,11 @@ mod movements;
 mod names;
 mod stored;
 
-use crate::error::IndexError;
+use crate::error::Result;
 use crate::store::Store;
 
 /// Writes the rows that a database of schema version `applied` lacks, in several parts. All migrations must have run.
-pub(crate) fn run(store: &mut dyn Store, applied: u64) -> Result<(), IndexError> {
+pub(crate) fn run(store: &mut dyn Store, applied: u64) -> Result<()> {
     if (1..actions::SCHEMA_VERSION).contains(&applied) {
         actions::run(store)?;
     }

@@ -3,7 +3,7 @@
 
 use super::stored::{IDS_PER_PAGE, from_json};
 use crate::batch::Rows;
-use crate::error::IndexError;
+use crate::error::{IndexError, Result};
 use crate::rows::add_movements;
 use crate::store::{Store, parsed};
 use crate::tables::ASSETS;
@@ -21,7 +21,7 @@ const TRANSACTIONS_PER_PAGE: usize = 100;
 /// A transaction's height and its index in the block.
 type TransactionPosition = (u64, usize);
 
-pub(super) fn run(store: &mut dyn Store) -> Result<(), IndexError> {
+pub(super) fn run(store: &mut dyn Store) -> Result<()> {
     let dependants = store.rows(store.dependants_query())?.concat();
     if !dependants.is_empty() {
         return Err(IndexError::Dependants(dependants.join(", ")));
@@ -31,7 +31,7 @@ pub(super) fn run(store: &mut dyn Store) -> Result<(), IndexError> {
 }
 
 /// Deletes all later movements, and sets the balances and supplies to those at height 0.
-fn return_to_genesis(store: &mut dyn Store) -> Result<(), IndexError> {
+fn return_to_genesis(store: &mut dyn Store) -> Result<()> {
     store.execute(
         "DELETE FROM movements WHERE height > 0; UPDATE assets SET supply = 0; DELETE FROM balances; \
          INSERT INTO balances (account, asset, amount) SELECT recipient, asset, amount FROM movements",
@@ -58,7 +58,7 @@ fn return_to_genesis(store: &mut dyn Store) -> Result<(), IndexError> {
     write(store, rows)
 }
 
-fn replay(store: &mut dyn Store) -> Result<(), IndexError> {
+fn replay(store: &mut dyn Store) -> Result<()> {
     let mut after: TransactionPosition = (0, 0);
     loop {
         let transactions = store.rows(&format!(
@@ -85,12 +85,12 @@ fn replay(store: &mut dyn Store) -> Result<(), IndexError> {
     }
 }
 
-fn position(row: &[String]) -> Result<TransactionPosition, IndexError> {
+fn position(row: &[String]) -> Result<TransactionPosition> {
     Ok((parsed(row.first())?, parsed(row.get(1))?))
 }
 
 /// Returns a body with a stored transaction's sender and instructions. Its movements depend on nothing else in it.
-fn body(row: &[String]) -> Result<TransactionBody, IndexError> {
+fn body(row: &[String]) -> Result<TransactionBody> {
     Ok(TransactionBody {
         chain: ChainId([0; 32]).into(),
         account: parsed(row.get(2))?,

@@ -2,7 +2,7 @@
 
 use super::stored::{IDS_PER_PAGE, for_each_id};
 use crate::batch::Rows;
-use crate::error::IndexError;
+use crate::error::Result;
 use crate::store::{Store, parsed};
 use crate::tables::Value::{Bytes, Id, Text};
 use crate::tables::{ACCOUNTS, DATA_ENTRIES};
@@ -14,7 +14,7 @@ use quorate_types::AccountId;
 /// The schema version whose migration needs this backfill.
 pub(super) const SCHEMA_VERSION: u64 = 6;
 
-pub(super) fn run(store: &mut dyn Store) -> Result<(), IndexError> {
+pub(super) fn run(store: &mut dyn Store) -> Result<()> {
     for_each_id(store, "accounts", "address", |rows, id| {
         rows.changes.update(
             &ACCOUNTS,
@@ -25,7 +25,7 @@ pub(super) fn run(store: &mut dyn Store) -> Result<(), IndexError> {
     add_display_names(store)
 }
 
-fn add_display_names(store: &mut dyn Store) -> Result<(), IndexError> {
+fn add_display_names(store: &mut dyn Store) -> Result<()> {
     // A key is a user's text, so it cannot stand in the query as the start of the next page.
     for offset in (0..usize::MAX).step_by(IDS_PER_PAGE) {
         let page = store.rows(&format!(

@@ -1,7 +1,7 @@
 //! Reads the rows that an earlier release has written.
 
 use crate::batch::Rows;
-use crate::error::IndexError;
+use crate::error::{IndexError, Result};
 use crate::store::{Store, parsed};
 use crate::writer::write;
 use quorate_types::Digest;
@@ -16,7 +16,7 @@ pub(super) fn for_each_id(
     table: &str,
     key: &str,
     add: fn(&mut Rows, Digest),
-) -> Result<(), IndexError> {
+) -> Result<()> {
     let mut after = String::new();
     loop {
         let page = store.rows(&format!(
@@ -36,7 +36,7 @@ pub(super) fn for_each_id(
 }
 
 /// Parses the stored JSON of an event or of a transaction's instructions.
-pub(super) fn from_json<T: DeserializeOwned>(text: Option<&String>) -> Result<T, IndexError> {
+pub(super) fn from_json<T: DeserializeOwned>(text: Option<&String>) -> Result<T> {
     let value = text.and_then(|json| serde_json::from_str(json).ok());
     value.ok_or_else(|| IndexError::Inconsistent("a stored event or instruction is invalid".to_owned()))
 }

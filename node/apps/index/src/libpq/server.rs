@@ -3,7 +3,7 @@
 use super::password_file;
 use super::settings::{Environment, Settings};
 use super::tls::{self, SslMode};
-use crate::error::IndexError;
+use crate::error::Result;
 use std::fmt;
 use std::net::IpAddr;
 use std::time::Duration;
@@ -59,7 +59,7 @@ pub(crate) struct Server {
 
 impl Server {
     /// Reads a connection string and the environment, and the TLS files that they name.
-    pub(crate) fn parse(text: &str, environment: Environment<'_>) -> Result<Self, IndexError> {
+    pub(crate) fn parse(text: &str, environment: Environment<'_>) -> Result<Self> {
         let settings = Settings::read(text, environment)?;
         let hosts = hosts(&settings)?;
         if hosts.iter().any(Host::is_socket) && settings.text("requirepeer").is_some() {
@@ -98,7 +98,7 @@ impl fmt::Display for Server {
     }
 }
 
-fn hosts(settings: &Settings) -> Result<Vec<Host>, IndexError> {
+fn hosts(settings: &Settings) -> Result<Vec<Host>> {
     let list = |keyword| settings.text(keyword).map_or_else(Vec::new, |text| text.split(',').collect());
     let names: Vec<&str> = list("host");
     let addresses = list("hostaddr");
@@ -130,7 +130,7 @@ fn hosts(settings: &Settings) -> Result<Vec<Host>, IndexError> {
     (0..count).map(host).collect()
 }
 
-fn session_config(settings: &Settings) -> Result<Config, IndexError> {
+fn session_config(settings: &Settings) -> Result<Config> {
     let user = settings.text("user").map(str::to_owned).or_else(|| whoami::username().ok());
     let user =
         user.ok_or_else(|| settings.invalid("user", "must be set, because this process has no user name"))?;
@@ -146,15 +146,11 @@ fn session_config(settings: &Settings) -> Result<Config, IndexError> {
         ("prefer", ChannelBinding::Prefer),
         ("require", ChannelBinding::Require),
     ];
-    config.channel_binding(settings.choice("channel_binding", &bindings)?.unwrap_or(ChannelBinding::Prefer));
+    config.channel_binding(settings.choice("channel_binding", &bindings, ChannelBinding::Prefer)?);
     let negotiations = [("postgres", SslNegotiation::Postgres), ("direct", SslNegotiation::Direct)];
-    config.ssl_negotiation(
-        settings.choice("sslnegotiation", &negotiations)?.unwrap_or(SslNegotiation::Postgres),
-    );
+    config.ssl_negotiation(settings.choice("sslnegotiation", &negotiations, SslNegotiation::Postgres)?);
     let orders = [("disable", LoadBalanceHosts::Disable), ("random", LoadBalanceHosts::Random)];
-    config.load_balance_hosts(
-        settings.choice("load_balance_hosts", &orders)?.unwrap_or(LoadBalanceHosts::Disable),
-    );
+    config.load_balance_hosts(settings.choice("load_balance_hosts", &orders, LoadBalanceHosts::Disable)?);
     let targets = [
         ("any", TargetSessionAttrs::Any),
         ("read-write", TargetSessionAttrs::ReadWrite),
@@ -162,14 +158,16 @@ fn session_config(settings: &Settings) -> Result<Config, IndexError> {
         ("primary", TargetSessionAttrs::ReadWrite),
         ("read-only", TargetSessionAttrs::ReadOnly),
     ];
-    config.target_session_attrs(
-        settings.choice("target_session_attrs", &targets)?.unwrap_or(TargetSessionAttrs::Any),
-    );
+    config.target_session_attrs(settings.choice(
+        "target_session_attrs",
+        &targets,
+        TargetSessionAttrs::Any,
+    )?);
     Ok(config)
 }
 
 /// Applies the settings that detect a lost server. For each number, 0 selects the default of the operating system.
-fn configure_tcp(settings: &Settings, config: &mut Config) -> Result<(), IndexError> {
+fn configure_tcp(settings: &Settings, config: &mut Config) -> Result<()> {
     config.keepalives(settings.number("keepalives")? != Some(0));
     if let seconds @ 1.. = settings.number("keepalives_idle")?.unwrap_or(SILENCE_SECONDS) {
         config.keepalives_idle(Duration::from_secs(seconds.into()));

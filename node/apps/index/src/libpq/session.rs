@@ -3,7 +3,7 @@
 use super::connect::connect;
 use super::failure::Failure;
 use super::server::Server;
-use crate::error::IndexError;
+use crate::error::Result;
 use futures::FutureExt;
 use futures::future::{BoxFuture, Fuse, FusedFuture};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -50,7 +50,7 @@ async fn stopped(stop: &AtomicBool) -> Failure {
 }
 
 impl<'a> Session<'a> {
-    pub(crate) fn open(server: &Server, stop: &'a AtomicBool) -> Result<Self, IndexError> {
+    pub(crate) fn open(server: &Server, stop: &'a AtomicBool) -> Result<Self> {
         let description = server.to_string();
         let runtime = Builder::new_current_thread().enable_all().build();
         let runtime =
@@ -75,10 +75,7 @@ impl<'a> Session<'a> {
     }
 
     /// Runs statements, and blocks until they are done, the connection fails or the indexer is stopped.
-    pub(crate) fn run<T>(
-        &mut self,
-        work: impl AsyncFnOnce(&Client) -> Result<T, Error>,
-    ) -> Result<T, IndexError> {
+    pub(crate) fn run<T>(&mut self, work: impl AsyncFnOnce(&Client) -> Result<T, Error>) -> Result<T> {
         let Transport { connection, runtime } = &mut self.transport;
         let result = runtime.block_on(async {
             tokio::select! {

@@ -1,7 +1,7 @@
 //! The table of libpq's settings, and their values from a connection string and the environment.
 
 use super::syntax;
-use crate::error::IndexError;
+use crate::error::{IndexError, Result};
 use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStringExt;
@@ -90,7 +90,7 @@ pub(super) struct Settings {
 
 impl Settings {
     /// Collects the settings, and rejects those that are unknown or not supported.
-    pub(super) fn read(text: &str, environment: Environment<'_>) -> Result<Self, IndexError> {
+    pub(super) fn read(text: &str, environment: Environment<'_>) -> Result<Self> {
         let mut settings = Self { values: BTreeMap::new(), home: environment("HOME").map(PathBuf::from) };
         if environment("PGREQUIRESSL").is_some_and(|value| value.into_vec().starts_with(b"1")) {
             settings
@@ -107,7 +107,7 @@ impl Settings {
         Ok(settings)
     }
 
-    fn add(&mut self, text: &str) -> Result<(), IndexError> {
+    fn add(&mut self, text: &str) -> Result<()> {
         for (keyword, bytes) in syntax::parse(text)? {
             if keyword == "requiressl" {
                 let mode = if bytes.starts_with(b"1") { "require" } else { "prefer" };
@@ -121,7 +121,7 @@ impl Settings {
         Ok(())
     }
 
-    fn check(&self) -> Result<(), IndexError> {
+    fn check(&self) -> Result<()> {
         for (&keyword, value) in &self.values {
             if value.bytes.contains(&0) || (keyword != "password" && str::from_utf8(&value.bytes).is_err()) {
                 return Err(self.invalid(keyword, "must be UTF-8 text without a NUL character"));
@@ -159,21 +159,17 @@ impl Settings {
     }
 
     /// Returns a whole number, unless it is absent. A negative one counts as 0.
-    pub(super) fn number(&self, keyword: &str) -> Result<Option<u32>, IndexError> {
+    pub(super) fn number(&self, keyword: &str) -> Result<Option<u32>> {
         let number = self.text(keyword).map(|text| text.trim().parse::<i32>()).transpose();
         let number = number.map_err(|_| self.invalid(keyword, "must be a whole number"))?;
         Ok(number.map(|number| u32::try_from(number).unwrap_or(0)))
     }
 
-    /// Returns the meaning of a value that must be one of several words, unless it is absent.
-    pub(super) fn choice<T: Copy>(
-        &self,
-        keyword: &str,
-        words: &[(&str, T)],
-    ) -> Result<Option<T>, IndexError> {
-        let Some(value) = self.values.get(keyword) else { return Ok(None) };
+    /// Returns the meaning of a value that must be one of several words, or `default` if it is absent.
+    pub(super) fn choice<T: Copy>(&self, keyword: &str, words: &[(&str, T)], default: T) -> Result<T> {
+        let Some(value) = self.values.get(keyword) else { return Ok(default) };
         let found = words.iter().find(|(word, _)| word.as_bytes() == value.bytes);
-        found.map(|(_, meaning)| Some(*meaning)).ok_or_else(|| {
+        found.map(|(_, meaning)| *meaning).ok_or_else(|| {
             let words: Vec<_> = words.iter().map(|(word, _)| *word).collect();
             self.invalid(keyword, &format!("must be one of the supported values: {}", words.join(", ")))
         })

@@ -1,6 +1,6 @@
 //! Splits libpq's two forms of connection string into keywords and values.
 
-use crate::error::IndexError;
+use crate::error::{IndexError, Result};
 use percent_encoding::percent_decode_str;
 
 const URL_FORM: &str = "a PostgreSQL URL has the form postgres://USER:PASSWORD@HOST:PORT/DATABASE?sslmode=MODE. Check \
@@ -31,7 +31,7 @@ pub(crate) fn is_connection_string(text: &str) -> bool {
         || ["host", "hostaddr", "dbname", "password", "service", "sslmode"].contains(&first.trim())
 }
 
-pub(super) fn parse(text: &str) -> Result<Pairs, IndexError> {
+pub(super) fn parse(text: &str) -> Result<Pairs> {
     let (pairs, form) = match without_scheme(text) {
         Some(url) => (parse_url(url), URL_FORM),
         None => (parse_pairs(text), PAIRS_FORM),

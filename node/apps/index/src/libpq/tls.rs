@@ -1,7 +1,7 @@
 //! Turns libpq's `ssl…` settings and the files in `~/.postgresql` into a TLS connector.
 
 use super::settings::Settings;
-use crate::error::IndexError;
+use crate::error::{IndexError, Result};
 use quorate_input::FileKind;
 use quorate_system::tls::{Authorities, Identity, TlsError, TlsSettings, Verification};
 use rustls::SupportedProtocolVersion;
@@ -24,7 +24,7 @@ pub(super) enum SslMode {
 
 impl SslMode {
     /// Reads `sslmode`. Unlike in libpq, the default verifies the server unless it is on this machine.
-    pub(super) fn from_settings(settings: &Settings, is_local: bool) -> Result<Self, IndexError> {
+    pub(super) fn from_settings(settings: &Settings, is_local: bool) -> Result<Self> {
         let words = [
             ("disable", Self::Disable),
             ("allow", Self::Allow),
@@ -35,12 +35,12 @@ impl SslMode {
         ];
         let verifies = settings.text("sslrootcert") == Some("system") || !is_local;
         let default = if verifies { Self::VerifyFull } else { Self::Prefer };
-        Ok(settings.choice("sslmode", &words)?.unwrap_or(default))
+        settings.choice("sslmode", &words, default)
     }
 }
 
 /// Reads the certificates and the key, and creates the connector.
-pub(super) fn connector(settings: &Settings, mode: SslMode) -> Result<MakeRustlsConnect, IndexError> {
+pub(super) fn connector(settings: &Settings, mode: SslMode) -> Result<MakeRustlsConnect> {
     let (verification, authorities) = server_verification(settings, mode)?;
     let versions = versions(settings)?;
     let identity = client_identity(settings, mode)?;
@@ -57,7 +57,7 @@ pub(super) fn connector(settings: &Settings, mode: SslMode) -> Result<MakeRustls
 }
 
 /// Reads the file that a setting names.
-fn read(settings: &Settings, keyword: &str, path: &Path) -> Result<Vec<u8>, IndexError> {
+fn read(settings: &Settings, keyword: &str, path: &Path) -> Result<Vec<u8>> {
     let content = File::open(path).and_then(|file| FileKind::PEM.read_bytes(&file));
     content.map_err(|error| unusable(settings, keyword, path, error))
 }
@@ -67,10 +67,7 @@ fn unusable(settings: &Settings, keyword: &str, path: &Path, cause: impl Display
 }
 
 /// Decides how the server's certificate is checked. If there is a root certificate, every mode checks the signer.
-fn server_verification(
-    settings: &Settings,
-    mode: SslMode,
-) -> Result<(Verification, Authorities), IndexError> {
+fn server_verification(settings: &Settings, mode: SslMode) -> Result<(Verification, Authorities)> {
     let is_system = settings.text("sslrootcert") == Some("system");
     let file = settings.file("sslrootcert", ".postgresql/root.crt").filter(|_| !is_system);
     let authorities = match (mode, file) {
@@ -98,7 +95,7 @@ fn server_verification(
     Ok((verification, authorities))
 }
 
-fn versions(settings: &Settings) -> Result<Vec<&'static SupportedProtocolVersion>, IndexError> {
+fn versions(settings: &Settings) -> Result<Vec<&'static SupportedProtocolVersion>> {
     let minor_version = |keyword: &str, default: usize| {
         let Some(value) = settings.text(keyword) else { return Ok(default) };
         let names = ["TLSv1", "TLSv1.1", "TLSv1.2", "TLSv1.3"];
@@ -111,8 +108,8 @@ fn versions(settings: &Settings) -> Result<Vec<&'static SupportedProtocolVersion
 }
 
 /// Loads the client's certificate and key. Like libpq, it goes on without them if the certificate's file does not exist.
-fn client_identity(settings: &Settings, mode: SslMode) -> Result<Option<Identity>, IndexError> {
-    let is_allowed = settings.choice("sslcertmode", &[("allow", true), ("disable", false)])?.unwrap_or(true);
+fn client_identity(settings: &Settings, mode: SslMode) -> Result<Option<Identity>> {
+    let is_allowed = settings.choice("sslcertmode", &[("allow", true), ("disable", false)], true)?;
     let file = settings.file("sslcert", ".postgresql/postgresql.crt");
     let Some(file) = file.filter(|path| is_allowed && mode != SslMode::Disable && path.exists()) else {
         return Ok(None);
