@@ -3,47 +3,12 @@
 //! The node contains that file instead of the code that derives it, which would be two fifths of this crate.
 //! `rpc/sdk/build.sh` writes the file, and `tests/run schemas` checks that it is current.
 
-use quorate_rpc_types::Call;
-use quorate_rpc_types::account_names::AccountName;
-use quorate_rpc_types::block::{Block, BlockByHash, BlockResults, Commit, HeaderAt, Light, SentTx, Tx};
-use quorate_rpc_types::building::{AssembleTx, DecodeTx, PrepareTx};
-use quorate_rpc_types::contracts::{
-    ContractRead, ContractSettingsOf, ContractStorage, EthereumAddress, FullContractCode,
+use quorate_rpc_types::{
+    Call, account_names::*, block::*, building::*, contracts::*, epochs::*, folder::FileAt, history::*,
+    links::*, lists::*, node::*, operations::Operation, private::*, proposals::*, publishers::*, recovery::*,
+    search::*, service::*, similar_payments::*, state::*, statement::*, status::*, submit::*, sync::*,
+    system_state::*, traces::*,
 };
-use quorate_rpc_types::epochs::Epochs;
-use quorate_rpc_types::folder::FileAt;
-use quorate_rpc_types::history::{BalanceHistory, BlockAt, OrganisationActivity};
-use quorate_rpc_types::links::Links;
-use quorate_rpc_types::lists::{
-    ListAccounts, ListAssets, ListBlocks, ListData, ListHolders, ListOrganisations, ListTransactions,
-};
-use quorate_rpc_types::node::{
-    Attest, AttestSettled, ConsensusState, Genesis, HealthOf, NetInfo, NumUnconfirmedTxs, StatusOf,
-    UnconfirmedTxs,
-};
-use quorate_rpc_types::operations::Operation;
-use quorate_rpc_types::private::{
-    CollectionOf, CollectionRecord, CollectionRecords, ListCollections, PrivateDisclose, PrivateErase,
-    PrivateExport, PrivateGet, PrivateImport, PrivateList, PrivateOpen, PrivatePut, PrivateStatus, VaultsOf,
-};
-use quorate_rpc_types::proposals::ListProposals;
-use quorate_rpc_types::publishers::ListPublishers;
-use quorate_rpc_types::recovery::RecoveryOf;
-use quorate_rpc_types::search::{BlockSearch, Blockchain, PollEvents, TxSearch};
-use quorate_rpc_types::service::{AvailableServices, ServiceQuery};
-use quorate_rpc_types::similar_payments::SimilarPayments;
-use quorate_rpc_types::state::{
-    Account, Asset, ConsensusParams, Data, DataMany, Document, Organisation, QueryState, Rules, SeatOf,
-    Validators,
-};
-use quorate_rpc_types::statement::StatementOf;
-use quorate_rpc_types::status::{PaymentStatus, PendingNonce, SignedTxStatus, TxStatus};
-use quorate_rpc_types::submit::{
-    BroadcastEvidence, BroadcastTxAsync, BroadcastTxCommit, BroadcastTxSync, CheckTx, SimulateTx,
-};
-use quorate_rpc_types::sync::{Search, SyncOf};
-use quorate_rpc_types::system_state::{AssetControls, HoldOf, HoldsOf, Membership, RegistrySettings};
-use quorate_rpc_types::traces::TraceTx;
 use schemars::JsonSchema;
 use schemars::generate::SchemaSettings;
 use serde_json::{Map, Value, json};

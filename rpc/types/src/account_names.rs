@@ -11,7 +11,7 @@
 //! state entries to check this.
 
 use crate::address::visible;
-use crate::state::{After, state_call};
+use crate::state::state_call;
 use quorate_types::codec::{Bytes, Text};
 use quorate_types::instruction::DATA_KEY_BYTES_MAX;
 use quorate_types::state::{
@@ -38,7 +38,7 @@ state_call! {
         address: AccountId,
     }
     named |this| format!("display name of account {}", visible(this.address));
-    read |call: &AccountName, state, _| AccountNameView::read(state, call.address)
+    read |call, state, _| AccountNameView::read(state, call.address)
 }
 
 /// An account's display name, as returned by `account_name`. Names are not unique, so always show the organisation and the

@@ -9,7 +9,7 @@ mod replay;
 pub use ethereum::parse_id_or_hash;
 
 use crate::Call;
-use crate::call::{At, Provable, call, is_false};
+use crate::call::{At, Provable, call};
 use crate::movement::Movement;
 use quorate_types::block::BlockResult;
 use quorate_types::certificate::PATH_HEADERS_MAX;
@@ -78,8 +78,7 @@ call! {
         #[serde(default)]
         height: At,
         /// Whether to include a proof in the response.
-        #[serde(default, skip_serializing_if = "is_false")]
-        prove: bool,
+        prove: bool = false,
     }
 }
 
@@ -89,8 +88,7 @@ call! {
         /// The hash of the block.
         hash: BlockHash,
         /// Whether to include a proof in the response.
-        #[serde(default, skip_serializing_if = "is_false")]
-        prove: bool,
+        prove: bool = false,
     }
 }
 
@@ -101,8 +99,7 @@ call! {
         #[serde(default)]
         height: At,
         /// Whether to include a proof in the response.
-        #[serde(default, skip_serializing_if = "is_false")]
-        prove: bool,
+        prove: bool = false,
     }
 }
 
@@ -113,8 +110,7 @@ call! {
         #[serde(default)]
         height: At,
         /// Whether to include a proof in the response.
-        #[serde(default, skip_serializing_if = "is_false")]
-        prove: bool,
+        prove: bool = false,
     }
 }
 
@@ -139,8 +135,7 @@ call! {
         )]
         id: TransactionId,
         /// Whether to include a proof in the response.
-        #[serde(default, skip_serializing_if = "is_false")]
-        prove: bool,
+        prove: bool = false,
     }
 }
 

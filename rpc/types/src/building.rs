@@ -24,24 +24,18 @@ call! {
         instructions: Vec<WrittenStep>,
         /// The transaction's nonce. The default is the account's pending nonce. In that case, a transaction without an
         /// idempotency key gets an extra step with a random number, so that equal payments never have the same id.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        nonce: Option<Nonce>,
+        nonce: Option<Nonce> = None,
         /// The last height at which the transaction can be committed. By default, it never expires.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        valid_until: Option<Height>,
+        valid_until: Option<Height> = None,
         /// An account whose quota pays for the transaction. It must sign too.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        sponsor: Option<AccountId>,
+        sponsor: Option<AccountId> = None,
         /// A name for the payment, such as an invoice number. Of all transactions of the account with this key, at most
         /// one succeeds.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        idempotency_key: Option<IdempotencyKey>,
+        idempotency_key: Option<IdempotencyKey> = None,
         /// Whether to pay an address at which nobody may be able to spend, such as an unknown one without a checksum.
-        #[serde(default, skip_serializing_if = "crate::call::is_false")]
-        allow_unchecked_payees: bool,
+        allow_unchecked_payees: bool = false,
         /// Whether to change an account's keys so that fewer of its present keys suffice.
-        #[serde(default, skip_serializing_if = "crate::call::is_false")]
-        allow_weaker_keys: bool,
+        allow_weaker_keys: bool = false,
     }
 }
 

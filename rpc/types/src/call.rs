@@ -23,15 +23,24 @@ pub trait Call: Serialize + DeserializeOwned {
     }
 }
 
-/// Defines the request struct of an API method and implements [`Call`] for it. The struct rejects unknown
-/// fields.
+/// Defines the request struct of an API method and implements [`Call`] for it. The struct rejects unknown fields.
+///
+/// A field that ends with `= None` or `= false` is optional. It has that value if the JSON lacks it, and is left out of the
+/// JSON while it has that value.
 macro_rules! call {
-    ($(#[$doc:meta])* $name:ident = $method:literal -> $answer:ty { $($(#[$field_doc:meta])* $field:ident: $kind:ty,)* }) => {
+    ($(#[$doc:meta])* $name:ident = $method:literal -> $answer:ty {
+        $($(#[$field_doc:meta])* $field:ident: $kind:ty $(= $default:tt)?,)*
+    }) => {
         $(#[$doc])*
         #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
         #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
         #[serde(deny_unknown_fields)]
-        pub struct $name { $($(#[$field_doc])* pub $field: $kind,)* }
+        pub struct $name {$(
+            $(#[$field_doc])*
+            // The `cfg_attr` has no effect. It is there because a macro's optional part must mention one of its variables.
+            $(#[cfg_attr(false, unused($default))] #[serde(default, skip_serializing_if = "crate::call::is_default")])?
+            pub $field: $kind,
+        )*}
 
         impl $crate::call::Call for $name {
             const METHOD: &'static str = $method;
@@ -45,6 +54,23 @@ macro_rules! call {
     };
 }
 pub(crate) use call;
+
+/// Implements `JsonSchema`, with the given schema, for a type whose JSON form is not derived.
+macro_rules! custom_schema {
+    ($name:ident, { $($schema:tt)* }) => {
+        #[cfg(feature = "schema")]
+        impl schemars::JsonSchema for $name {
+            fn schema_name() -> std::borrow::Cow<'static, str> {
+                stringify!($name).into()
+            }
+
+            fn json_schema(_: &mut schemars::SchemaGenerator) -> schemars::Schema {
+                schemars::json_schema!({ $($schema)* })
+            }
+        }
+    };
+}
+pub(crate) use custom_schema;
 
 /// A selector for a block, which is either a specific height or the latest block.
 ///
@@ -124,19 +150,10 @@ impl<'de> Deserialize<'de> for At {
     }
 }
 
-#[cfg(feature = "schema")]
-impl schemars::JsonSchema for At {
-    fn schema_name() -> std::borrow::Cow<'static, str> {
-        "At".into()
-    }
-
-    fn json_schema(_: &mut schemars::SchemaGenerator) -> schemars::Schema {
-        schemars::json_schema!({
-            "description": "A block height, or \"latest\" for the latest committed block.",
-            "anyOf": [{ "type": "integer", "minimum": 0, "maximum": u64::MAX }, { "const": "latest" }]
-        })
-    }
-}
+custom_schema!(At, {
+    "description": "A block height, or \"latest\" for the latest committed block.",
+    "anyOf": [{ "type": "integer", "minimum": 0, "maximum": u64::MAX }, { "const": "latest" }]
+});
 
 /// A response that can include a proof.
 pub trait Provable {
@@ -147,6 +164,7 @@ pub trait Provable {
     fn split(self) -> (Self::Value, Option<Box<Proof>>);
 }
 
-pub(crate) const fn is_false(flag: &bool) -> bool {
-    !*flag
+/// Checks whether a field has its default value, such as `None` or `false`, so that serde can leave it out.
+pub(crate) fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
 }

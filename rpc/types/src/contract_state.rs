@@ -6,9 +6,9 @@
 //! Protocol version 4 derives an asset's code and some of its slots from further entries. Only a request with `version_4`
 //! uses them, so the verifier's own request decides what a proof must cover.
 
-use crate::call::{At, call, is_false};
+use crate::call::{At, call, is_default};
 use crate::node::Trust;
-use crate::state::{After, state_call};
+use crate::state::state_call;
 use quorate_types::codec::{Bytes, List};
 use quorate_types::contracts::{AssetSlot, CODE_SETTING_BYTES_MAX, INPUT_BYTES_MAX, REGISTRY};
 use quorate_types::state::{ContractReader, StateError, StateKey, StateReader, StateValue, evm_account};
@@ -29,7 +29,7 @@ state_call! {
         slots: List<Word, 1, STORAGE_SLOTS_MAX>,
     }
     named |this| format!("contract {}", this.address);
-    read storage;
+    read |call, state, _| storage(call, state).map(Some);
     /// Whether to derive an asset's status and role slots as protocol version 4 does. The SDKs set it when it is needed.
     flag version_4 if this.slots.iter().any(|slot| differs_in_version_4(this.address, *slot))
 }
@@ -42,7 +42,7 @@ state_call! {
         address: Address,
     }
     named |this| format!("contract {}", this.address);
-    read code;
+    read |call, state, _| code(call, state).map(Some);
     /// Whether to return the code that a controlled asset runs, instead of that of an asset without controls. The SDKs set
     /// it when it is needed.
     flag version_4 if this.address.is_asset()
@@ -57,20 +57,17 @@ call! {
         /// The call data, in hexadecimal.
         input: Bytes<INPUT_BYTES_MAX>,
         /// The caller's Ethereum address. The default is address 0.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        from: Option<Address>,
+        from: Option<Address> = None,
         /// The native units that the call sends.
         #[serde(default)]
         value: Amount,
         /// The gas limit. The default and the maximum are 16,777,216.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        gas: Option<u64>,
+        gas: Option<u64> = None,
         /// The height of the block in whose resulting state the call runs. The default is the latest block.
         #[serde(default)]
         height: At,
         /// The height that the node must have committed before it responds.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        min_height: Option<Height>,
+        min_height: Option<Height> = None,
     }
 }
 
@@ -102,7 +99,7 @@ pub struct ContractStorageView {
     /// One item for each requested slot, in the order of the request.
     pub slots: Vec<SlotView>,
     /// Whether the request had `version_4`. The field is omitted if it is `false`.
-    #[serde(default, skip_serializing_if = "is_false")]
+    #[serde(default, skip_serializing_if = "is_default")]
     pub version_4: bool,
 }
 
@@ -129,7 +126,7 @@ pub struct ContractCodeView {
     /// The code, in hexadecimal.
     pub code: Bytes<CODE_SETTING_BYTES_MAX>,
     /// Whether the request had `version_4`. The field is omitted if it is `false`.
-    #[serde(default, skip_serializing_if = "is_false")]
+    #[serde(default, skip_serializing_if = "is_default")]
     pub version_4: bool,
 }
 
@@ -175,11 +172,7 @@ fn version_3_slot(state: &impl StateReader, address: Address, slot: Word) -> Res
     }
 }
 
-fn storage<S: StateReader>(
-    call: &ContractStorage,
-    state: &S,
-    _: After,
-) -> Result<Option<ContractStorageView>, StateError> {
+fn storage(call: &ContractStorage, state: &impl StateReader) -> Result<ContractStorageView, StateError> {
     let ContractStorage { address, version_4, .. } = *call;
     let mut slots = Vec::new();
     for slot in call.slots.iter().copied() {
@@ -187,12 +180,7 @@ fn storage<S: StateReader>(
             if version_4 { state.storage(address, slot)? } else { version_3_slot(state, address, slot)? };
         slots.push(SlotView { slot, value });
     }
-    Ok(Some(ContractStorageView {
-        address,
-        code_hash: code_hash(state, address, version_4)?,
-        slots,
-        version_4,
-    }))
+    Ok(ContractStorageView { address, code_hash: code_hash(state, address, version_4)?, slots, version_4 })
 }
 
 fn code_hash(
@@ -207,14 +195,10 @@ fn code_hash(
     }
 }
 
-fn code<S: StateReader>(
-    call: &FullContractCode,
-    state: &S,
-    _: After,
-) -> Result<Option<ContractCodeView>, StateError> {
+fn code(call: &FullContractCode, state: &impl StateReader) -> Result<ContractCodeView, StateError> {
     let FullContractCode { address, version_4, .. } = *call;
     let code_hash = code_hash(state, address, version_4)?;
     let code = code_hash.map_or(Ok(Vec::new()), |hash| state.code(hash))?;
     let code = Bytes::new(code).map_err(|error| StateError::Store(error.0))?;
-    Ok(Some(ContractCodeView { address, code_hash, code, version_4 }))
+    Ok(ContractCodeView { address, code_hash, code, version_4 })
 }

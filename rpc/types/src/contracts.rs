@@ -5,7 +5,8 @@ pub use crate::contract_state::{
     STORAGE_SLOTS_MAX, SlotView,
 };
 
-use crate::state::{After, state_call};
+use crate::call::custom_schema;
+use crate::state::state_call;
 use quorate_types::contracts::{ASSET_CODE_HASH, ContractMode, account_address, asset_address};
 use quorate_types::state::{ContractReader, StateError, StateKey, StateReader};
 use quorate_types::{AccountId, Address, AssetId, Word};
@@ -18,7 +19,7 @@ state_call! {
     #[non_exhaustive]
     ContractSettingsOf = "contract_settings" -> ContractSettingsView {}
     named |_this| "record of the contract settings".to_owned();
-    read settings
+    read |_, state, _| settings(state).map(Some)
 }
 
 state_call! {
@@ -29,7 +30,7 @@ state_call! {
         address: AnyAddress,
     }
     named |this| format!("address {}", this.address);
-    read address
+    read |call, state, _| EthereumAddressView::read(state, call.address).map(Some)
 }
 
 /// The address of an account, or an Ethereum address.
@@ -98,20 +99,11 @@ impl From<AnyAddress> for String {
     }
 }
 
-#[cfg(feature = "schema")]
-impl schemars::JsonSchema for AnyAddress {
-    fn schema_name() -> std::borrow::Cow<'static, str> {
-        "AnyAddress".into()
-    }
-
-    fn json_schema(_: &mut schemars::SchemaGenerator) -> schemars::Schema {
-        schemars::json_schema!({
-            "description": "An account's address in hexadecimal or bech32m, or an Ethereum address.",
-            "type": "string",
-            "pattern": "^([0-9a-f]{64}|quorate1[02-9ac-hj-np-z]{58}|0x[0-9a-fA-F]{40})$"
-        })
-    }
-}
+custom_schema!(AnyAddress, {
+    "description": "An account's address in hexadecimal or bech32m, or an Ethereum address.",
+    "type": "string",
+    "pattern": "^([0-9a-f]{64}|quorate1[02-9ac-hj-np-z]{58}|0x[0-9a-fA-F]{40})$"
+});
 
 /// A chain's contract settings, as returned by `contract_settings`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -190,21 +182,9 @@ impl EthereumAddressView {
     }
 }
 
-fn settings<S: StateReader>(
-    _: &ContractSettingsOf,
-    state: &S,
-    _: After,
-) -> Result<Option<ContractSettingsView>, StateError> {
+fn settings(state: &impl StateReader) -> Result<ContractSettingsView, StateError> {
     let entry = state.contracts_entry()?;
     let mode = entry.settings.mode;
     let evm_chain_id = entry.settings.evm_chain_id;
-    Ok(Some(ContractSettingsView { mode, evm_chain_id, number_offset: entry.number_offset }))
-}
-
-fn address<S: StateReader>(
-    call: &EthereumAddress,
-    state: &S,
-    _: After,
-) -> Result<Option<EthereumAddressView>, StateError> {
-    EthereumAddressView::read(state, call.address).map(Some)
+    Ok(ContractSettingsView { mode, evm_chain_id, number_offset: entry.number_offset })
 }

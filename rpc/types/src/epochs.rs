@@ -16,8 +16,7 @@ call! {
     /// Lists the epochs, newest first, each with its validators and the validator set change that started it.
     Epochs = "epochs" -> EpochsView {
         /// Lists only epochs below this number. To get the next page, pass `next` from the previous response.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        before: Option<Epoch>,
+        before: Option<Epoch> = None,
         /// The number of epochs per page, at most 100.
         #[serde(default = "per_page")]
         per_page: u32,

@@ -27,17 +27,13 @@ call! {
         /// The account's address.
         address: AccountId,
         /// The asset. The default is the native asset.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        asset: Option<AssetId>,
+        asset: Option<AssetId> = None,
         /// The start of the period. The default is the start of the chain.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        from: Option<Time>,
+        from: Option<Time> = None,
         /// The end of the period. A year, month or day is included, and an instant is excluded. The default is now.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        to: Option<Time>,
+        to: Option<Time> = None,
         /// The number of equal intervals into which the period is divided, from 1 to 366. The default is 30.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        points: Option<u32>,
+        points: Option<u32> = None,
     }
 }
 
@@ -50,14 +46,11 @@ call! {
         /// The organisation's id.
         id: OrganisationId,
         /// The start of the period. The default is the start of the chain.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        from: Option<Time>,
+        from: Option<Time> = None,
         /// The end of the period. A year, month or day is included, and an instant is excluded. The default is now.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        to: Option<Time>,
+        to: Option<Time> = None,
         /// The number of equal intervals into which the period is divided, from 1 to 366. The default is 30.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        points: Option<u32>,
+        points: Option<u32> = None,
     }
 }
 

@@ -12,7 +12,6 @@
 //! # Ok::<(), String>(())
 //! ```
 
-use crate::call::call;
 use crate::idempotency::IdempotencyKey;
 use crate::movements::TransactionRow;
 use crate::node::{HealthStatus, Trust};
@@ -26,193 +25,128 @@ use quorate_types::{
 };
 use serde::{Deserialize, Serialize};
 
-call! {
+/// Defines the request struct of a list method as `call!` does, and appends the parameters `cursor` and `limit`.
+macro_rules! list_call {
+    ($(#[$doc:meta])* $name:ident = $method:literal -> $answer:ty { $($fields:tt)* }) => {
+        $crate::call::call! {
+            $(#[$doc])*
+            #[derive(Default)]
+            #[non_exhaustive]
+            $name = $method -> $answer {
+                $($fields)*
+                /// The value of `next` in the previous response. The default is the first page.
+                cursor: Option<String> = None,
+                /// The maximum number of items, from 1 to 100. The default is 30.
+                limit: Option<u32> = None,
+            }
+        }
+    };
+}
+pub(crate) use list_call;
+
+list_call! {
     /// Lists the blocks of a period.
-    #[derive(Default)]
-    #[non_exhaustive]
     ListBlocks = "list_blocks" -> Page<BlockRow> {
         /// The start of the period. The default is the start of the chain.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        from: Option<Time>,
+        from: Option<Time> = None,
         /// The end of the period. A year, month or day is included, and an instant is excluded. The default is now.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        to: Option<Time>,
+        to: Option<Time> = None,
         /// The order of the items. The default is `desc`, which is newest first.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        order: Option<Order>,
-        /// The value of `next` in the previous response. The default is the first page.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        cursor: Option<String>,
-        /// The maximum number of items, from 1 to 100. The default is 30.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        limit: Option<u32>,
+        order: Option<Order> = None,
     }
 }
 
-call! {
+list_call! {
     /// Lists committed transactions with their amounts and memos, by period, account, asset, memo, reference, document,
     /// contract, collection, action or hold.
-    #[derive(Default)]
-    #[non_exhaustive]
     ListTransactions = "list_transactions" -> Page<TransactionRow> {
         /// An account that is involved in any way.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        account: Option<AccountId>,
+        account: Option<AccountId> = None,
         /// An account that sent the transaction, or from which it transferred or burned an amount.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        sender: Option<AccountId>,
+        sender: Option<AccountId> = None,
         /// An account to which the transaction transferred or minted an amount.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        receiver: Option<AccountId>,
+        receiver: Option<AccountId> = None,
         /// An asset that an event of the transaction concerns.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        asset: Option<AssetId>,
+        asset: Option<AssetId> = None,
         /// Whole words that must all occur in the memo of one successful transfer or in the reason for one forced transfer, in
         /// any order and case.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        memo: Option<String>,
+        memo: Option<String> = None,
         /// The exact reference (idempotency key) of one of the payments in a successful transaction. Each payer has its own
         /// references, so give the payer as `sender`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        reference: Option<IdempotencyKey>,
+        reference: Option<IdempotencyKey> = None,
         /// The digest of a document that the transaction anchored.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        digest: Option<Digest>,
+        digest: Option<Digest> = None,
         /// An Ethereum address that the transaction calls directly, at which it creates a contract, or from which it has a
         /// log. Native movements of an asset count as `Transfer` logs from the asset's address.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        contract: Option<quorate_types::Address>,
+        contract: Option<quorate_types::Address> = None,
         /// The first topic of a log from `contract`, which is the hash of an event's signature.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        topic: Option<quorate_types::Word>,
+        topic: Option<quorate_types::Word> = None,
         /// An Ethereum address that a `Transfer` log of a Solidity token (ERC-20 or ERC-721) names as the sender or the receiver.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        token_holder: Option<quorate_types::Address>,
+        token_holder: Option<quorate_types::Address> = None,
         /// A collection whose terms the transaction set, or in which it committed or erased a private record.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        collection: Option<quorate_types::CollectionId>,
+        collection: Option<quorate_types::CollectionId> = None,
         /// The commitment of a private record that the transaction committed or erased.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        commitment: Option<quorate_types::Commitment>,
+        commitment: Option<quorate_types::Commitment> = None,
         /// The type of an action of the transaction, such as `forced_transfer` or `hold_created`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        action: Option<crate::movements::ActionKind>,
+        action: Option<crate::movements::ActionKind> = None,
         /// A hold that the transaction created, decided, paid or lowered by a forced transfer.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        hold: Option<quorate_types::Word>,
+        hold: Option<quorate_types::Word> = None,
         /// The start of the period. The default is the start of the chain.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        from: Option<Time>,
+        from: Option<Time> = None,
         /// The end of the period. A year, month or day is included, and an instant is excluded. The default is now.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        to: Option<Time>,
+        to: Option<Time> = None,
         /// The order of the items. The default is `desc`, which is newest first.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        order: Option<Order>,
-        /// The value of `next` in the previous response. The default is the first page.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        cursor: Option<String>,
-        /// The maximum number of items, from 1 to 100. The default is 30.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        limit: Option<u32>,
+        order: Option<Order> = None,
     }
 }
 
-call! {
+list_call! {
     /// Lists the assets by id.
-    #[derive(Default)]
-    #[non_exhaustive]
     ListAssets = "list_assets" -> Page<AssetView> {
         /// Lists only assets with this symbol, in any case. Several issuers can use the same symbol.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        symbol: Option<String>,
+        symbol: Option<String> = None,
         /// The order of the items. The default is `asc`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        order: Option<Order>,
-        /// The value of `next` in the previous response. The default is the first page.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        cursor: Option<String>,
-        /// The maximum number of items, from 1 to 100. The default is 30.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        limit: Option<u32>,
+        order: Option<Order> = None,
     }
 }
 
-call! {
+list_call! {
     /// Lists the accounts that hold an asset, by address.
-    #[derive(Default)]
-    #[non_exhaustive]
     ListHolders = "list_holders" -> Page<HolderRow> {
         /// The asset's id.
         id: AssetId,
         /// The order of the items. The default is `asc`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        order: Option<Order>,
-        /// The value of `next` in the previous response. The default is the first page.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        cursor: Option<String>,
-        /// The maximum number of items, from 1 to 100. The default is 30.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        limit: Option<u32>,
+        order: Option<Order> = None,
     }
 }
 
-call! {
+list_call! {
     /// Lists the organisations by id.
-    #[derive(Default)]
-    #[non_exhaustive]
     ListOrganisations = "list_organisations" -> Page<OrganisationView> {
         /// The order of the items. The default is `asc`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        order: Option<Order>,
-        /// The value of `next` in the previous response. The default is the first page.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        cursor: Option<String>,
-        /// The maximum number of items, from 1 to 100. The default is 30.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        limit: Option<u32>,
+        order: Option<Order> = None,
     }
 }
 
-call! {
+list_call! {
     /// Lists all accounts, or those of one organisation, by address.
-    #[derive(Default)]
-    #[non_exhaustive]
     ListAccounts = "list_accounts" -> Page<AccountRow> {
         /// Lists only the accounts of this organisation.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        organisation: Option<OrganisationId>,
+        organisation: Option<OrganisationId> = None,
         /// The order of the items. The default is `asc`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        order: Option<Order>,
-        /// The value of `next` in the previous response. The default is the first page.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        cursor: Option<String>,
-        /// The maximum number of items, from 1 to 100. The default is 30.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        limit: Option<u32>,
+        order: Option<Order> = None,
     }
 }
 
-call! {
+list_call! {
     /// Lists the data entries in an account's namespace by key, without their values.
-    #[derive(Default)]
-    #[non_exhaustive]
     ListData = "list_data" -> Page<DataRow> {
         /// The account whose namespace is listed.
         namespace: AccountId,
         /// Lists only keys that start with these bytes, in hexadecimal.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        prefix: Option<Bytes<DATA_KEY_BYTES_MAX>>,
+        prefix: Option<Bytes<DATA_KEY_BYTES_MAX>> = None,
         /// The order of the items. The default is `asc`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        order: Option<Order>,
-        /// The value of `next` in the previous response. The default is the first page.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        cursor: Option<String>,
-        /// The maximum number of items, from 1 to 100. The default is 30.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        limit: Option<u32>,
+        order: Option<Order> = None,
     }
 }
 

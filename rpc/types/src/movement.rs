@@ -26,11 +26,11 @@ pub struct Movement {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reference: Option<String>,
     /// Whether the amount moved in a contract call or an Ethereum transaction. The field is omitted if it is `false`.
-    #[serde(default, skip_serializing_if = "crate::call::is_false")]
+    #[serde(default, skip_serializing_if = "crate::call::is_default")]
     pub contract: bool,
     /// Whether this is one side of the native amounts that contracts paid during a call. The chain does not record who paid
     /// whom, so either `from` or `to` is `null`. The field is omitted if it is `false`.
-    #[serde(default, skip_serializing_if = "crate::call::is_false")]
+    #[serde(default, skip_serializing_if = "crate::call::is_default")]
     pub remainder: bool,
 }
 

@@ -1,7 +1,6 @@
 //! The method that finds the accounts which have published an ABI or sources for a contract's code.
 
-use crate::call::call;
-use crate::lists::{Order, Page};
+use crate::lists::{Order, Page, list_call};
 use quorate_types::{AccountId, Height, Word};
 use serde::{Deserialize, Serialize};
 
@@ -9,22 +8,13 @@ use serde::{Deserialize, Serialize};
 /// code hash follows, with `0x`.
 pub const PUBLICATION_PREFIX: &str = "quorate/contract/";
 
-call! {
+list_call! {
     /// Lists the accounts that have published an ABI or sources for a contract's code, by address. Nothing is checked.
-    #[derive(Default)]
-    #[non_exhaustive]
     ListPublishers = "list_publishers" -> Page<PublisherRow> {
         /// The Keccak-256 hash of the contract's code.
         code_hash: Word,
         /// The order of the items. The default is `asc`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        order: Option<Order>,
-        /// The value of `next` in the previous response. The default is the first page.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        cursor: Option<String>,
-        /// The maximum number of items, from 1 to 100. The default is 30.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        limit: Option<u32>,
+        order: Option<Order> = None,
     }
 }
 

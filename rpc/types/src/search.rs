@@ -1,7 +1,7 @@
 //! Methods that search transactions and blocks, and the notifications that subscribers receive.
 
 use crate::block::{HeaderView, TransactionAnswer};
-use crate::call::call;
+use crate::call::{call, custom_schema};
 use crate::movements::Action;
 use crate::movements::Movement;
 use crate::node::Trust;
@@ -29,8 +29,7 @@ call! {
         per_page: u32,
         /// Searches only before this cursor. Pass `next` from the previous response to continue without scanning
         /// earlier pages again.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        before: Option<Cursor>,
+        before: Option<Cursor> = None,
     }
 }
 
@@ -48,8 +47,7 @@ call! {
         #[serde(default = "per_page")]
         per_page: u32,
         /// Searches only before this cursor. Pass `next` from the previous response to continue.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        before: Option<Cursor>,
+        before: Option<Cursor> = None,
     }
 }
 
@@ -73,8 +71,7 @@ call! {
         #[serde(default)]
         query: String,
         /// The cursor from the previous response. Use 0 to start at the first block. The default is the latest block.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        since: Option<Cursor>,
+        since: Option<Cursor> = None,
         /// The maximum time to wait for a match, in milliseconds and at most 10,000.
         #[serde(default)]
         wait_ms: u64,
@@ -160,21 +157,12 @@ impl<'de> Deserialize<'de> for Cursor {
     }
 }
 
-#[cfg(feature = "schema")]
-impl schemars::JsonSchema for Cursor {
-    fn schema_name() -> std::borrow::Cow<'static, str> {
-        "Cursor".into()
-    }
-
-    fn json_schema(_: &mut schemars::SchemaGenerator) -> schemars::Schema {
-        schemars::json_schema!({
-            "type": "string",
-            "pattern": "^[0-9]{1,19}(\\.[0-9]{1,9})?$",
-            "description": "A position in the chain. HEIGHT.INDEX is a transaction within a block, and \
-                            HEIGHT is the end of a block. In a request, HEIGHT may also be a JSON number."
-        })
-    }
-}
+custom_schema!(Cursor, {
+    "type": "string",
+    "pattern": "^[0-9]{1,19}(\\.[0-9]{1,9})?$",
+    "description": "A position in the chain. HEIGHT.INDEX is a transaction within a block, and \
+                    HEIGHT is the end of a block. In a request, HEIGHT may also be a JSON number."
+});
 
 /// A page of matching transactions, as returned by `tx_search`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -32,12 +32,10 @@ call! {
         #[serde(default)]
         height: At,
         /// The height that the node must have committed before it responds.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        min_height: Option<Height>,
+        min_height: Option<Height> = None,
         /// 32 random bytes in hexadecimal, which ask a validator to sign its result. Without `height`, it first waits until the
         /// blocks that it is voting on are committed.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        challenge: Option<Digest>,
+        challenge: Option<Digest> = None,
     }
 }
 

@@ -25,8 +25,7 @@ call! {
         references: Vec<IdempotencyKey>,
         /// The BLAKE3 hash of the Borsh list of a new payment's transfers, mints, burns and contract calls, with gas limits and
         /// the deadlines of new holds set to 0.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        fingerprint: Option<Digest>,
+        fingerprint: Option<Digest> = None,
     }
 }
 

@@ -1,7 +1,7 @@
 //! Methods that report what became of a transaction, and which nonce an account should use next.
 
 use crate::block::{CommittedView, Outcome, TransactionAnswer, TransactionView};
-use crate::call::{call, is_false};
+use crate::call::call;
 use crate::idempotency::IdempotencyKey;
 use crate::node::Trust;
 use quorate_types::proof::Proof;
@@ -17,8 +17,7 @@ call! {
         /// The id of the transaction.
         id: TransactionId,
         /// Whether to include a proof if the status is `committed` or `never`.
-        #[serde(default, skip_serializing_if = "is_false")]
-        prove: bool,
+        prove: bool = false,
     }
 }
 
@@ -32,8 +31,7 @@ call! {
         #[serde(default)]
         wait_ms: u64,
         /// Whether to include a proof if the status is `committed` or `never`.
-        #[serde(default, skip_serializing_if = "is_false")]
-        prove: bool,
+        prove: bool = false,
     }
 }
 
@@ -46,11 +44,9 @@ call! {
         /// The payment's idempotency key.
         idempotency_key: IdempotencyKey,
         /// The height that the node must have committed before it responds.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        min_height: Option<Height>,
+        min_height: Option<Height> = None,
         /// Whether to include a proof of the committed transaction.
-        #[serde(default, skip_serializing_if = "is_false")]
-        prove: bool,
+        prove: bool = false,
     }
 }
 

@@ -9,6 +9,7 @@ mod written;
 
 pub use written::{WrittenStep, amount_fields, read_steps};
 
+use crate::call::custom_schema;
 use crate::payees::token_payee;
 use crate::time::Time;
 use quorate_types::codec::List;
@@ -160,17 +161,8 @@ fn sort_lists(instruction: &mut Instruction) -> Result<(), String> {
     }
 }
 
-/// The API's documents derive this schema from that of [`Step`].
-#[cfg(feature = "schema")]
-impl schemars::JsonSchema for StepInput {
-    fn schema_name() -> std::borrow::Cow<'static, str> {
-        "StepInput".into()
-    }
-
-    fn json_schema(_: &mut schemars::SchemaGenerator) -> schemars::Schema {
-        schemars::json_schema!({ "$ref": "#/components/schemas/StepInput" })
-    }
-}
+// The OpenAPI and OpenRPC documents derive the referenced schema from that of `Step`.
+custom_schema!(StepInput, { "$ref": "#/components/schemas/StepInput" });
 
 #[cfg(test)]
 mod tests {

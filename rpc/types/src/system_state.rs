@@ -1,7 +1,7 @@
 //! Methods that read the settings, consent, issuer's controls and holds of protocol version 4. All of them support proofs.
 
 use crate::address::visible;
-use crate::state::{After, state_call};
+use crate::state::state_call;
 use quorate_types::contracts::{REGISTRY, account_address, asset_address};
 use quorate_types::registry::Setting;
 use quorate_types::service::ServiceId;
@@ -20,7 +20,7 @@ state_call! {
     #[non_exhaustive]
     RegistrySettings = "registry_settings" -> RegistrySettingsView {}
     named |_this| "record of the settings".to_owned();
-    read settings
+    read |_, state, _| settings(state).map(Some)
 }
 
 state_call! {
@@ -31,7 +31,7 @@ state_call! {
         address: AccountId,
     }
     named |this| format!("account {}", visible(this.address));
-    read membership
+    read |call, state, _| membership(call, state)
 }
 
 state_call! {
@@ -41,11 +41,10 @@ state_call! {
         /// The asset's id.
         id: AssetId,
         /// An account whose approval as a holder is to be read too.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        holder: Option<AccountId>,
+        holder: Option<AccountId> = None,
     }
     named |this| format!("controlled asset {}", this.id);
-    read controls
+    read |call, state, _| controls(call, state)
 }
 
 state_call! {
@@ -56,7 +55,7 @@ state_call! {
         id: Word,
     }
     named |this| format!("hold {}", this.id);
-    read |call: &HoldOf, state, _| HoldView::read(state, call.id)
+    read |call, state, _| HoldView::read(state, call.id)
 }
 
 state_call! {
@@ -70,7 +69,7 @@ state_call! {
         offset: u64,
     }
     named |this| format!("account {}", visible(this.address));
-    read holds
+    read |call, state, _| holds(call, state).map(Some)
 }
 
 /// The settings of protocol version 4, as returned by `registry_settings`.
@@ -251,25 +250,17 @@ impl HoldView {
     }
 }
 
-fn settings<S: StateReader>(
-    _: &RegistrySettings,
-    state: &S,
-    _: After,
-) -> Result<Option<RegistrySettingsView>, StateError> {
-    Ok(Some(RegistrySettingsView {
+fn settings(state: &impl StateReader) -> Result<RegistrySettingsView, StateError> {
+    Ok(RegistrySettingsView {
         installed: state.code_hash(REGISTRY)?.is_some(),
         explicit_consent: explicit_consent(state)?,
         service: ServiceId::of_chain(state)?,
         code_bytes_max: code_bytes_max(state)? as u32,
         block_interval_ms: block_interval_ms(state)? as u32,
-    }))
+    })
 }
 
-fn membership<S: StateReader>(
-    call: &Membership,
-    state: &S,
-    _: After,
-) -> Result<Option<MembershipView>, StateError> {
+fn membership(call: &Membership, state: &impl StateReader) -> Result<Option<MembershipView>, StateError> {
     let Some(account) = state.account_entry(call.address)? else { return Ok(None) };
     Ok(Some(MembershipView {
         address: call.address,
@@ -280,11 +271,7 @@ fn membership<S: StateReader>(
     }))
 }
 
-fn controls<S: StateReader>(
-    call: &AssetControls,
-    state: &S,
-    _: After,
-) -> Result<Option<AssetControlsView>, StateError> {
+fn controls(call: &AssetControls, state: &impl StateReader) -> Result<Option<AssetControlsView>, StateError> {
     let token = asset_address(call.id);
     let is_linked = state.linked_asset(token)? == Some(call.id);
     let Some(controls) = Controls::read(state, token)?.filter(|_| is_linked) else { return Ok(None) };
@@ -308,12 +295,12 @@ fn controls<S: StateReader>(
     }))
 }
 
-fn holds<S: StateReader>(call: &HoldsOf, state: &S, _: After) -> Result<Option<HoldsView>, StateError> {
+fn holds(call: &HoldsOf, state: &impl StateReader) -> Result<HoldsView, StateError> {
     let address = account_address(call.address);
     let total = Hold::count(state, address)?;
     let mut holds = Vec::new();
     for index in call.offset..total.min(call.offset.saturating_add(HOLDS_MAX)) {
         holds.extend(HoldView::read(state, Hold::listed(state, address, index)?)?);
     }
-    Ok(Some(HoldsView { address: call.address, offset: call.offset, total, holds }))
+    Ok(HoldsView { address: call.address, offset: call.offset, total, holds })
 }

@@ -1,5 +1,6 @@
 //! Dates and times in request parameters.
 
+use crate::call::custom_schema;
 use quorate_types::TimestampMs;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::Value;
@@ -137,16 +138,7 @@ impl<'de> Deserialize<'de> for Time {
     }
 }
 
-#[cfg(feature = "schema")]
-impl schemars::JsonSchema for Time {
-    fn schema_name() -> std::borrow::Cow<'static, str> {
-        "Time".into()
-    }
-
-    fn json_schema(_: &mut schemars::SchemaGenerator) -> schemars::Schema {
-        schemars::json_schema!({
-            "description": "A year, month or day in UTC such as `2026-03`, an RFC 3339 instant, or Unix milliseconds.",
-            "type": "string"
-        })
-    }
-}
+custom_schema!(Time, {
+    "description": "A year, month or day in UTC such as `2026-03`, an RFC 3339 instant, or Unix milliseconds.",
+    "type": "string"
+});

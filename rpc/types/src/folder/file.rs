@@ -3,7 +3,7 @@
 use super::{BUCKET_DEPTH_MAX, Damage, Entries, InState, Inode, InodeNumber, Key, Kind, Name};
 use crate::block::TransactionAnswer;
 use crate::search::TxSearch;
-use crate::state::{After, state_call};
+use crate::state::state_call;
 use quorate_types::proof::{Content, ENTRIES_MAX, Proof, ProofError};
 use quorate_types::receipt::ReceiptStatus;
 use quorate_types::state::{StateError, StateReader};
@@ -73,7 +73,7 @@ state_call! {
         path: FolderPath,
     }
     named |this| format!("path {} in the shared folder {}", this.path, this.folder);
-    read file
+    read |call, state, _| file(call, state)
 }
 
 /// The metadata of a file, directory or symbolic link in a shared folder, as returned by `file`.
@@ -94,7 +94,7 @@ pub struct FileView {
     pub key: String,
 }
 
-fn file<S: StateReader>(call: &FileAt, state: &S, _: After) -> Result<Option<FileView>, StateError> {
+fn file(call: &FileAt, state: &impl StateReader) -> Result<Option<FileView>, StateError> {
     let found = InState::read(state, call.folder, |entries| -> Result<_, Damage> {
         let number = if entries.is_folder()? { entries.walk(call.path.names())? } else { None };
         let Some(number) = number else { return Ok(None) };

@@ -1,29 +1,18 @@
 //! The method that lists the private data collections. It returns only public facts, so it needs no token for
 //! private data.
 
-use crate::call::call;
-use crate::lists::{Order, Page};
+use crate::lists::{Order, Page, list_call};
 use quorate_types::private::Terms;
 use quorate_types::{CollectionId, OrganisationId};
 use serde::{Deserialize, Serialize};
 
-call! {
+list_call! {
     /// Lists the collections of private records by id, with their public terms.
-    #[derive(Default)]
-    #[non_exhaustive]
     ListCollections = "list_collections" -> Page<CollectionRow> {
         /// Lists only the collections whose current terms name this organisation as a member.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        member: Option<OrganisationId>,
+        member: Option<OrganisationId> = None,
         /// The order of the items. The default is `asc`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        order: Option<Order>,
-        /// The value of `next` in the previous response. The default is the first page.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        cursor: Option<String>,
-        /// The maximum number of items, from 1 to 100. The default is 30.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        limit: Option<u32>,
+        order: Option<Order> = None,
     }
 }
 

@@ -23,7 +23,7 @@ state_call! {
         organisation: OrganisationId,
     }
     named |this| format!("vault descriptor of organisation {}", this.organisation);
-    read vaults
+    read |call, state, _| vaults(call, state)
 }
 
 state_call! {
@@ -34,7 +34,7 @@ state_call! {
         collection: CollectionId,
     }
     named |this| format!("collection {}", this.collection);
-    read collection
+    read |call, state, _| collection(call, state)
 }
 
 state_call! {
@@ -47,7 +47,7 @@ state_call! {
         commitment: Commitment,
     }
     named |this| record_name(this.collection, Some(this.commitment));
-    read record
+    read |call, state, after| record(call, state, after)
 }
 
 state_call! {
@@ -57,15 +57,14 @@ state_call! {
         /// The collection's id.
         collection: CollectionId,
         /// The commitment of the page's first record. The default is the newest record. Pass `next` of the previous page.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        from: Option<Commitment>,
+        from: Option<Commitment> = None,
         /// The maximum number of records, from 1 to 1,000. The default is 100.
         #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "page_size")]
         #[cfg_attr(feature = "schema", schemars(range(min = 1, max = 1000)))]
         limit: Option<u32>,
     }
     named |this| record_name(this.collection, this.from);
-    read records
+    read |call, state, after| records(call, state, after)
 }
 
 /// An organisation's vaults (its stores of private records), as returned by `vaults`.
@@ -184,16 +183,12 @@ fn record_name(collection: CollectionId, commitment: Option<Commitment>) -> Stri
     }
 }
 
-fn vaults<S: StateReader>(call: &VaultsOf, state: &S, _: After) -> Result<Option<VaultsView>, StateError> {
+fn vaults(call: &VaultsOf, state: &impl StateReader) -> Result<Option<VaultsView>, StateError> {
     let entry = state.vaults_entry(call.organisation)?;
     Ok(entry.map(|entry| VaultsView { descriptor: entry.descriptor, signature: entry.signature }))
 }
 
-fn collection<S: StateReader>(
-    call: &CollectionOf,
-    state: &S,
-    _: After,
-) -> Result<Option<CollectionView>, StateError> {
+fn collection(call: &CollectionOf, state: &impl StateReader) -> Result<Option<CollectionView>, StateError> {
     let Some(entry) = state.collection_entry(call.collection)? else { return Ok(None) };
     let head = state.collection_head(call.collection)?;
     Ok(Some(CollectionView {
@@ -206,18 +201,18 @@ fn collection<S: StateReader>(
     }))
 }
 
-fn record<S: StateReader>(
+fn record(
     call: &CollectionRecord,
-    state: &S,
+    state: &impl StateReader,
     after: After,
 ) -> Result<Option<RecordView>, StateError> {
     let entry = state.record_entry(call.collection, call.commitment)?;
     Ok(entry.map(|entry| RecordView::new(call.collection, call.commitment, &entry, after.timestamp_ms)))
 }
 
-fn records<S: StateReader>(
+fn records(
     call: &CollectionRecords,
-    state: &S,
+    state: &impl StateReader,
     after: After,
 ) -> Result<Option<RecordsView>, StateError> {
     let collection = call.collection;

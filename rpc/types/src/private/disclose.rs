@@ -3,7 +3,7 @@
 
 use super::disclosure::OpenedRecord;
 use super::records::RecordState;
-use crate::call::call;
+use crate::call::{call, custom_schema};
 use quorate_types::codec::List;
 use quorate_types::private::FIELDS_MAX;
 use quorate_types::{CollectionId, Commitment, Height};
@@ -27,14 +27,11 @@ call! {
         fields: ChosenFields,
         /// Whether to add the proof of the committing transaction, which shows who signed storage receipts. It also
         /// reveals the transaction's other steps.
-        #[serde(default, skip_serializing_if = "crate::call::is_false")]
-        receipts: bool,
+        receipts: bool = false,
         /// Whether to disclose a record that was erased after this organisation had been removed from the collection.
-        #[serde(default, skip_serializing_if = "crate::call::is_false")]
-        retained: bool,
+        retained: bool = false,
         /// The height that the node must have committed before it responds.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        min_height: Option<Height>,
+        min_height: Option<Height> = None,
     }
 }
 
@@ -49,11 +46,9 @@ call! {
         /// The names of the fields to open, or the string `"all"`. A record need not have each named field.
         fields: ChosenFields,
         /// Whether to open records that were erased after this organisation had been removed from the collection.
-        #[serde(default, skip_serializing_if = "crate::call::is_false")]
-        retained: bool,
+        retained: bool = false,
         /// The height that the node must have committed before it responds.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        min_height: Option<Height>,
+        min_height: Option<Height> = None,
     }
 }
 
@@ -135,22 +130,13 @@ impl<'de> Deserialize<'de> for ChosenFields {
     }
 }
 
-#[cfg(feature = "schema")]
-impl schemars::JsonSchema for ChosenFields {
-    fn schema_name() -> std::borrow::Cow<'static, str> {
-        "ChosenFields".into()
-    }
-
-    fn json_schema(_: &mut schemars::SchemaGenerator) -> schemars::Schema {
-        schemars::json_schema!({
-            "description": "The names of fields, or \"all\" for every field.",
-            "anyOf": [
-                { "type": "array", "items": { "type": "string" }, "minItems": 1, "maxItems": FIELDS_MAX },
-                { "const": "all" }
-            ]
-        })
-    }
-}
+custom_schema!(ChosenFields, {
+    "description": "The names of fields, or \"all\" for every field.",
+    "anyOf": [
+        { "type": "array", "items": { "type": "string" }, "minItems": 1, "maxItems": FIELDS_MAX },
+        { "const": "all" }
+    ]
+});
 
 /// The response of `private_disclose`.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,5 +1,6 @@
 //! The JSON form of a private record's fields. Neither an error nor `Debug` output repeats a name or a value.
 
+use crate::call::custom_schema;
 use base64::prelude::{BASE64_STANDARD, Engine};
 use quorate_types::private::{Contents, ContentsError, FIELDS_MAX, Field};
 use serde::de::{Error, MapAccess, Visitor};
@@ -142,28 +143,21 @@ impl fmt::Debug for Fields {
     }
 }
 
-#[cfg(feature = "schema")]
-impl schemars::JsonSchema for FieldValue {
-    fn schema_name() -> std::borrow::Cow<'static, str> {
-        "FieldValue".into()
-    }
-
-    fn json_schema(_: &mut schemars::SchemaGenerator) -> schemars::Schema {
-        let base64 = "^([A-Za-z0-9+/]{4})*([A-Za-z0-9+/][AQgw]==|[A-Za-z0-9+/]{2}[AEIMQUYcgkosw048]=)?$";
-        schemars::json_schema!({
-            "description": "The value of a field. Text is a string, and other data is an object with its Base64 form.",
-            "anyOf": [
-                { "type": "string" },
-                {
-                    "type": "object",
-                    "properties": { "base64": { "type": "string", "pattern": base64 } },
-                    "required": ["base64"],
-                    "additionalProperties": false
-                }
-            ]
-        })
-    }
-}
+custom_schema!(FieldValue, {
+    "description": "The value of a field. Text is a string, and other data is an object with its Base64 form.",
+    "anyOf": [
+        { "type": "string" },
+        {
+            "type": "object",
+            "properties": { "base64": {
+                "type": "string",
+                "pattern": "^([A-Za-z0-9+/]{4})*([A-Za-z0-9+/][AQgw]==|[A-Za-z0-9+/]{2}[AEIMQUYcgkosw048]=)?$"
+            } },
+            "required": ["base64"],
+            "additionalProperties": false
+        }
+    ]
+});
 
 #[cfg(feature = "schema")]
 impl schemars::JsonSchema for Fields {

@@ -20,15 +20,12 @@ call! {
         /// The only account that can commit the record.
         actor: AccountId,
         /// The commitment of the current record that this one replaces.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        replaces: Option<Commitment>,
+        replaces: Option<Commitment> = None,
         /// The latest block time at which the record can be committed, in Unix milliseconds. The default is an hour
         /// from now.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        until_ms: Option<TimestampMs>,
+        until_ms: Option<TimestampMs> = None,
         /// The height that the node must have committed before it responds.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        min_height: Option<Height>,
+        min_height: Option<Height> = None,
     }
 }
 
@@ -42,11 +39,9 @@ call! {
         commitment: Commitment,
         /// Whether to return the fields of a record that was erased after this organisation had been removed from the
         /// collection.
-        #[serde(default, skip_serializing_if = "crate::call::is_false")]
-        retained: bool,
+        retained: bool = false,
         /// The height that the node must have committed before it responds.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        min_height: Option<Height>,
+        min_height: Option<Height> = None,
     }
 }
 
@@ -57,21 +52,17 @@ call! {
         /// The collection's id.
         collection: CollectionId,
         /// The values that a record's fields must equal. Records that cannot be examined are reported separately.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        matching: Option<Fields>,
+        matching: Option<Fields> = None,
         /// Whether to leave out replaced, erased and expired records.
-        #[serde(default, skip_serializing_if = "crate::call::is_false")]
-        current: bool,
+        current: bool = false,
         /// The number of the record after which the page starts. Pass `next` of the previous page.
         #[serde(default)]
         after: u64,
         /// The maximum number of records, from 1 to 1,000. The default is 100.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "schema", schemars(range(min = 1, max = 1000)))]
-        limit: Option<u32>,
+        limit: Option<u32> = None,
         /// The height that the node must have committed before it responds.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        min_height: Option<Height>,
+        min_height: Option<Height> = None,
     }
 }
 
@@ -85,11 +76,9 @@ call! {
         /// The record's commitment.
         commitment: Commitment,
         /// Whether to delete only this vault's copy of a record that is not erased. Only a removed member can do that.
-        #[serde(default, skip_serializing_if = "crate::call::is_false")]
-        own_copy: bool,
+        own_copy: bool = false,
         /// The height that the node must have committed before it responds.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        min_height: Option<Height>,
+        min_height: Option<Height> = None,
     }
 }
 
@@ -222,7 +211,7 @@ pub struct PrivateRecord {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub erasure_signers: Vec<OrganisationId>,
     /// Whether this vault keeps the erased record, because its organisation had been removed from the collection.
-    #[serde(default, skip_serializing_if = "crate::call::is_false")]
+    #[serde(default, skip_serializing_if = "crate::call::is_default")]
     pub retained: bool,
 }
 

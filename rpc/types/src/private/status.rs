@@ -11,14 +11,11 @@ call! {
     #[non_exhaustive]
     PrivateStatus = "private_status" -> PrivateStatusView {
         /// The collection to report. The default is every collection of this vault that the token names.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        collection: Option<CollectionId>,
+        collection: Option<CollectionId> = None,
         /// The collection after which the page starts. Pass `next` of the previous page.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        after: Option<CollectionId>,
+        after: Option<CollectionId> = None,
         /// Whether to report only this vault's own state, without asking other vaults. Each `vaults` list is then empty.
-        #[serde(default, skip_serializing_if = "crate::call::is_false")]
-        local: bool,
+        local: bool = false,
     }
 }
 

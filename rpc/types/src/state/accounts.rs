@@ -2,7 +2,7 @@
 
 use super::read::{After, state_call};
 use crate::address::visible;
-use crate::call::is_false;
+use crate::call::is_default;
 use quorate_types::codec::Text;
 use quorate_types::instruction::SYMBOL_BYTES_MAX;
 use quorate_types::rules::work_left;
@@ -21,7 +21,7 @@ state_call! {
         address: AccountId,
     }
     named |this| format!("account {}", visible(this.address));
-    read account
+    read |call, state, after| account(call, state, after)
 }
 
 state_call! {
@@ -31,7 +31,7 @@ state_call! {
         id: AssetId,
     }
     named |this| format!("asset {}", this.id);
-    read asset
+    read |call, state, _| asset(call, state)
 }
 
 state_call! {
@@ -41,7 +41,7 @@ state_call! {
         id: OrganisationId,
     }
     named |this| format!("organisation {}", this.id);
-    read organisation
+    read |call, state, _| organisation(call, state)
 }
 
 /// An account's balance of one asset.
@@ -53,7 +53,7 @@ pub struct BalanceView {
     /// The balance, in the asset's smallest unit.
     pub amount: Amount,
     /// Whether the asset's issuer has frozen this balance.
-    #[serde(default, skip_serializing_if = "is_false")]
+    #[serde(default, skip_serializing_if = "is_default")]
     pub frozen: bool,
 }
 
@@ -130,7 +130,7 @@ pub struct OrganisationView {
     pub state_bytes: u64,
 }
 
-fn account<S: Holdings>(call: &Account, state: &S, after: After) -> Result<Option<AccountView>, StateError> {
+fn account(call: &Account, state: &impl Holdings, after: After) -> Result<Option<AccountView>, StateError> {
     let address = call.address;
     let Some(account) = state.account_entry(address)? else { return Ok(None) };
     let organisation = match account.organisation {
@@ -159,7 +159,7 @@ fn account<S: Holdings>(call: &Account, state: &S, after: After) -> Result<Optio
     }))
 }
 
-fn asset<S: StateReader>(call: &Asset, state: &S, _: After) -> Result<Option<AssetView>, StateError> {
+fn asset(call: &Asset, state: &impl StateReader) -> Result<Option<AssetView>, StateError> {
     let Some(StateValue::Asset(asset)) = state.get(&StateKey::Asset(call.id))? else { return Ok(None) };
     Ok(Some(AssetView {
         id: call.id,
@@ -172,10 +172,9 @@ fn asset<S: StateReader>(call: &Asset, state: &S, _: After) -> Result<Option<Ass
     }))
 }
 
-fn organisation<S: StateReader>(
+fn organisation(
     call: &Organisation,
-    state: &S,
-    _: After,
+    state: &impl StateReader,
 ) -> Result<Option<OrganisationView>, StateError> {
     Ok(state.organisation_entry(call.id)?.map(|organisation| OrganisationView {
         id: call.id,

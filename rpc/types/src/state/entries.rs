@@ -1,6 +1,6 @@
 //! Methods that read data entries, recorded document hashes and raw state entries.
 
-use super::read::{After, state_call};
+use super::read::state_call;
 use crate::address::visible;
 use quorate_types::codec::{Bytes, List};
 use quorate_types::instruction::{DATA_KEY_BYTES_MAX, DATA_VALUE_BYTES_MAX, METADATA_BYTES_MAX};
@@ -21,7 +21,7 @@ state_call! {
         key: Bytes<DATA_KEY_BYTES_MAX>,
     }
     named |this| format!("data entry with this key in the namespace of account {}", visible(this.namespace));
-    read data
+    read |call, state, _| data(call, state)
 }
 
 state_call! {
@@ -33,7 +33,7 @@ state_call! {
         keys: List<Bytes<DATA_KEY_BYTES_MAX>, 1, DATA_KEYS_MAX>,
     }
     named |this| format!("namespace {}", visible(this.namespace));
-    read data_many
+    read |call, state, _| data_many(call, state).map(Some)
 }
 
 state_call! {
@@ -45,7 +45,7 @@ state_call! {
         digest: Digest,
     }
     named |this| format!("document {} anchored by account {}", this.digest, visible(this.account));
-    read document
+    read |call, state, _| document(call, state)
 }
 
 state_call! {
@@ -55,7 +55,7 @@ state_call! {
         key: HexEncoded<StateKey>,
     }
     named |this| format!("state entry {:?}", this.key.0);
-    read entry
+    read |call, state, _| entry(call, state).map(Some)
 }
 
 /// A data entry, as returned by `data`.
@@ -120,31 +120,23 @@ pub struct EntryView {
     pub value: Option<HexEncoded<StateValue>>,
 }
 
-fn data<S: StateReader>(call: &Data, state: &S, _: After) -> Result<Option<DataView>, StateError> {
+fn data(call: &Data, state: &impl StateReader) -> Result<Option<DataView>, StateError> {
     let Some(entry) = state.data_entry(call.namespace, &call.key)? else { return Ok(None) };
     let namespace = call.namespace;
     let key = call.key.clone();
     Ok(Some(DataView { namespace, key, value: entry.value, owner: entry.owner, written: entry.height }))
 }
 
-fn data_many<S: StateReader>(
-    call: &DataMany,
-    state: &S,
-    _: After,
-) -> Result<Option<DataManyView>, StateError> {
+fn data_many(call: &DataMany, state: &impl StateReader) -> Result<DataManyView, StateError> {
     let mut entries = Vec::new();
     for key in call.keys.iter() {
         let entry = state.data_entry(call.namespace, key)?;
         entries.push(entry.map(|entry| Written { value: entry.value, written: entry.height }));
     }
-    Ok(Some(DataManyView { entries }))
+    Ok(DataManyView { entries })
 }
 
-fn document<S: StateReader>(
-    call: &Document,
-    state: &S,
-    _: After,
-) -> Result<Option<DocumentView>, StateError> {
+fn document(call: &Document, state: &impl StateReader) -> Result<Option<DocumentView>, StateError> {
     let account = call.account;
     let digest = call.digest;
     let Some(StateValue::Document(document)) = state.get(&StateKey::Document(account, digest))? else {
@@ -160,6 +152,6 @@ fn document<S: StateReader>(
     }))
 }
 
-fn entry<S: StateReader>(call: &QueryState, state: &S, _: After) -> Result<Option<EntryView>, StateError> {
-    Ok(Some(EntryView { key: call.key.clone(), value: state.get(&call.key.0)?.map(HexEncoded) }))
+fn entry(call: &QueryState, state: &impl StateReader) -> Result<EntryView, StateError> {
+    Ok(EntryView { key: call.key.clone(), value: state.get(&call.key.0)?.map(HexEncoded) })
 }

@@ -1,7 +1,7 @@
 //! Methods that read the chain parameters, the protocol version and the validator set.
 
 use super::page::{PER_PAGE_MAX, first_page, from_one, on_page, per_page};
-use super::read::{After, state_call};
+use super::read::state_call;
 use quorate_types::codec::Text;
 use quorate_types::ids::ValidatorSetHash;
 use quorate_types::parameters::Parameters;
@@ -14,14 +14,14 @@ state_call! {
     /// Returns the chain parameters.
     ConsensusParams = "consensus_params" -> Parameters {}
     named |_this| "record of the chain parameters".to_owned();
-    read parameters
+    read |_, state, _| state.parameters().map(Some)
 }
 
 state_call! {
     /// Returns the protocol version of the next block, and the time at which the last governance proposal took effect.
     Rules = "rules" -> RulesView {}
     named |_this| "record of the protocol version".to_owned();
-    read rules
+    read |_, state, _| rules(state).map(Some)
 }
 
 state_call! {
@@ -31,7 +31,7 @@ state_call! {
         identity: PublicKey,
     }
     named |this| format!("validator with the identity key {}", this.identity);
-    read seat
+    read |call, state, _| seat(call, state)
 }
 
 state_call! {
@@ -46,7 +46,7 @@ state_call! {
         per_page: u32,
     }
     named |_this| "validator set".to_owned();
-    read validators
+    read |call, state, _| validators(call, state)
 }
 
 impl Default for Validators {
@@ -113,24 +113,12 @@ pub struct SeatView {
     pub changed_ms: TimestampMs,
 }
 
-fn parameters<S: StateReader>(
-    _: &ConsensusParams,
-    state: &S,
-    _: After,
-) -> Result<Option<Parameters>, StateError> {
-    state.parameters().map(Some)
-}
-
-fn rules<S: StateReader>(_: &Rules, state: &S, _: After) -> Result<Option<RulesView>, StateError> {
+fn rules(state: &impl StateReader) -> Result<RulesView, StateError> {
     let rules = state.rules_entry()?;
-    Ok(Some(RulesView { version: rules.version, decided_ms: rules.decided }))
+    Ok(RulesView { version: rules.version, decided_ms: rules.decided })
 }
 
-fn validators<S: StateReader>(
-    call: &Validators,
-    state: &S,
-    _: After,
-) -> Result<Option<ValidatorsView>, StateError> {
+fn validators(call: &Validators, state: &impl StateReader) -> Result<Option<ValidatorsView>, StateError> {
     let Some(StateValue::Validators(epoch, set)) = state.get(&StateKey::Validators)? else {
         return Ok(None);
     };
@@ -148,7 +136,7 @@ fn validators<S: StateReader>(
     }))
 }
 
-fn seat<S: StateReader>(call: &SeatOf, state: &S, _: After) -> Result<Option<SeatView>, StateError> {
+fn seat(call: &SeatOf, state: &impl StateReader) -> Result<Option<SeatView>, StateError> {
     let (_, set) = state.validators_entry()?;
     let Some((index, validator)) = set.find_by_identity(call.identity) else { return Ok(None) };
     let entry = state.validator_entry(call.identity)?;

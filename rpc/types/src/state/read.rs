@@ -139,37 +139,33 @@ impl<T: PartialEq> Provable for StateAnswer<T> {
     }
 }
 
-/// Defines a state query. It adds the parameters that all state queries share, and implements [`StateCall`]
-/// with the given item name and read function. The optional last clause adds a flag, which [`StateCall::for_version_4`]
-/// sets if the condition holds.
+/// Defines a state query as `call!` does, and appends the parameters that all state queries share.
+///
+/// The clauses `named` and `read` are the bodies of [`StateCall::name`] and [`StateCall::read`]. The optional clause `flag`
+/// adds a Boolean parameter, which [`StateCall::for_version_4`] sets if the condition holds.
 macro_rules! state_call {
-    ($(#[$doc:meta])* $name:ident = $method:literal -> $value:ty { $($(#[$field_doc:meta])* $field:ident: $kind:ty,)* }
+    ($(#[$doc:meta])* $name:ident = $method:literal -> $value:ty {
+        $($(#[$field_doc:meta])* $field:ident: $kind:ty $(= $default:tt)?,)*
+     }
      named |$this:ident| $text:expr;
-     read $read:expr
+     read |$call:pat_param, $state:pat_param, $after:pat_param| $read:expr
      $(; $(#[$flag_doc:meta])* flag $flag:ident if $needs_flag:expr)?) => {
         $crate::call::call! {
             $(#[$doc])*
             $name = $method -> $crate::state::StateAnswer<$value> {
-                $($(#[$field_doc])* $field: $kind,)*
+                $($(#[$field_doc])* $field: $kind $(= $default)?,)*
                 /// The height of the block whose resulting state is read. The default is the latest block. A node keeps
                 /// only the most recent states, unless it has `history` turned on.
                 #[serde(default)]
                 height: $crate::At,
                 /// Whether to include a proof in the response.
-                #[serde(default, skip_serializing_if = "crate::call::is_false")]
-                prove: bool,
+                prove: bool = false,
                 /// The height that the node must have committed before it responds. If it does not get there in time,
                 /// the query fails with `behind`.
-                #[serde(default, skip_serializing_if = "Option::is_none")]
-                min_height: Option<quorate_types::Height>,
+                min_height: Option<quorate_types::Height> = None,
                 /// The maximum age of the block in milliseconds. If the block is older, the query fails with `stale`.
-                #[serde(default, skip_serializing_if = "Option::is_none")]
-                max_age_ms: Option<u64>,
-                $(
-                    $(#[$flag_doc])*
-                    #[serde(default, skip_serializing_if = "crate::call::is_false")]
-                    $flag: bool,
-                )?
+                max_age_ms: Option<u64> = None,
+                $($(#[$flag_doc])* $flag: bool = false,)?
             }
         }
 
@@ -213,8 +209,13 @@ macro_rules! state_call {
                 $text
             }
 
-            fn read<S: quorate_types::state::Holdings>(&self, state: &S, after: After) -> Result<Option<$value>, StateError> {
-                $read(self, state, after)
+            fn read<S: quorate_types::state::Holdings>(
+                &self,
+                $state: &S,
+                $after: $crate::state::After,
+            ) -> Result<Option<$value>, quorate_types::state::StateError> {
+                let $call = self;
+                $read
             }
         }
     };

@@ -40,28 +40,21 @@ call! {
         /// The account's address.
         address: AccountId,
         /// The asset. The default is the native asset.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        asset: Option<AssetId>,
+        asset: Option<AssetId> = None,
         /// The start of the period. The default is the start of the chain.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        from: Option<Time>,
+        from: Option<Time> = None,
         /// The end of the period. A year, month or day is included, and an instant is excluded. The default is now.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        to: Option<Time>,
+        to: Option<Time> = None,
         /// The value of `next` in the previous response. The default is the first page.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        cursor: Option<String>,
+        cursor: Option<String> = None,
         /// The maximum number of transactions on the page, from 1 to 1,000. The default is 100.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        limit: Option<u32>,
+        limit: Option<u32> = None,
         /// Whether to return the whole statement with its proof, which only a verifier can read. It cannot be combined
         /// with `cursor` or `limit`.
-        #[serde(default, skip_serializing_if = "crate::call::is_false")]
-        prove: bool,
+        prove: bool = false,
         /// Whether a proof file may reveal payments between other accounts, such as the other salaries of a payroll. The SDKs,
         /// the commands and the explorer refuse such a file by default.
-        #[serde(default, skip_serializing_if = "crate::call::is_false")]
-        allow_other_payments: bool,
+        allow_other_payments: bool = false,
         /// Makes a node of release 0.6.0 list the real payers while a network is upgraded. Its clients send the field too.
         #[serde(default)]
         #[cfg_attr(feature = "schema", schemars(skip))]
@@ -165,11 +158,11 @@ pub struct Line {
     /// The memo of a transfer, in hexadecimal. It is empty if there is none.
     pub memo: Bytes<MEMO_BYTES_MAX>,
     /// Whether the amount moved in a contract call or an Ethereum transaction. The field is omitted if it is `false`.
-    #[serde(default, skip_serializing_if = "crate::call::is_false")]
+    #[serde(default, skip_serializing_if = "crate::call::is_default")]
     pub contract: bool,
     /// Whether the amount is the sum of the native amounts that contracts paid during a call, whose counterparties the chain does
     /// not record. The field is omitted if it is `false`.
-    #[serde(default, skip_serializing_if = "crate::call::is_false")]
+    #[serde(default, skip_serializing_if = "crate::call::is_default")]
     pub remainder: bool,
     /// The counterparty's address with a checksum, as `quorate1…` or `0x…`. If `counterparty` is
     /// `null`, it is the Ethereum address of a native account that the node has not named.
