@@ -4,7 +4,7 @@
 
 mod validator_keys;
 
-pub(crate) use validator_keys::ValidatorKeys;
+pub(crate) use validator_keys::{ValidatorKeys, find_validator};
 
 use quorate_consensus::{CommittedTip, InFlight, Message, SealedBlock, Verified};
 use quorate_ledger::{BlockState, CommittedBlock, Ledger};
@@ -52,7 +52,7 @@ pub(crate) enum MempoolJob {
     Batch(BatchRequest, Option<Box<BatchParent>>),
     /// Insert transactions whose signatures are valid. Those from this node's clients are forwarded only if the mempool accepts
     /// them, because a client whose transaction is rejected may pay with another one.
-    Insert(Vec<Insertion>, Arc<dyn Forward>),
+    Insert(Vec<Insertion>, Forward),
     /// Return one batch of the oldest transactions that have waited this long, starting with the given one (R33).
     Waiting(Option<TransactionId>, Duration, oneshot::Sender<Vec<Transaction>>),
     /// Return the transactions with these ids that are in the mempool.
@@ -164,10 +164,8 @@ pub(crate) struct PendingProposal {
 }
 
 /// Sends transactions from local clients to the other nodes, once the mempool has accepted them.
-pub(crate) trait Forward: Send + Sync {
-    /// Forwards the transactions without waiting for the network.
-    fn forward(&self, transactions: Vec<Transaction>);
-}
+/// It does not wait for the network.
+pub(crate) type Forward = Box<dyn FnOnce(Vec<Transaction>) + Send>;
 
 /// The consensus core's status, as other tasks see it.
 #[derive(Clone, Debug, PartialEq, Eq)]

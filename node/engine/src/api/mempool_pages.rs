@@ -59,11 +59,9 @@ async fn answer(pages: Vec<Page>, mempool: &Mailbox<MempoolJob>) -> Option<()> {
     for pages in near.into_values() {
         let first = pages.iter().map(|page| page.skip).min()?;
         let end = pages.iter().map(|page| page.skip.saturating_add(page.take)).max()?;
-        let (answer, some) = oneshot::channel();
-        mempool.send(MempoolJob::Page(first, end - first, answer)).ok()?;
-        let some = some.await.ok()?;
+        let span = mempool.ask(|answer| MempoolJob::Page(first, end - first, answer)).await.ok()?;
         for Page { skip, take, answer } in pages {
-            let page = some.iter().skip(skip - first).take(take);
+            let page = span.iter().skip(skip - first).take(take);
             let _ = answer.send(page.cloned().collect());
         }
     }

@@ -136,10 +136,6 @@ impl ProposalAssembler {
         Self { runtime: Handle::current(), sources, commit_latency, core, shares: HashMap::new(), claims }
     }
 
-    pub(crate) const fn network(&self) -> &Network {
-        &self.sources.network
-    }
-
     /// Returns the full proposal if all its transactions are cached. Otherwise fetches the missing ones in
     /// the background, and then passes the proposal to the consensus core.
     pub(crate) fn fill(

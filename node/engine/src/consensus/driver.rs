@@ -324,7 +324,7 @@ impl Core {
                         Outgoing::Signed(message) => Some(Frame::Consensus(message)),
                     };
                     if let Some(frame) = frame {
-                        self.to_validators(&encode(&frame).into());
+                        self.broadcaster.to_all(&self.validators, &encode(&frame).into());
                     }
                 }
                 Effect::Send(to, outgoing) => self.send(to, outgoing).await,
@@ -414,15 +414,8 @@ impl Core {
         }
     }
 
-    fn to_validators(&self, frame: &Bytes) {
-        self.broadcaster.to_all(&self.validators, frame);
-    }
-
     fn relay_transactions(&self, first: Option<TransactionId>) {
-        let (answer, oldest) = oneshot::channel();
-        if self.mempool.send(MempoolJob::Waiting(first, Duration::ZERO, answer)).is_err() {
-            return;
-        }
+        let oldest = self.mempool.ask(|answer| MempoolJob::Waiting(first, Duration::ZERO, answer));
         let broadcaster = self.broadcaster.clone();
         let validators = self.validators.clone();
         tokio::spawn(async move {

@@ -11,7 +11,7 @@ use crate::injected_bugs::{InjectedBug, is_injected};
 use crate::key_tables;
 use crate::mempool::announcements::{Puller, Urgency};
 use crate::mempool::intake::IntakeHandle;
-use crate::messages::{Incoming, PeerEvent};
+use crate::messages::{PeerEvent, find_validator};
 use crate::network::wire_format::{BATCH_BYTES_MAX, Frame};
 use crate::runtime::failure::Fatal;
 use crate::runtime::fair_queue::{Lanes, Load};
@@ -86,6 +86,7 @@ impl MessageVerifier {
         let context = Arc::clone(&self.context.borrow());
         let signer = message.signer(&context).and_then(|index| context.set.get(index));
         let own = signer.is_some_and(|validator| validator.network.0 == from.0);
+        // Some kinds of message count only if their signer sends them, and must not be relayed.
         if message.is_first_hand() && !own {
             let other = message.epoch() != context.epoch;
             return if other {
@@ -116,7 +117,7 @@ impl MessageVerifier {
 pub(crate) struct Frames {
     lanes: Arc<Mutex<Lanes<Bytes>>>,
     /// Wakes the verifier thread when a frame has been queued.
-    come: mpsc::Sender<()>,
+    wake: mpsc::Sender<()>,
 }
 
 impl Frames {
@@ -125,7 +126,7 @@ impl Frames {
         let load = Load { bytes: frame.len(), what: frame, work: signatures.into() };
         // The queue cannot be full, because the network layer stops reading from a peer before that.
         let _ = self.lanes.lock().push(from, load);
-        !matches!(self.come.try_send(()), Err(TrySendError::Closed(())))
+        !matches!(self.wake.try_send(()), Err(TrySendError::Closed(())))
     }
 }
 
@@ -133,37 +134,34 @@ impl Frames {
 pub(crate) struct VerifierThread {
     pub(crate) message_verifier: MessageVerifier,
     pub(crate) core: mpsc::Sender<PeerEvent>,
-    pub(crate) ingest: mpsc::Sender<Incoming>,
-    pub(crate) filler: ProposalAssembler,
+    pub(crate) intake: IntakeHandle,
+    pub(crate) network: Network,
+    /// Turns compact proposals, which list only short transaction ids, into full ones.
+    pub(crate) assembler: ProposalAssembler,
+    /// Fetches the transactions that peers announce by id.
     pub(crate) puller: Puller,
 }
 
 impl VerifierThread {
     /// Starts the verifier thread and returns its input queues.
-    pub(crate) fn start(self, intake: IntakeHandle, fatal: &Fatal) -> Result<Frames, EngineError> {
-        let (come, waiting) = mpsc::channel(1);
+    pub(crate) fn start(self, fatal: &Fatal) -> Result<Frames, EngineError> {
+        let (wake, waiting) = mpsc::channel(1);
         let lanes = Arc::new(Mutex::new(Lanes::new(PEER_BYTES_MAX)));
-        let frames = Frames { lanes: Arc::clone(&lanes), come };
+        let frames = Frames { lanes: Arc::clone(&lanes), wake };
         let runtime = Handle::current();
-        fatal.thread("verifier", move || self.run(&lanes, waiting, &intake, &runtime))?;
+        fatal.thread("verifier", move || self.run(&lanes, waiting, &runtime))?;
         Ok(frames)
     }
 
     /// Verifies queued frames until the network shuts down.
-    fn run(
-        mut self,
-        lanes: &Mutex<Lanes<Bytes>>,
-        mut waiting: mpsc::Receiver<()>,
-        intake: &IntakeHandle,
-        runtime: &Handle,
-    ) {
+    fn run(mut self, lanes: &Mutex<Lanes<Bytes>>, mut waiting: mpsc::Receiver<()>, runtime: &Handle) {
         let next = || lanes.lock().pop();
         while waiting.blocking_recv().is_some() {
             while let Some((from, frame)) = next() {
-                let event = match self.verify_frame(from, &frame, intake) {
+                let event = match self.verify_frame(from, &frame) {
                     Ok(event) => event,
-                    Err(unheard) => {
-                        unheard.blame(from, self.filler.network());
+                    Err(reason) => {
+                        reason.blame(from, &self.network);
                         continue;
                     }
                 };
@@ -180,12 +178,7 @@ impl VerifierThread {
         }
     }
 
-    fn verify_frame(
-        &mut self,
-        from: NetworkKey,
-        frame: &Bytes,
-        intake: &IntakeHandle,
-    ) -> Result<PeerEvent, DropReason> {
+    fn verify_frame(&mut self, from: NetworkKey, frame: &Bytes) -> Result<PeerEvent, DropReason> {
         if frame.first() == Some(&Frame::TRANSACTIONS) {
             if frame.len() > RELAYED_BYTES_MAX {
                 return Err(DropReason::Invalid(format!(
@@ -193,7 +186,7 @@ impl VerifierThread {
                     frame.len()
                 )));
             }
-            if !intake.has_room(from) {
+            if !self.intake.has_room(from) {
                 return Err(DropReason::Irrelevant);
             }
         }
@@ -203,7 +196,7 @@ impl VerifierThread {
             Ok(Frame::Proposal(proposal)) => self.proposal(from, proposal, began),
             // If the peer's queue is full, the transactions are dropped. Their origin sends them again.
             Ok(Frame::Transactions(batch)) => {
-                intake.enqueue_ungossiped(from, batch, frame.clone());
+                self.intake.enqueue_ungossiped(from, batch, frame.clone());
                 Err(DropReason::Irrelevant)
             }
             Ok(Frame::Announcement(ids)) => {
@@ -233,10 +226,10 @@ impl VerifierThread {
         let CompactProposal { epoch, view, .. } = verified.get();
         let primary = context.set.get(context.set.primary(*epoch, *view));
         let is_relayed = primary.is_none_or(|validator| validator.network.0 != from.0);
-        if !context.set.validators().iter().any(|validator| validator.network.0 == from.0) {
+        if find_validator(&context.set, from).is_none() {
             return Err(DropReason::Irrelevant);
         }
-        let whole = self.filler.fill(from, verified, is_relayed).ok_or(DropReason::Irrelevant)?;
+        let whole = self.assembler.fill(from, verified, is_relayed).ok_or(DropReason::Irrelevant)?;
         self.message_verifier.metrics.stage(Stage::Frame, began);
         Ok(PeerEvent::Message(whole))
     }

@@ -130,7 +130,7 @@ impl KeyChanger {
     async fn wait_for_observers(&self, epoch: &EpochContext) {
         let validators = ValidatorKeys::of(&epoch.set);
         for peer in self.network.connected().into_iter().filter(|peer| validators.index_of(*peer).is_none()) {
-            while let (_, Some(reported)) = peer_status::ask(self.network.clone(), peer).await
+            while let Some(reported) = peer_status::ask(self.network.clone(), peer).await
                 && reported.height < epoch.start_height
             {
                 tokio::time::sleep(10 * FIRST_PAUSE).await;
@@ -151,7 +151,7 @@ impl KeyChanger {
         let mut answers = asks.buffer_unordered(ASKED_AT_ONCE);
         let mut missing = epoch.set.quorum().q() - 1;
         while missing > 0
-            && let Some((_, reported)) = answers.next().await
+            && let Some(reported) = answers.next().await
         {
             missing -= usize::from(reported.is_some_and(|reported| heights.contains(&reported.height)));
         }

@@ -2,6 +2,7 @@
 //! The same task follows the evidence of double signing.
 
 use super::double_signing::EvidenceWatch;
+use crate::messages::find_validator;
 use crate::network::former_keys::FormerKey;
 use crate::runtime::clock::now;
 use quorate_config::{NodeConfig, TokenSuspension};
@@ -105,9 +106,7 @@ impl ConfigurationChecks {
         let tip = self.reader.tip();
         let connected = self.network.connected();
         let unreached = self.network.unreached();
-        let is_validator = |key: NetworkKey| {
-            tip.validators.validators().iter().any(|validator| validator.network.0 == key.0)
-        };
+        let is_validator = |key| find_validator(&tip.validators, key).is_some();
         let mut others: Vec<_> = self.network.admitted().into_iter().map(|peer| peer.key).collect();
         let outdated = self.outdated.borrow().clone();
         others.extend(outdated.keys().map(|key| NetworkKey(key.0)));

@@ -44,7 +44,7 @@ pub(crate) fn watch_disk(
         let Some(found) = found else { return };
         low.send_replace(Some(found.why.clone()));
         tokio::select! {
-            () = found.pass(&source, reserve_bytes) => stop_handle.shortage_passed(),
+            () = found.wait_until_over(&source, reserve_bytes) => stop_handle.shortage_passed(),
             () = low.closed() => return,
         }
         low.closed().await;

@@ -5,7 +5,7 @@
 
 use crate::error::EngineError;
 use crate::network::wire_format::Request;
-use crate::runtime::cpu_throttle::{CoreShare, CpuThrottle};
+use crate::runtime::cpu_throttle::{CoreShare, CpuThrottle, ThrottledThread};
 use crate::runtime::failure::Fatal;
 use bytes::Bytes;
 use futures::StreamExt;
@@ -17,8 +17,6 @@ use quorate_rpc_client::types::recovery::{Check, Supervised};
 use quorate_types::codec::encode;
 use serde_json::json;
 use std::path::PathBuf;
-use std::sync::mpsc::Sender;
-use std::thread::JoinHandle;
 use std::time::Duration;
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
@@ -47,8 +45,8 @@ const REPAIRS_AWAITED: u32 = 16;
 /// runs.
 pub(crate) struct Recovery {
     pub(crate) recoveries: watch::Receiver<Recoveries>,
-    /// The thread that audits the ledger during a proactive recovery. It ends when the sender is dropped.
-    check: Option<(Sender<()>, JoinHandle<()>)>,
+    /// The thread that audits the ledger during a proactive recovery.
+    pub(crate) audit: Option<ThrottledThread>,
 }
 
 impl Recovery {
@@ -62,10 +60,10 @@ impl Recovery {
         tokio::spawn(
             fatal.task("recoveries", ask_others(network.clone(), opened.reader.clone(), shown.clone())),
         );
-        let Some(clean) = &config.clean else { return Ok(Self { recoveries, check: None }) };
+        let Some(clean) = &config.clean else { return Ok(Self { recoveries, audit: None }) };
         tokio::spawn(fatal.task("notice", follow_notice(clean.clone(), shown.clone())));
         if Notice::read(clean)?.supervised.stage.is_none() {
-            return Ok(Self { recoveries, check: None });
+            return Ok(Self { recoveries, audit: None });
         }
         let rebuilt = opened
             .report
@@ -75,21 +73,14 @@ impl Recovery {
         shown
             .send_modify(|shown| shown.check = Some(Check { mended: rebuilt.collect(), ..Check::default() }));
         let reader = opened.reader.clone();
-        let (running, mut throttle) = CpuThrottle::new();
+        let (stop, mut throttle) = CpuThrottle::new();
         let genesis = config.genesis_state()?;
         let thread = fatal.thread("ledger-audit", move || {
             check(&reader, genesis, &shown, &mut throttle);
             // A thread that ends early would stop the node, so wait here.
             let _ = throttle.sleep(Duration::MAX);
         })?;
-        Ok(Self { recoveries, check: Some((running, thread)) })
-    }
-
-    pub(crate) async fn stop(self) {
-        if let Some((running, thread)) = self.check {
-            drop(running);
-            let _ = tokio::task::spawn_blocking(move || thread.join()).await;
-        }
+        Ok(Self { recoveries, audit: Some(ThrottledThread { stop, thread }) })
     }
 }
 
@@ -110,7 +101,7 @@ fn check(
     let is_whole = verdict("blocks and state", reader, throttle, |throttle| {
         reader.audit(&mut |percent| {
             show(percent, None);
-            throttle.none()
+            throttle.check_stop()
         })
     })?;
     show(100, Some(is_whole));

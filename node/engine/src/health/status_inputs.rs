@@ -7,7 +7,7 @@ use crate::network::peer_status::PeerStatuses;
 use crate::network::wire_format::{Report, Role};
 use quorate_p2p::NetworkKey;
 use quorate_rpc::NodeStatus;
-use quorate_rpc_client::types::node::PeerSaid;
+use quorate_rpc_client::types::node::PeerSaid as PeerStatus;
 use quorate_types::{Height, ValidatorIndex};
 use std::collections::BTreeMap;
 
@@ -20,7 +20,7 @@ pub(super) struct StatusInputs {
     pub(super) connected: Vec<NetworkKey>,
     pub(super) neighbours: PeerStatuses,
     /// The status of each peer that is connected and has responded recently.
-    pub(super) responding: BTreeMap<NetworkKey, PeerSaid>,
+    pub(super) responding: BTreeMap<NetworkKey, PeerStatus>,
     pub(super) reports: Reports,
     /// The peers that are connected through a relay, each with that relay.
     pub(super) relayed: BTreeMap<NetworkKey, NetworkKey>,

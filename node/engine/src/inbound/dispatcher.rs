@@ -14,19 +14,24 @@
 #[cfg(test)]
 mod hostile_tests;
 
-use super::peer_rate_limit;
-use super::peer_rate_limit::{PeerRateLimiter, RateStatus};
+use super::peer_rate_limit::{self, PeerRateLimiter, RateStatus};
 use super::request_server::Server;
+use crate::consensus::compact_proposals::{self, ProposalAssembler};
 use crate::consensus::message_verifier::{Frames, MessageVerifier, VerifierThread};
 use crate::error::EngineError;
+use crate::mempool::announcements::{self, Puller};
 use crate::mempool::intake::IntakeHandle;
-use crate::mempool::transaction_cache::{Delivery, DueVerdict, VerifiedTransactions};
-use crate::messages::PeerEvent;
+use crate::mempool::transaction_cache::{Delivery, DueVerdict};
+use crate::messages::{MempoolJob, PeerEvent};
 use crate::network::wire_format::{Batch, Frame};
+use crate::runtime::claims::Claims;
 use crate::runtime::failure::Fatal;
+use crate::runtime::mailbox::Mailbox;
 use crate::telemetry::commit_latency::CommitLatency;
 use bytes::Bytes;
+use quorate_ledger::Reader;
 use quorate_p2p::{Event, GossipVerdict, Network, NetworkKey};
+use quorate_types::BlockHash;
 use quorate_types::codec::decode;
 use std::time::Instant;
 use tokio::sync::mpsc;
@@ -36,55 +41,60 @@ use tokio::sync::mpsc::error::TrySendError;
 /// catches up.
 pub(crate) type WantsGossip = Box<dyn Fn() -> bool + Send>;
 
+/// The handles to the tasks that receive the network's events.
 pub(crate) struct Dispatcher {
-    wants_gossip: WantsGossip,
-    message_verifier: MessageVerifier,
-    /// The input queues of the verifier thread.
-    frames: Frames,
-    core: mpsc::Sender<PeerEvent>,
-    intake: IntakeHandle,
-    server: Server,
-    spending: PeerRateLimiter,
-    commit_latency: CommitLatency,
-    network: Network,
+    pub(crate) network: Network,
+    pub(crate) reader: Reader,
+    pub(crate) wants_gossip: WantsGossip,
+    pub(crate) message_verifier: MessageVerifier,
+    pub(crate) core: mpsc::Sender<PeerEvent>,
+    pub(crate) intake: IntakeHandle,
+    pub(crate) mempool: Mailbox<MempoolJob>,
+    pub(crate) server: Server,
+    pub(crate) commit_latency: CommitLatency,
+    /// The blocks whose compact proposals are being reconstructed, so that block sync does not fetch them too.
+    pub(crate) completing: Claims<BlockHash>,
 }
 
 impl Dispatcher {
     /// Starts the dispatcher task and the verifier thread, which sit between the network and the consensus
     /// core.
-    pub(crate) fn start(
-        verifier: VerifierThread,
-        events: mpsc::Receiver<Event>,
-        server: Server,
-        known: VerifiedTransactions,
-        wants_gossip: WantsGossip,
-        commit_latency: CommitLatency,
-        fatal: &Fatal,
-    ) -> Result<(), EngineError> {
-        let VerifierThread { message_verifier, core, ingest, filler, .. } = &verifier;
-        let intake =
-            IntakeHandle { known, ingest: ingest.clone(), metrics: message_verifier.metrics.clone() };
-        let message_verifier = message_verifier.clone();
-        let core = core.clone();
-        let network = filler.network().clone();
-        let frames = verifier.start(intake.clone(), fatal)?;
-        let this = Self {
-            wants_gossip,
-            message_verifier,
-            frames,
-            core,
-            intake,
-            server,
-            spending: PeerRateLimiter::default(),
-            commit_latency,
-            network,
-        };
-        tokio::spawn(fatal.task("dispatcher", this.run(events)));
+    pub(crate) fn start(self, events: mpsc::Receiver<Event>, fatal: &Fatal) -> Result<(), EngineError> {
+        let frames = self.verifier_thread().start(fatal)?;
+        tokio::spawn(fatal.task("dispatcher", self.run(events, frames)));
         Ok(())
     }
 
-    /// Routes network events until the network or the consensus core stops.
-    async fn run(mut self, mut events: mpsc::Receiver<Event>) {
+    fn verifier_thread(&self) -> VerifierThread {
+        let sources = compact_proposals::Sources {
+            chain: self.reader.chain(),
+            known: self.intake.known.clone(),
+            network: self.network.clone(),
+            metrics: self.intake.metrics.clone(),
+        };
+        VerifierThread {
+            message_verifier: self.message_verifier.clone(),
+            core: self.core.clone(),
+            intake: self.intake.clone(),
+            network: self.network.clone(),
+            assembler: ProposalAssembler::new(
+                sources,
+                self.commit_latency.clone(),
+                self.core.clone(),
+                self.completing.clone(),
+            ),
+            puller: Puller::new(announcements::Sources {
+                network: self.network.clone(),
+                intake: self.intake.clone(),
+                mempool: self.mempool.clone(),
+                reader: self.reader.clone(),
+            }),
+        }
+    }
+
+    /// Routes network events until the network or the consensus core stops. `frames` are the input queues of the verifier thread.
+    async fn run(self, mut events: mpsc::Receiver<Event>, frames: Frames) {
+        let mut limiter = PeerRateLimiter::default();
         while let Some(event) = events.recv().await {
             match event {
                 // This is only a hint for the core, and is dropped if its queue is full.
@@ -97,7 +107,7 @@ impl Dispatcher {
                     let _ = self.core.try_send(PeerEvent::Disconnected(peer));
                 }
                 Event::Direct { from, frame } => {
-                    if !self.direct(from, frame) {
+                    if !self.direct(from, frame, &mut limiter, &frames) {
                         return;
                     }
                 }
@@ -108,20 +118,20 @@ impl Dispatcher {
     }
 
     /// Routes a frame that a peer has sent directly. Returns `false` if the receiving task has stopped.
-    fn direct(&mut self, from: NetworkKey, frame: Bytes) -> bool {
+    fn direct(&self, from: NetworkKey, frame: Bytes, limiter: &mut PeerRateLimiter, frames: &Frames) -> bool {
         let work = peer_rate_limit::signatures(&frame);
-        self.spending.committed(self.commit_latency.tip());
-        let credit = self.spending.charge(from, work, Instant::now());
-        if credit == RateStatus::Banned {
+        limiter.committed(self.commit_latency.tip());
+        let rate = limiter.charge(from, work, Instant::now());
+        if rate == RateStatus::Banned {
             self.network.refuse(from, "it exceeded the rate limit for consensus messages");
             return true;
         }
-        if credit == RateStatus::Allowed && Frame::is_short_message(&frame) {
+        if rate == RateStatus::Allowed && Frame::is_short_message(&frame) {
             match self.core.try_reserve() {
                 Ok(place) => {
                     match self.message_verifier.short(from, &frame) {
                         Ok(event) => place.send(event),
-                        Err(unheard) => unheard.blame(from, &self.network),
+                        Err(reason) => reason.blame(from, &self.network),
                     }
                     return true;
                 }
@@ -129,14 +139,14 @@ impl Dispatcher {
                 Err(TrySendError::Closed(())) => return false,
             }
         }
-        if credit == RateStatus::Allowed
+        if rate == RateStatus::Allowed
             && Frame::is_short_batch(&frame)
             && let Ok(Frame::Transactions(batch)) = decode(&frame)
         {
             self.intake.enqueue_ungossiped(from, batch, frame);
             return true;
         }
-        self.frames.push(from, work, frame)
+        frames.push(from, work, frame)
     }
 
     /// Queues a gossiped batch for validation. If the peer's queue is full, the batch is dropped and not

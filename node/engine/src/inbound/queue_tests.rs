@@ -2,10 +2,9 @@
 
 use super::dispatcher::Dispatcher;
 use super::request_server::Server;
-use crate::consensus::compact_proposals::{self, ProposalAssembler, Sources};
+use crate::consensus::compact_proposals;
 use crate::consensus::core_queue::{LONG_WAITING_MAX, MESSAGES_WAITING_MAX};
-use crate::consensus::message_verifier::{MessageVerifier, VerifierThread};
-use crate::mempool::announcements::{self, Puller};
+use crate::consensus::message_verifier::MessageVerifier;
 use crate::mempool::intake::{IntakeHandle, WAITING_MAX};
 use crate::mempool::transaction_cache::{Delivery, VerifiedTransactions};
 use crate::messages::{Incoming, PeerEvent};
@@ -76,29 +75,20 @@ impl Between {
         let known = VerifiedTransactions::default();
         let wire = lone().await;
         let metrics = Metrics::new();
-        let network = wire.0.clone();
-        let sources = Sources { chain: CHAIN, known: known.clone(), network, metrics: metrics.clone() };
-        let filler = ProposalAssembler::new(sources, Default::default(), core.clone(), Default::default());
-        let intake =
-            IntakeHandle { known: known.clone(), ingest: to_ingest.clone(), metrics: metrics.clone() };
-        let network = wire.0.clone();
-        let mempool = Mailbox::channel().0;
-        let reader = chain.reader.clone();
-        let puller = Puller::new(announcements::Sources { network, intake, mempool, reader });
-        let to_core = core.clone();
-        let message_verifier = MessageVerifier { context, metrics: metrics.clone() };
-        let verifier = VerifierThread { message_verifier, core, ingest: to_ingest, filler, puller };
-        Dispatcher::start(
-            verifier,
-            incoming,
+        let dispatcher = Dispatcher {
+            network: wire.0.clone(),
+            reader: chain.reader.clone(),
+            wants_gossip: Box::new(|| true),
+            message_verifier: MessageVerifier { context, metrics: metrics.clone() },
+            core: core.clone(),
+            intake: IntakeHandle { known: known.clone(), ingest: to_ingest, metrics: metrics.clone() },
+            mempool: Mailbox::channel().0,
             server,
-            known.clone(),
-            Box::new(|| true),
-            Default::default(),
-            &Fatal::new().0,
-        )
-        .unwrap();
-        Self { events, messages, ingest, core: to_core, known, metrics, _wire: wire, _chain: chain }
+            commit_latency: Default::default(),
+            completing: Default::default(),
+        };
+        dispatcher.start(incoming, &Fatal::new().0).unwrap();
+        Self { events, messages, ingest, core, known, metrics, _wire: wire, _chain: chain }
     }
 
     async fn send(&self, event: Event) {
@@ -229,6 +219,6 @@ async fn a_longer_batch_than_anybody_relays_is_not_looked_at() {
             .await;
         between.send(from(PEER, &long(1))).await;
         assert_eq!(between.heard().await, (PEER, 1));
-        assert_eq!(between.known.unchecked().0, taken);
+        assert_eq!(between.known.queued_batches(), taken);
     }
 }

@@ -8,11 +8,11 @@ use crate::health::proactive_recovery;
 #[cfg(test)]
 use crate::injected_bugs::{InjectedBug, is_injected};
 use crate::mempool::transaction_cache::VerifiedTransactions;
-use crate::messages::{Job, MempoolJob};
+use crate::messages::{Job, MempoolJob, find_validator};
 use crate::network::peer_reports::OwnReport;
 use crate::network::wire_format::{
     ANSWER_BLOCKS_MAX, ANSWER_BYTES_MAX, BATCH_BYTES_MAX, Batch, Body, Ids, Positions, Request,
-    TransactionsResponse,
+    TransactionsResponse, bytes_in_batch,
 };
 use crate::runtime::mailbox::Mailbox;
 use bytes::Bytes;
@@ -43,7 +43,7 @@ const URGENT: ClassLimits = ClassLimits {
     at_once: REQUESTS_MAX,
     of_peer: REQUESTS_MAX / 4,
     waiting_of_peer: REQUESTS_OF_PEER_MAX,
-    bytes_a_second: 64 * 1024 * 1024,
+    bytes_per_second: 64 * 1024 * 1024,
     rests: 0,
 };
 /// The limits for serving old blocks, which can take much longer to read than to send.
@@ -51,7 +51,7 @@ const PAST: ClassLimits = ClassLimits {
     at_once: RANGES_MAX,
     of_peer: 1,
     waiting_of_peer: RANGES_OF_PEER_MAX,
-    bytes_a_second: 8 * 1024 * 1024,
+    bytes_per_second: 8 * 1024 * 1024,
     rests: 3,
 };
 
@@ -61,11 +61,11 @@ const SNAPSHOTS: ClassLimits = ClassLimits {
     at_once: 2,
     of_peer: 1,
     waiting_of_peer: 8,
-    bytes_a_second: TRANSFER_BYTES_PER_SECOND,
+    bytes_per_second: TRANSFER_BYTES_PER_SECOND,
     rests: 3,
 };
 /// The minimum interval between two log messages about the same peer requesting pruned blocks.
-const NAMED_EVERY: Duration = Duration::from_secs(600);
+const WARN_EVERY: Duration = Duration::from_secs(600);
 
 /// The server that responds to peers' requests for blocks, transactions, state snapshots and status.
 #[derive(Clone)]
@@ -81,7 +81,7 @@ pub(crate) struct Server {
     /// This node's health report for its peers. It is `None` until the status task has gathered one.
     report: watch::Receiver<Option<OwnReport>>,
     /// The peers that were recently logged for requesting pruned blocks, with the time of each message.
-    named: Arc<Mutex<BTreeMap<NetworkKey, Instant>>>,
+    warned: Arc<Mutex<BTreeMap<NetworkKey, Instant>>>,
 }
 
 impl Server {
@@ -103,41 +103,32 @@ impl Server {
             snapshots,
             recoveries,
             report: watch::channel(None).1,
-            named: Arc::default(),
+            warned: Arc::default(),
         }
     }
 
-    /// Sets the maximum snapshot upload rate per peer, in bytes per second.
-    pub(crate) fn sending(self, bytes_a_second: u32) -> Self {
-        Self { snapshots: RequestScheduler::new(ClassLimits { bytes_a_second, ..SNAPSHOTS }), ..self }
-    }
-
-    /// Sets the source of the proactive recovery status that peers can request.
-    pub(crate) fn with_recovery_status(self, recoveries: watch::Receiver<Recoveries>) -> Self {
-        Self { recoveries, ..self }
-    }
-
-    /// Sets the source of this node's health report, which peers can request.
-    pub(crate) fn reporting(self, report: watch::Receiver<Option<OwnReport>>) -> Self {
-        Self { report, ..self }
+    /// Sets the maximum snapshot upload rate per peer, and the sources of the two statuses that peers can request.
+    pub(crate) fn configured(
+        self,
+        bytes_per_second: u32,
+        recoveries: watch::Receiver<Recoveries>,
+        report: watch::Receiver<Option<OwnReport>>,
+    ) -> Self {
+        let snapshots = RequestScheduler::new(ClassLimits { bytes_per_second, ..SNAPSHOTS });
+        Self { snapshots, recoveries, report, ..self }
     }
 
     /// Logs a peer that requests a pruned block. The peer gets an empty response.
-    fn name_if_pruned(&self, peer: NetworkKey, height: Height) {
+    fn warn_if_pruned(&self, peer: NetworkKey, height: Height) {
         let first = self.reader.first_block();
         if !(Height(1)..first).contains(&height) {
             return;
         }
-        let mut named = self.named.lock();
-        named.retain(|_, at| at.elapsed() < NAMED_EVERY);
-        named.entry(peer).or_insert_with(|| {
+        let mut warned = self.warned.lock();
+        warned.retain(|_, at| at.elapsed() < WARN_EVERY);
+        warned.entry(peer).or_insert_with(|| {
             let tip = self.reader.tip();
-            let name = tip
-                .validators
-                .validators()
-                .iter()
-                .find(|validator| validator.network.0 == peer.0)
-                .map(|validator| &*validator.name);
+            let name = find_validator(&tip.validators, peer).map(|validator| &*validator.name);
             tracing::warn!(
                 %peer,
                 name,
@@ -164,7 +155,7 @@ impl Server {
                 );
             }
         };
-        let turns = match request {
+        let scheduler = match request {
             Request::Hello => return responder.respond(self.hello()),
             Request::Report | Request::Routes => {
                 let Some(report) = self.report.borrow().as_ref().map(|own| own.to(from)) else { return };
@@ -176,17 +167,18 @@ impl Server {
                 return responder.respond(proactive_recovery::encode_status(&self.recoveries.borrow()));
             }
             Request::Blocks(height) | Request::Range { from: height, .. } => {
-                self.name_if_pruned(from, height);
+                self.warn_if_pruned(from, height);
                 &self.past
             }
             Request::Outcome(..) => &self.past,
             Request::Snapshot(_) => &self.snapshots,
             Request::Body(_) | Request::Transactions(..) | Request::Pending(_) => &self.urgent,
         };
-        let Some(waiting) = turns.enter(from) else { return };
+        let Some(waiting) = scheduler.enter(from) else { return };
         let this = self.clone();
         tokio::spawn(async move {
-            let Some(turn) = waiting.turn(this.is_validator(from)).await else { return };
+            let is_validator = find_validator(&this.reader.tip().validators, from).is_some();
+            let Some(turn) = waiting.turn(is_validator).await else { return };
             let answer = this.find(request).await;
             #[cfg(test)]
             if is_injected(InjectedBug::AnswerKeepsPlace) {
@@ -199,42 +191,36 @@ impl Server {
         });
     }
 
-    fn is_validator(&self, peer: NetworkKey) -> bool {
-        self.reader.tip().validators.validators().iter().any(|validator| validator.network.0 == peer.0)
-    }
-
     async fn find(&self, request: Request) -> Option<Bytes> {
         match request {
-            Request::Blocks(from) => self.blocks(from, Height(u64::MAX), ANSWER_BYTES_MAX).await,
+            Request::Blocks(from) => {
+                self.read(move |reader| collect(reader, from, Height(u64::MAX), ANSWER_BYTES_MAX)).await
+            }
             Request::Range { from, to, bytes } => {
-                self.blocks(from, to, ANSWER_BYTES_MAX.min(bytes as usize)).await
+                self.read(move |reader| collect(reader, from, to, ANSWER_BYTES_MAX.min(bytes as usize))).await
             }
             Request::Body(hash) => self.body(hash).await,
             Request::Transactions(block, places) => self.transactions(block, places).await,
             Request::Pending(ids) => self.pending(ids).await,
-            Request::Snapshot(ask) => {
-                let reader = self.reader.clone();
-                tokio::task::spawn_blocking(move || reader.answer(ask).into()).await.ok()
-            }
+            Request::Snapshot(ask) => self.read(move |reader| reader.answer(ask).into()).await,
             Request::Outcome(height, offset) => {
-                let reader = self.reader.clone();
-                tokio::task::spawn_blocking(move || encode(&reader.outcome_part(height, offset)).into())
-                    .await
-                    .ok()
+                self.read(move |reader| encode(&reader.outcome_part(height, offset)).into()).await
             }
-            // Answered at once.
+            // `answer` responds to these without queueing them.
             Request::Hello | Request::Recovery | Request::Report | Request::Routes => None,
         }
     }
 
+    /// Returns this node's status, encoded as `wire_format::StatusResponse`.
     fn hello(&self) -> Bytes {
         let version = env!("CARGO_PKG_VERSION").to_owned();
         encode(&(crate::runtime::clock::now(), self.reader.tip().height, version)).into()
     }
 
-    async fn blocks(&self, from: Height, to: Height, bytes: usize) -> Option<Bytes> {
+    /// Builds a response from the ledger, on a thread that may block.
+    async fn read(&self, build: impl FnOnce(&Reader) -> Bytes + Send + 'static) -> Option<Bytes> {
         let reader = self.reader.clone();
-        tokio::task::spawn_blocking(move || collect(&reader, from, to, bytes)).await.ok()
+        tokio::task::spawn_blocking(move || build(&reader)).await.ok()
     }
 
     async fn body(&self, hash: BlockHash) -> Option<Bytes> {
@@ -245,11 +231,10 @@ impl Server {
     }
 
     async fn pending(&self, ids: Ids) -> Option<Bytes> {
-        let (answer, pooled) = oneshot::channel();
-        self.mempool.send(MempoolJob::Pooled(ids.into_inner(), answer)).ok()?;
+        let pooled = self.mempool.ask(|answer| MempoolJob::Pooled(ids.into_inner(), answer));
         let mut bytes = 0;
         let fitting = pooled.await.ok()?.into_iter().take_while(|transaction| {
-            bytes += transaction.bytes().len() + 4;
+            bytes += bytes_in_batch(transaction);
             bytes <= BATCH_BYTES_MAX
         });
         Some(encode(&Batch::new(fitting.collect()).ok()).into())

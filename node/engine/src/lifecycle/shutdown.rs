@@ -49,12 +49,13 @@ impl Tasks {
     /// Stops the consensus core first, so that no new work begins. Then all work in progress becomes durable.
     pub(crate) async fn stop(self, keep_pool: Option<std::path::PathBuf>) {
         self.core.stop().await;
-        let (snapshots, executor) = self.threads;
-        snapshots.stop().await;
-        self.recovery.stop().await;
+        self.snapshots.stop().await;
+        if let Some(audit) = self.recovery.audit {
+            audit.stop().await;
+        }
         self.webhooks.stop().await;
         let _ = self.executor.send(Job::Stop(keep_pool));
-        let _ = tokio::task::spawn_blocking(move || executor.join()).await;
+        let _ = tokio::task::spawn_blocking(move || self.executor_thread.join()).await;
         self.network.shutdown().await;
     }
 }

@@ -38,7 +38,7 @@ pub(crate) fn rescue(config: &NodeConfig, host: &Host) -> Result<(), EngineError
     let mut journal = journal.map_err(LedgerError::from)?;
     let catalog = Arc::new(SnapshotCatalog::open(&data, &genesis)?);
     let (_running, rest) = CpuThrottle::new();
-    catalog.check(&mut || rest.none())?;
+    catalog.check(&mut || rest.check_stop())?;
     if !catalog.cannot_rebuild_state() {
         return Ok(());
     }

@@ -115,7 +115,7 @@ pub(crate) fn open_when_possible(
     let reserve = config.disk_reserve_bytes;
     // A stop of the node cancels the task. A timer on this thread would panic instead.
     let waiting = runtime.spawn(async move {
-        shortage.pass(&disk, reserve).await;
+        shortage.wait_until_over(&disk, reserve).await;
         shortage.why
     });
     Err(runtime.block_on(waiting).map_or_else(|_| error.into(), |why| host.restart(&why)))

@@ -1,14 +1,15 @@
-//! Creates the engine's tasks and the channels between them.
+//! Creates the engine's tasks and the channels between them. The diagram in `lib.rs` shows how data flows through them.
+//!
+//! Three handles recur. `known` is the cache of transactions with verified signatures, `neighbours` has the latest status of each
+//! peer, and `answer` carries the other threads' results back to the consensus core.
 
-use super::startup;
-use super::startup::Stored;
+use super::startup::{self, Stored};
 use crate::api::mempool_access::MempoolQueries;
 use crate::api::queries::QueryServer;
-use crate::api::webhooks::WebhookThread;
-use crate::consensus::compact_proposals::{ProposalAssembler, Sources};
+use crate::api::webhooks;
 use crate::consensus::core_queue;
 use crate::consensus::driver::{Clock, Core, RunningCore, StartGate};
-use crate::consensus::message_verifier::{MessageVerifier, VerifierThread};
+use crate::consensus::message_verifier::MessageVerifier;
 use crate::consensus::network_key_rotation::KeyChanger;
 use crate::consensus::vote_log_writer::{VoteLogHandle, VoteThread};
 use crate::consensus::vote_tracker::VoteTracker;
@@ -22,7 +23,6 @@ use crate::health::proactive_recovery::Recovery;
 use crate::inbound::dispatcher::Dispatcher;
 use crate::inbound::request_server::Server;
 use crate::memory;
-use crate::mempool::announcements::{self, Puller};
 use crate::mempool::forwarding::Forwarder;
 use crate::mempool::intake::{Intake, IntakeHandle};
 use crate::mempool::limits::budgeted_limits;
@@ -30,17 +30,19 @@ use crate::mempool::overload::Overload;
 use crate::mempool::service::{self, MempoolHandles, MempoolService};
 use crate::mempool::transaction_cache::VerifiedTransactions;
 use crate::mempool::{intake, mempool_store, regossip};
-use crate::messages::{CoreStatus, Job, MempoolJob, PeerEvent, ValidatorKeys};
+use crate::messages::{CoreStatus, Job, MempoolJob, ValidatorKeys};
 use crate::network::address_probe::{self, DialFailures};
 use crate::network::allowlist::Admission;
+use crate::network::link_limits::DISTANT;
 use crate::network::peer_status;
 use crate::network::transaction_broadcast::{Readers, TransactionSender};
 use crate::options::Options;
+use crate::runtime::cpu_throttle::ThrottledThread;
 use crate::runtime::failure::Fatal;
 use crate::runtime::mailbox::Mailbox;
 use crate::runtime::shortage::DataDisks;
 use crate::sync::block_sync::Fetcher;
-use crate::sync::snapshot_thread::{RestartTurn, SnapshotService, SnapshotThread};
+use crate::sync::snapshot_thread::{self, RestartTurn};
 use crate::sync::startup_check::StartupCheck;
 use crate::telemetry::commit_latency::CommitLatency;
 use crate::telemetry::metrics::Metrics;
@@ -70,18 +72,19 @@ pub(crate) struct Tasks {
     pub(super) durable: watch::Receiver<Height>,
     status: watch::Receiver<NodeStatus>,
     pub(crate) diagnosis: watch::Receiver<Diagnosis>,
-    /// Where the periodic checks of the validators' addresses and of this node's configuration publish their
-    /// results.
-    checks: (watch::Sender<DialFailures>, watch::Sender<Findings>),
+    /// The results of the periodic test dials of the validators' addresses.
+    dial_failures: watch::Sender<DialFailures>,
+    /// The results of the periodic checks of this node's configuration and memory.
+    findings: watch::Sender<Findings>,
     submit: mpsc::Sender<Submission>,
     pub(super) mempool: MempoolQueries,
     mempool_jobs: Mailbox<MempoolJob>,
     pub(super) core: RunningCore,
     pub(super) executor: std::sync::mpsc::Sender<Job>,
-    /// The threads that keep the ledger open: the snapshot thread and the executor.
-    pub(super) threads: (SnapshotThread, JoinHandle<()>),
+    pub(super) executor_thread: JoinHandle<()>,
+    pub(super) snapshots: ThrottledThread,
     pub(super) recovery: Recovery,
-    pub(super) webhooks: WebhookThread,
+    pub(super) webhooks: ThrottledThread,
     known: VerifiedTransactions,
     above_budget: watch::Sender<bool>,
     metrics: Metrics,
@@ -174,30 +177,49 @@ impl Tasks {
             commit_latency: commit_latency.clone(),
             metrics: metrics.clone(),
         };
-        let (looking, replica_requests) = mpsc::channel(1);
-        let fetcher = Fetcher::new(
-            config,
+        let (request_replica, replica_requests) = mpsc::channel(1);
+        let fetcher = Fetcher {
             context,
-            network.clone(),
-            (answer, executor.clone()),
-            committed.clone(),
-            core_status.clone(),
-            neighbours.clone(),
-        );
-        let webhooks = WebhookThread::start(config, reader.clone(), metrics.webhooks.clone(), fatal)?;
+            network: network.clone(),
+            core: answer,
+            committed: committed.clone(),
+            catching_up: Arc::default(),
+            status: core_status.clone(),
+            neighbours: neighbours.clone(),
+            executor: executor.clone(),
+            trusted: config.trust.map(|checkpoint| checkpoint.epoch),
+            is_transferring: watch::Sender::new(false),
+            verify_all: config.retention.verify_all,
+            is_supervised: config.clean.is_some(),
+            completing: Default::default(),
+            stripes_from: DISTANT,
+        };
+        let webhooks = webhooks::start(config, reader.clone(), metrics.webhooks.clone(), fatal)?;
         let (report, reported) = watch::channel(None);
         let turn = RestartTurn { report: reported.clone(), recoveries: recovery.recoveries.clone() };
         let snapshots =
-            SnapshotService::new(upkeep, repair, reader.clone(), neighbours.clone(), turn, &fetcher)
-                .start(config, fatal)?;
-        let server =
-            Server::new(reader.clone(), executor.clone(), mempool.clone(), known.clone()).reporting(reported);
-        let server = server
-            .sending(config.retention.transfer_bytes_per_second)
-            .with_recovery_status(recovery.recoveries.clone());
-        let overload = Overload::new(progress.clone(), config.mempool_wait);
-        let (submit, message_queue) =
-            start_intake(server, (ingest, overload), kept, &fetcher, &broadcaster, events, fatal)?;
+            snapshot_thread::start(config, upkeep, repair, reader.clone(), turn, &fetcher, fatal)?;
+        let server = Server::new(reader.clone(), executor.clone(), mempool.clone(), known.clone())
+            .configured(config.retention.transfer_bytes_per_second, recovery.recoveries.clone(), reported);
+
+        let (submit, submitted) = mpsc::channel(intake::SUBMISSIONS_WAITING_MAX);
+        let (to_core, message_queue) = mpsc::channel(core_queue::MESSAGES_WAITING_MAX);
+        tokio::spawn(fatal.task("regossip", regossip::run(mempool.clone(), broadcaster.clone())));
+        let ingest = ingest.start(Overload::new(progress.clone(), config.mempool_wait), submitted, fatal)?;
+        tokio::spawn(mempool_store::resubmit(kept, ingest.clone()));
+        let dispatcher = Dispatcher {
+            network: network.clone(),
+            reader: reader.clone(),
+            wants_gossip: Box::new(fetcher.wants_gossip()),
+            message_verifier: message_verifier.clone(),
+            core: to_core,
+            intake: IntakeHandle { known: known.clone(), ingest, metrics: metrics.clone() },
+            mempool: mempool.clone(),
+            server,
+            commit_latency: commit_latency.clone(),
+            completing: fetcher.completing.clone(),
+        };
+        dispatcher.start(events, fatal)?;
         let catching_up = fetcher.catching_up.subscribe();
         let sync_jobs = fetcher.start(fatal);
         let configured = crate::network::allowlist::named_by_operator(config).into_iter();
@@ -240,8 +262,9 @@ impl Tasks {
             tracker: tracker.clone(),
             disk_low: disk_low.clone(),
         };
-        let core = core.start(first, answers, message_queue, looking);
-        let checks = (watch::Sender::default(), watch::Sender::default());
+        let core = core.start(first, answers, message_queue, request_replica);
+        let dial_failures = watch::Sender::default();
+        let findings = watch::Sender::default();
         let status = StatusTask {
             network: network.clone(),
             core_status,
@@ -250,17 +273,16 @@ impl Tasks {
             neighbours,
             reports,
             tracker,
-            dial_failures: checks.0.subscribe(),
-            findings: checks.1.subscribe(),
+            dial_failures: dial_failures.subscribe(),
+            findings: findings.subscribe(),
             overload_rejections: metrics.overloaded.clone(),
-            trusted: config.trust.map(|pin| pin.epoch),
+            trusted: config.trust.map(|checkpoint| checkpoint.epoch),
             started: Instant::now(),
             instance: getrandom::u64().map_err(|error| {
                 EngineError::Invalid(format!("cannot get random numbers from the operating system: {error}"))
             })?,
         };
         let (status, diagnosis) = status.start(report, fatal);
-        let threads = (snapshots, executor_thread);
         Ok(Self {
             network,
             reader,
@@ -268,13 +290,15 @@ impl Tasks {
             durable,
             status,
             diagnosis,
-            checks,
+            dial_failures,
+            findings,
             submit,
             mempool: MempoolQueries::new(mempool.clone(), disk_low),
             mempool_jobs: mempool,
             core,
             executor,
-            threads,
+            executor_thread,
+            snapshots,
             recovery,
             webhooks,
             known,
@@ -290,7 +314,7 @@ impl Tasks {
         signer_expiry: Option<TimestampMs>,
         admission: &Admission,
     ) {
-        let (failures, findings) = self.checks.clone();
+        let failures = self.dial_failures.clone();
         tokio::spawn(address_probe::run(self.network.clone(), self.core.status.clone(), failures));
         let checks = ConfigurationChecks::new(
             config,
@@ -299,7 +323,7 @@ impl Tasks {
             signer_expiry,
             admission.outdated(),
         );
-        tokio::spawn(checks.run(findings));
+        tokio::spawn(checks.run(self.findings.clone()));
     }
 
     /// Returns handles to the caches and queues that are measured and limited to keep the node within its
@@ -312,7 +336,7 @@ impl Tasks {
             above_budget: self.above_budget.clone(),
             status: self.status.clone(),
             metrics: self.metrics.clone(),
-            findings: self.checks.1.clone(),
+            findings: self.findings.clone(),
         }
     }
 
@@ -380,57 +404,4 @@ impl Tasks {
             metrics.text(Some(&network))
         }))
     }
-}
-
-/// Starts the tasks that receive input from clients and peers. Returns the channel for client submissions and
-/// the consensus core's queue of peer messages.
-fn start_intake(
-    server: Server,
-    (ingest, overload): (Intake, Overload),
-    kept: Vec<quorate_types::Transaction>,
-    fetcher: &Fetcher,
-    broadcaster: &TransactionSender,
-    events: mpsc::Receiver<Event>,
-    fatal: &Fatal,
-) -> Result<(mpsc::Sender<Submission>, mpsc::Receiver<PeerEvent>), EngineError> {
-    let (submit, submitted) = mpsc::channel(intake::SUBMISSIONS_WAITING_MAX);
-    let (core, messages) = mpsc::channel(core_queue::MESSAGES_WAITING_MAX);
-    let Intake { reader, mempool, known, commit_latency, metrics, .. } = &ingest;
-    let known = known.clone();
-    let commit_latency = commit_latency.clone();
-    let metrics = metrics.clone();
-    let sources = Sources {
-        chain: reader.chain(),
-        known: known.clone(),
-        network: broadcaster.network.clone(),
-        metrics: metrics.clone(),
-    };
-    let filler =
-        ProposalAssembler::new(sources, commit_latency.clone(), core.clone(), fetcher.completing.clone());
-    let reader = reader.clone();
-    let mempool = mempool.clone();
-    tokio::spawn(fatal.task("regossip", regossip::run(mempool.clone(), broadcaster.clone())));
-    let ingest = ingest.start(overload, submitted, fatal)?;
-    tokio::spawn(mempool_store::resubmit(kept, ingest.clone()));
-    let context = fetcher.context.clone();
-    let intake = IntakeHandle { known: known.clone(), ingest: ingest.clone(), metrics: metrics.clone() };
-    let puller =
-        Puller::new(announcements::Sources { network: broadcaster.network.clone(), intake, mempool, reader });
-    let verifier = VerifierThread {
-        message_verifier: MessageVerifier { context, metrics },
-        core,
-        ingest,
-        filler,
-        puller,
-    };
-    Dispatcher::start(
-        verifier,
-        events,
-        server,
-        known,
-        Box::new(fetcher.wants_gossip()),
-        commit_latency,
-        fatal,
-    )?;
-    Ok((submit, messages))
 }

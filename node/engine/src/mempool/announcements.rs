@@ -19,7 +19,7 @@ use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::runtime::Handle;
-use tokio::sync::{Semaphore, oneshot};
+use tokio::sync::Semaphore;
 
 /// The number of one peer's announcements of transaction ids that are processed at once. More are dropped,
 /// and the peer repeats them.
@@ -60,6 +60,7 @@ pub(crate) struct Puller {
 }
 
 impl Puller {
+    /// Creates the puller. Call it on the async runtime that will send the requests.
     pub(crate) fn new(sources: Sources) -> Self {
         Self { runtime: Handle::current(), sources, claims: Claims::default(), places: HashMap::new() }
     }
@@ -107,10 +108,8 @@ impl Sources {
     async fn lacking(&self, from: NetworkKey, mut ids: Vec<TransactionId>) -> Option<Ids> {
         // The cache is read first, because a transaction moves from there to the mempool and then to the ledger.
         let (verified, unverified) = self.intake.known.lookup(&ids);
-        let (answer, pooled) = oneshot::channel();
-        self.mempool.send(MempoolJob::Pooled(ids.clone(), answer)).ok()?;
-        let mut present: HashSet<_> =
-            pooled.await.ok()?.iter().map(Transaction::id).chain(unverified).collect();
+        let pooled = self.mempool.ask(|answer| MempoolJob::Pooled(ids.clone(), answer)).await.ok()?;
+        let mut present: HashSet<_> = pooled.iter().map(Transaction::id).chain(unverified).collect();
         let transactions: Vec<_> =
             verified.into_iter().filter(|transaction| present.insert(transaction.id())).collect();
         if !transactions.is_empty() {

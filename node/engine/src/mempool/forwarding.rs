@@ -12,7 +12,7 @@
 
 use super::token_bucket::TokenBucket;
 use super::transaction_cache::VerifiedTransactions;
-use crate::messages::{CoreStatus, Forward};
+use crate::messages::CoreStatus;
 use crate::network::link_limits::ValidatorLinks;
 use crate::network::transaction_broadcast::{TransactionSender, is_common};
 use crate::network::wire_format::{Batch, Frame};
@@ -82,6 +82,13 @@ pub(crate) struct Forwarder {
 pub(crate) struct Reservation {
     forwarder: Arc<Forwarder>,
     bytes: usize,
+}
+
+impl Reservation {
+    /// Forwards the transactions that the mempool has accepted, and then releases the capacity.
+    pub(crate) fn forward(self, transactions: Vec<Transaction>) {
+        self.forwarder.send(transactions);
+    }
 }
 
 impl Drop for Reservation {
@@ -176,12 +183,6 @@ impl Forwarder {
         let Ok(batch) = Batch::new(transactions.to_vec()) else { return false };
         self.network().send(primary, encode(&Frame::Transactions(batch)).into());
         true
-    }
-}
-
-impl Forward for Reservation {
-    fn forward(&self, transactions: Vec<Transaction>) {
-        self.forwarder.send(transactions);
     }
 }
 

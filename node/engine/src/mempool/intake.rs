@@ -215,7 +215,7 @@ impl Intake {
             self.metrics.busy.inc_by(inputs.hold() as u64);
             self.metrics.held.set(inputs.held.len() as i64);
             inputs.room = self.forwarder.room();
-            let nothing = self.known.unchecked().0 + inputs.submissions() + inputs.kept.len() == 0;
+            let nothing = self.known.queued_batches() + inputs.submissions() + inputs.kept.len() == 0;
             if nothing && !runtime.block_on(inputs.wait()) {
                 return;
             }
@@ -270,12 +270,12 @@ impl Intake {
     }
 
     fn has_full_batch(&self, inputs: &Inputs) -> bool {
-        self.known.unchecked().1 + inputs.submissions() as u64 >= GROUP_SIGNATURES_MAX as u64
+        self.known.queued_signatures() + inputs.submissions() as u64 >= GROUP_SIGNATURES_MAX as u64
     }
 
     /// Checks whether enough input is arriving that a short wait would yield a larger verification batch.
     fn is_worth_waiting(&self, inputs: &Inputs) -> bool {
-        self.known.unchecked().0 + inputs.submissions() > 1 && !self.has_full_batch(inputs)
+        self.known.queued_batches() + inputs.submissions() > 1 && !self.has_full_batch(inputs)
     }
 
     /// Collects the next group of transactions to validate, from the peers in turn and from clients.

@@ -8,7 +8,6 @@ use crate::messages::MempoolJob;
 use crate::network::transaction_broadcast::TransactionSender;
 use crate::runtime::mailbox::Mailbox;
 use std::time::Duration;
-use tokio::sync::oneshot;
 use tokio::time::{MissedTickBehavior, interval};
 
 /// The interval at which local clients' uncommitted transactions are checked for re-announcement.
@@ -31,18 +30,10 @@ pub(crate) async fn run(mempool: Mailbox<MempoolJob>, broadcaster: TransactionSe
     });
     loop {
         let batches = tokio::select! {
-            _ = own.tick() => {
-                let (answer, sent) = oneshot::channel();
-                let asked = mempool.send(MempoolJob::SentBefore(OWN_AFTER, OWN_BATCHES_MAX, answer));
-                if asked.is_err() { return }
-                sent.await.unwrap_or_default()
-            }
-            _ = all.tick() => {
-                let (answer, waiting) = oneshot::channel();
-                if mempool.send(MempoolJob::Waiting(None, AFTER, answer)).is_err() { return }
-                vec![waiting.await.unwrap_or_default()]
-            }
+            _ = own.tick() => mempool.ask(|answer| MempoolJob::SentBefore(OWN_AFTER, OWN_BATCHES_MAX, answer)).await,
+            _ = all.tick() => mempool.ask(|answer| MempoolJob::Waiting(None, AFTER, answer)).await.map(|batch| vec![batch]),
         };
+        let Ok(batches) = batches else { return };
         batches.into_iter().for_each(|batch| broadcaster.repeat(batch));
     }
 }

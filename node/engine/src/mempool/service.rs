@@ -186,7 +186,7 @@ impl MempoolService {
         match job {
             MempoolJob::CatchUp | MempoolJob::Stop(None) => {}
             MempoolJob::Batch(request, parent) => self.batch(request, parent.as_deref()),
-            MempoolJob::Insert(transactions, forwarder) => forwarder.forward(self.insert(transactions)),
+            MempoolJob::Insert(transactions, forward) => forward(self.insert(transactions)),
             MempoolJob::Waiting(first, age, answer) => {
                 self.expire();
                 let _ = answer.send(self.oldest(first, age));

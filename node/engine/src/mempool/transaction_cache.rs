@@ -143,15 +143,15 @@ impl VerifiedTransactions {
         let (own, others) = self.claim(transactions);
         metrics.known.inc_by((transactions.len() - own.len()) as u64);
         let claimed: Vec<_> = own.iter().map(|place| transactions[*place].0).collect();
-        let hold = check_signatures(chain, &claimed, metrics);
+        let results = check_signatures(chain, &claimed, metrics);
         let mut inner = self.0.inner.lock();
-        for (place, holds) in own.into_iter().zip(hold) {
+        for (place, is_valid) in own.into_iter().zip(results) {
             let (transaction, by) = transactions[place];
             inner.verifying.remove(&transaction.id());
-            if holds {
+            if is_valid {
                 inner.verified.add(by, transaction);
             }
-            verdicts[place] = if holds { Verdict::New } else { Verdict::Forged };
+            verdicts[place] = if is_valid { Verdict::New } else { Verdict::Forged };
         }
         self.0.ready.notify_all();
         let busy = |inner: &mut Inner| {
@@ -163,8 +163,8 @@ impl VerifiedTransactions {
         let left: Vec<_> = left.collect();
         drop(inner);
         let again: Vec<_> = left.iter().map(|place| transactions[*place].0).collect();
-        for (place, holds) in left.into_iter().zip(check_signatures(chain, &again, metrics)) {
-            verdicts[place] = if holds { Verdict::New } else { Verdict::Forged };
+        for (place, is_valid) in left.into_iter().zip(check_signatures(chain, &again, metrics)) {
+            verdicts[place] = if is_valid { Verdict::New } else { Verdict::Forged };
         }
         verdicts
     }
@@ -181,7 +181,7 @@ impl VerifiedTransactions {
     /// Returns the estimated memory of the verified transactions, and of those that wait for verification, in bytes.
     pub(crate) fn memory_bytes(&self) -> (u64, u64) {
         let verified = self.0.inner.lock().verified.bytes();
-        (verified as u64, self.0.arrived.lock().bytes() as u64)
+        (verified as u64, self.0.arrived.lock().lanes.bytes() as u64)
     }
 
     /// Applies a measurement of the memory. Above the budget, it limits peers' gossip and shrinks the cache of verified
@@ -199,7 +199,7 @@ impl VerifiedTransactions {
 
     /// Checks whether this peer's queue of unverified transactions has room for more.
     pub(crate) fn has_room(&self, from: NetworkKey) -> bool {
-        self.0.arrived.lock().has_room(from)
+        self.0.arrived.lock().lanes.has_room(from, 1)
     }
 
     /// Queues a peer's transactions for verification, where compact proposals can already find them. Returns
@@ -215,16 +215,20 @@ impl VerifiedTransactions {
         self.0.arrived.lock().add(delivery)
     }
 
-    /// Returns the number of peers' transaction batches that wait for verification, and the number of their
-    /// signatures.
-    pub(crate) fn unchecked(&self) -> (usize, u64) {
-        self.0.arrived.lock().waiting()
+    /// Returns the number of peers' transaction batches that wait for verification.
+    pub(crate) fn queued_batches(&self) -> usize {
+        self.0.arrived.lock().lanes.len()
+    }
+
+    /// Returns the cost of verifying the batches that wait, as a number of Ed25519 signatures.
+    pub(crate) fn queued_signatures(&self) -> u64 {
+        self.0.arrived.lock().lanes.work()
     }
 
     /// Takes the next batch of a peer's transactions to verify, from the peers in turn. Lookups still find
     /// its transactions until [`Self::checked`] is called.
     pub(crate) fn next(&self) -> Option<Delivery> {
-        self.0.arrived.lock().next()
+        self.0.arrived.lock().lanes.pop().map(|(_, delivery)| delivery)
     }
 
     /// Removes transactions from the set that waits for verification.

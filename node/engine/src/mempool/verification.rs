@@ -120,7 +120,7 @@ impl Verification {
             insert.push(Insertion { transaction, client });
         }
         if !insert.is_empty() && self.inserting.send(()).is_ok() {
-            self.mempool.send_or_do(MempoolJob::Insert(insert, Arc::new(room)));
+            self.mempool.send_or_do(MempoolJob::Insert(insert, Box::new(|accepted| room.forward(accepted))));
         }
         deliveries.into_iter().for_each(|checked| self.settle(checked));
     }

@@ -1,8 +1,14 @@
 //! The network keys of an epoch's validators, by validator index.
 
 use quorate_p2p::NetworkKey;
+use quorate_types::validator::Validator;
 use quorate_types::{ValidatorIndex, ValidatorSet};
 use std::sync::Arc;
+
+/// Returns the validator that has this network key, if there is one.
+pub(crate) fn find_validator(set: &ValidatorSet, key: NetworkKey) -> Option<&Validator> {
+    set.validators().iter().find(|validator| validator.network.0 == key.0)
+}
 
 /// The network keys of an epoch's validators, by validator index. Cloning is cheap.
 #[derive(Clone, Debug, PartialEq, Eq)]

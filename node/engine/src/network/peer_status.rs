@@ -4,13 +4,14 @@ use super::peer_reports::Reports;
 use super::wire_format::{Report, Request, Routes, StatusResponse};
 #[cfg(test)]
 use crate::injected_bugs::{InjectedBug, is_injected};
+use crate::messages::find_validator;
 use crate::runtime::clock::{now, wall_time_of};
 use crate::runtime::failure::Fatal;
 use quorate_p2p::{Network, NetworkKey};
-use quorate_rpc_client::types::node::PeerSaid;
+use quorate_rpc_client::types::node::PeerSaid as PeerStatus;
 use quorate_types::codec::{decode, encode};
 use quorate_types::quorum::Quorum;
-use quorate_types::{Height, TimestampMs};
+use quorate_types::{Height, TimestampMs, ValidatorSet};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::{Duration, Instant};
 use tokio::sync::watch;
@@ -36,13 +37,13 @@ pub(crate) type PeerStatuses = BTreeMap<NetworkKey, Received>;
 /// A peer's status, with the monotonic time of its arrival.
 #[derive(Clone, Debug)]
 pub(crate) struct Received {
-    status: PeerSaid,
+    status: PeerStatus,
     at: Instant,
 }
 
 impl Received {
     /// Records a status that has just arrived.
-    pub(crate) fn new(status: PeerSaid) -> Self {
+    pub(crate) fn new(status: PeerStatus) -> Self {
         Self { status, at: Instant::now() }
     }
 
@@ -52,17 +53,17 @@ impl Received {
 
     /// Returns the status in terms of the current wall clock, so that a step of that clock changes neither the age of the
     /// status nor the time that it implies for the peer.
-    pub(crate) fn status(&self) -> PeerSaid {
+    pub(crate) fn status(&self) -> PeerStatus {
         self.status_as_of(wall_time_of(self.at))
     }
 
-    fn status_as_of(&self, at_ms: TimestampMs) -> PeerSaid {
+    fn status_as_of(&self, at_ms: TimestampMs) -> PeerStatus {
         let response = self.status.clone();
         let step_ms = at_ms.0.wrapping_sub(response.at_ms.0).cast_signed();
         if step_ms.unsigned_abs() < CLOCK_STEP_MS {
             return response;
         }
-        PeerSaid { at_ms, clock_ahead_ms: response.clock_ahead_ms.saturating_sub(step_ms), ..response }
+        PeerStatus { at_ms, clock_ahead_ms: response.clock_ahead_ms.saturating_sub(step_ms), ..response }
     }
 }
 
@@ -79,15 +80,23 @@ pub(crate) fn start(
 }
 
 /// Returns the statuses that were received recently enough to count.
-pub(crate) fn recent(neighbours: &PeerStatuses) -> impl Iterator<Item = (NetworkKey, PeerSaid)> {
+pub(crate) fn recent(neighbours: &PeerStatuses) -> impl Iterator<Item = (NetworkKey, PeerStatus)> {
     neighbours
         .iter()
         .map(|(peer, received)| (*peer, received.status()))
         .filter(|(_, response)| is_recent(response))
 }
 
+/// Returns the [`recent`] statuses of the peers that are validators.
+pub(crate) fn of_validators(
+    neighbours: &PeerStatuses,
+    set: &ValidatorSet,
+) -> impl Iterator<Item = PeerStatus> {
+    recent(neighbours).filter(|(peer, _)| find_validator(set, *peer).is_some()).map(|(_, status)| status)
+}
+
 /// Returns whether a status was received recently enough to count.
-pub(crate) fn is_recent(response: &PeerSaid) -> bool {
+pub(crate) fn is_recent(response: &PeerStatus) -> bool {
     // If the clock was set back after `Received::status`, the status seems to come from the future.
     now().0.abs_diff(response.at_ms.0) <= SILENT_AFTER_MS
 }
@@ -167,7 +176,7 @@ async fn run(network: Network, response: watch::Sender<PeerStatuses>, reported: 
 
 /// Requests a peer's status, health report and routes. A peer that has just started has no report yet, and is asked for
 /// its status alone.
-async fn poll(network: Network, peer: NetworkKey) -> (NetworkKey, Option<(PeerSaid, Option<Report>)>) {
+async fn poll(network: Network, peer: NetworkKey) -> (NetworkKey, Option<(PeerStatus, Option<Report>)>) {
     let began = Instant::now();
     let sent = now();
     let Ok(answer) = timeout(REQUEST_TIMEOUT, network.request(peer, encode(&Request::Routes).into())).await
@@ -177,7 +186,7 @@ async fn poll(network: Network, peer: NetworkKey) -> (NetworkKey, Option<(PeerSa
     if let Some((response, report)) = answer.ok().and_then(|answer| decode_report(&answer)) {
         return (peer, Some((to_peer_status(response, sent, began.elapsed()), Some(report))));
     }
-    (peer, ask(network, peer).await.1.map(|response| (response, None)))
+    (peer, ask(network, peer).await.map(|response| (response, None)))
 }
 
 /// Decodes the response to [`Request::Routes`], which has no routes if the peer does not relay.
@@ -188,23 +197,22 @@ fn decode_report(answer: &[u8]) -> Option<(StatusResponse, Report)> {
     }
 }
 
-/// Requests a peer's status. The status is `None` if the peer does not respond.
-pub(crate) async fn ask(network: Network, peer: NetworkKey) -> (NetworkKey, Option<PeerSaid>) {
+/// Requests a peer's status. Returns `None` if the peer does not respond.
+pub(crate) async fn ask(network: Network, peer: NetworkKey) -> Option<PeerStatus> {
     let began = Instant::now();
     let sent = now();
     let answer = timeout(REQUEST_TIMEOUT, network.request(peer, encode(&Request::Hello).into())).await;
     let round_trip = began.elapsed();
-    let response = answer.ok().and_then(Result::ok).and_then(|answer| decode::<StatusResponse>(&answer).ok());
-    (peer, response.map(|response| to_peer_status(response, sent, round_trip)))
+    Some(to_peer_status(decode(&answer.ok()?.ok()?).ok()?, sent, round_trip))
 }
 
 /// Converts a status response into the peer's recorded status. The clock offset assumes that the peer read
 /// its clock half a round trip after the request was sent.
-fn to_peer_status(response: StatusResponse, sent: TimestampMs, round_trip: Duration) -> PeerSaid {
+fn to_peer_status(response: StatusResponse, sent: TimestampMs, round_trip: Duration) -> PeerStatus {
     let round_trip_us = u64::try_from(round_trip.as_micros()).unwrap_or(u64::MAX);
     let middle = sent.0.saturating_add(round_trip_us / 2_000);
     let ahead = i128::from(response.clock.0) - i128::from(middle);
-    PeerSaid {
+    PeerStatus {
         at_ms: TimestampMs(sent.0.saturating_add(round_trip_us / 1_000)),
         height: response.height,
         version: response.version.to_string(),

@@ -4,7 +4,7 @@
 //! transaction is therefore sent only to peers that report a recent enough version.
 
 use super::peer_status::PeerStatuses;
-use super::wire_format::{BATCH_BYTES_MAX, BATCH_TRANSACTIONS_MAX, Batch, Frame, Ids};
+use super::wire_format::{BATCH_BYTES_MAX, BATCH_TRANSACTIONS_MAX, Batch, Frame, Ids, bytes_in_batch};
 use crate::messages::ValidatorKeys;
 use bytes::Bytes;
 use quorate_p2p::{Network, NetworkKey};
@@ -150,7 +150,7 @@ fn batches(transactions: Vec<Transaction>) -> Vec<Batch> {
     let mut next = Vec::new();
     let mut bytes = 0;
     for transaction in transactions {
-        let size = transaction.bytes().len() + 4;
+        let size = bytes_in_batch(&transaction);
         if bytes + size > BATCH_BYTES_MAX || next.len() == BATCH_TRANSACTIONS_MAX {
             all.push(std::mem::take(&mut next));
             bytes = 0;

@@ -29,6 +29,11 @@ pub(crate) type Batch = List<Transaction, 1, BATCH_TRANSACTIONS_MAX>;
 /// The ids of at most one batch of transactions.
 pub(crate) type Ids = List<TransactionId, 1, BATCH_TRANSACTIONS_MAX>;
 
+/// Returns the size of a transaction in an encoded [`Batch`], which includes its length prefix.
+pub(crate) fn bytes_in_batch(transaction: &Transaction) -> usize {
+    transaction.bytes().len() + size_of::<u32>()
+}
+
 /// A message that one node sends to another over a direct stream.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 #[borsh(use_discriminant = true)]
@@ -52,6 +57,8 @@ pub(crate) enum Frame {
 const SHORT_BYTES_MAX: usize = 4 * 1024;
 
 impl Frame {
+    /// The first byte of [`Self::Consensus`].
+    pub(crate) const CONSENSUS: u8 = 1;
     /// The first byte of [`Self::Transactions`].
     pub(crate) const TRANSACTIONS: u8 = 2;
     /// The first byte of [`Self::Announcement`].
@@ -61,8 +68,7 @@ impl Frame {
 
     /// Checks whether a frame is a consensus message that costs at most a few signature verifications.
     pub(crate) fn is_short_message(frame: &[u8]) -> bool {
-        const CONSENSUS: u8 = 1;
-        frame.len() <= SHORT_BYTES_MAX && frame.first() == Some(&CONSENSUS)
+        frame.len() <= SHORT_BYTES_MAX && frame.first() == Some(&Self::CONSENSUS)
     }
 
     /// Checks whether a frame holds so few transactions that decoding them is cheaper than waking another

@@ -6,6 +6,7 @@
 use rustix::time::{ClockId, clock_gettime};
 use std::ops::ControlFlow;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
+use std::thread::JoinHandle;
 use std::time::Duration;
 
 /// The CPU time for which a throttled thread works between two sleeps.
@@ -36,13 +37,28 @@ impl CoreShare {
     }
 }
 
+/// The handle to a thread that uses a [`CpuThrottle`]. The thread also ends when this is dropped.
+pub(crate) struct ThrottledThread {
+    /// The stop handle from [`CpuThrottle::new`].
+    pub(crate) stop: Sender<()>,
+    pub(crate) thread: JoinHandle<()>,
+}
+
+impl ThrottledThread {
+    /// Tells the thread to stop, and waits until it has ended.
+    pub(crate) async fn stop(self) {
+        drop(self.stop);
+        let _ = tokio::task::spawn_blocking(move || self.thread.join()).await;
+    }
+}
+
 pub(crate) struct CpuThrottle {
     stop: Receiver<()>,
     /// The thread's CPU time at its last sleep.
     worked: Duration,
 }
 
-fn worked() -> Duration {
+fn thread_cpu_time() -> Duration {
     clock_gettime(ClockId::ThreadCPUTime).try_into().unwrap_or_default()
 }
 
@@ -62,17 +78,18 @@ impl CpuThrottle {
     }
 
     /// Checks for a stop request without sleeping. Use it for urgent work that the node is waiting for.
-    pub(crate) fn none(&self) -> ControlFlow<()> {
+    pub(crate) fn check_stop(&self) -> ControlFlow<()> {
         self.wait(Duration::ZERO)
     }
 
     pub(crate) fn sleep(&mut self, time: Duration) -> ControlFlow<()> {
-        self.worked = worked();
+        self.worked = thread_cpu_time();
         self.wait(time)
     }
 
+    /// Sleeps for as long as `share` demands, once the thread has worked for a [`SLICE`]. At most 50 slices count at once.
     pub(crate) fn share(&mut self, share: impl FnOnce() -> CoreShare) -> ControlFlow<()> {
-        let since = worked().saturating_sub(self.worked);
+        let since = thread_cpu_time().saturating_sub(self.worked);
         if since < SLICE {
             return ControlFlow::Continue(());
         }

@@ -4,10 +4,10 @@
 
 use super::shortage::Shortage;
 use crate::error::EngineError;
+use parking_lot::Mutex;
 use quorate_ledger::LedgerError;
 use quorate_platform::ErrorContext;
 use quorate_signer::SignerError;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::thread::JoinHandle;
 use tokio::sync::{mpsc, watch};
@@ -16,15 +16,23 @@ use tokio::sync::{mpsc, watch};
 #[derive(Clone, Debug)]
 pub(crate) struct Fatal(Arc<Shared>);
 
+/// The part of its life in which a node is. It decides what happens when a task ends.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Phase {
+    /// A task that ends is reported only if the start succeeds.
+    Starting,
+    /// A task that ends stops the node.
+    Running,
+    /// The node is stopping or has paused for a shortage, so a task that ends is not reported as a failure.
+    Stopping,
+    /// Like `Stopping`, but the process must restart once the node has stopped.
+    Restarting,
+}
+
 #[derive(Debug)]
 struct Shared {
     reasons: mpsc::Sender<String>,
-    /// Whether the node is starting, so that a task that ends is reported only if the start succeeds.
-    starting: AtomicBool,
-    /// Whether the node is stopping, so that a task that ends is not reported as a failure.
-    stopping: AtomicBool,
-    /// Whether the process must restart once the node has stopped.
-    must_restart: AtomicBool,
+    phase: Mutex<Phase>,
     /// The resource shortage for which the node has paused, if any.
     shortage: watch::Sender<Option<Shortage>>,
     /// The first storage error, even if it only paused the node or came during its shutdown.
@@ -35,23 +43,32 @@ impl Fatal {
     /// Creates the handle and the channel on which the reason for a stop arrives.
     pub(crate) fn new() -> (Self, mpsc::Receiver<String>) {
         let (reasons, reason) = mpsc::channel(1);
-        let shortage = watch::Sender::new(None);
-        (
-            Self(Arc::new(Shared {
-                reasons,
-                starting: AtomicBool::new(false),
-                stopping: AtomicBool::new(false),
-                must_restart: AtomicBool::new(false),
-                shortage,
-                storage_error: OnceLock::new(),
-            })),
-            reason,
-        )
+        let shared = Shared {
+            reasons,
+            phase: Mutex::new(Phase::Running),
+            shortage: watch::Sender::new(None),
+            storage_error: OnceLock::new(),
+        };
+        (Self(Arc::new(shared)), reason)
+    }
+
+    /// Enters a phase, unless the node is already stopping or restarting. Returns whether it has.
+    fn enter(&self, next: Phase) -> bool {
+        let mut phase = self.0.phase.lock();
+        let can_change = matches!(*phase, Phase::Starting | Phase::Running);
+        if can_change {
+            *phase = next;
+        }
+        can_change
+    }
+
+    fn phase(&self) -> Phase {
+        *self.0.phase.lock()
     }
 
     /// Stops the node.
     pub(crate) fn stop(&self, reason: String) {
-        if !self.0.stopping.swap(true, Ordering::SeqCst) {
+        if self.enter(Phase::Stopping) {
             tracing::error!(reason, "the node is shutting down because of a fatal error");
             let _ = self.0.reasons.try_send(reason);
         }
@@ -59,15 +76,14 @@ impl Fatal {
 
     /// Stops the node and requests a restart, so that its ledger is reopened.
     pub(crate) fn request_restart(&self, reason: &str) {
-        if !self.0.stopping.swap(true, Ordering::SeqCst) {
+        if self.enter(Phase::Restarting) {
             tracing::info!(reason, "the node is restarting to reopen its ledger");
-            self.0.must_restart.store(true, Ordering::SeqCst);
             let _ = self.0.reasons.try_send(reason.to_owned());
         }
     }
 
     pub(crate) fn must_restart(&self) -> bool {
-        self.0.must_restart.load(Ordering::SeqCst)
+        self.phase() == Phase::Restarting
     }
 
     /// Reports a storage failure in a part of the node, which stops the node. If the cause is a temporary
@@ -93,7 +109,7 @@ impl Fatal {
     }
 
     fn pause_for(&self, shortage: Shortage) {
-        if !self.0.stopping.swap(true, Ordering::SeqCst) {
+        if self.enter(Phase::Stopping) {
             tracing::error!(
                 lacks = shortage.why,
                 "the node has paused until a resource that it needs is available again"
@@ -121,18 +137,18 @@ impl Fatal {
 
     /// Records that the missing resource is available again.
     pub(crate) fn shortage_passed(&self) {
-        self.0.shortage.send_modify(|shortage| *shortage = shortage.take().map(Shortage::passed));
+        self.0.shortage.send_modify(|shortage| shortage.iter_mut().for_each(|shortage| shortage.over = true));
     }
 
     /// Records whether the node is starting. A start that fails ends the tasks that it has begun, before its own
     /// error is known, so the end of a task is not logged meanwhile, unless it has panicked.
     pub(crate) fn set_starting(&self, is_starting: bool) {
-        self.0.starting.store(is_starting, Ordering::SeqCst);
+        self.enter(if is_starting { Phase::Starting } else { Phase::Running });
     }
 
     /// Records that the node is stopping, so that tasks that end from now on are not reported as failures.
     pub(crate) fn stopping(&self) {
-        self.0.stopping.store(true, Ordering::SeqCst);
+        self.enter(Phase::Stopping);
     }
 
     /// Returns a guard that stops the node when it is dropped.
@@ -186,10 +202,8 @@ impl Drop for ExitGuard {
         let has_panicked = std::thread::panicking();
         let how = if has_panicked { "panicked" } else { "exited unexpectedly" };
         let reason = format!("the internal task \"{}\" {how}", self.name);
-        let shared = &self.fatal.0;
-        if !has_panicked && shared.starting.load(Ordering::SeqCst) && !shared.stopping.load(Ordering::SeqCst)
-        {
-            let _ = shared.reasons.try_send(reason);
+        if !has_panicked && self.fatal.phase() == Phase::Starting {
+            let _ = self.fatal.0.reasons.try_send(reason);
         } else {
             self.fatal.stop(reason);
         }
@@ -214,7 +228,7 @@ mod tests {
         let (fatal, mut reasons) = Fatal::new();
         fatal.set_starting(true);
         assert!(fatal.thread("executor", || panic!("on purpose")).unwrap().join().is_err());
-        assert!(fatal.0.stopping.load(Ordering::SeqCst));
+        assert_eq!(fatal.phase(), Phase::Stopping);
         assert_eq!(reasons.try_recv().as_deref(), Ok("the internal task \"executor\" panicked"));
     }
 
@@ -223,11 +237,11 @@ mod tests {
         let (fatal, mut reasons) = Fatal::new();
         fatal.set_starting(true);
         drop(fatal.task("rpc", async {}));
-        assert!(!fatal.0.stopping.load(Ordering::SeqCst), "no fatal error is logged");
+        assert_eq!(fatal.phase(), Phase::Starting, "no fatal error is logged");
         assert_eq!(reasons.try_recv().as_deref(), Ok("the internal task \"rpc\" exited unexpectedly"));
         fatal.set_starting(false);
         drop(fatal.task("rpc", async {}));
-        assert!(fatal.0.stopping.load(Ordering::SeqCst));
+        assert_eq!(fatal.phase(), Phase::Stopping);
     }
 
     #[tokio::test]

@@ -6,6 +6,7 @@
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::mpsc::{Receiver, SendError, Sender, channel};
 use std::sync::{Arc, Mutex, Weak};
+use tokio::sync::oneshot;
 
 /// The state that a mailbox's jobs work on.
 pub(crate) trait Recipient<J>: Send {
@@ -58,6 +59,13 @@ impl<J> Mailbox<J> {
     pub(crate) fn send(&self, job: J) -> Result<(), SendError<()>> {
         self.unfinished.fetch_add(1, Ordering::SeqCst);
         self.jobs.send(job).map_err(|_| SendError(()))
+    }
+
+    /// Queues a job that sends a response, and returns the receiver of that response. It fails if the recipient's thread has ended.
+    pub(crate) fn ask<T>(&self, job: impl FnOnce(oneshot::Sender<T>) -> J) -> oneshot::Receiver<T> {
+        let (answer, answered) = oneshot::channel();
+        let _ = self.send(job(answer));
+        answered
     }
 
     /// Does a small job at once if the recipient is idle, and otherwise queues the job. Do not call it from an asynchronous

@@ -83,7 +83,8 @@ impl Shortage {
         }
     }
 
-    /// Checks whether the resource may be available again, so that a restart is worth trying.
+    /// Checks whether the resource may be available again, so that a restart is worth trying. Free space must exceed the
+    /// reserve by an eighth, so that the node does not pause again at once.
     fn is_over(&self, source: &impl FreeSpace, reserve_bytes: u64) -> bool {
         let enough = self
             .needed_bytes
@@ -93,16 +94,11 @@ impl Shortage {
     }
 
     /// Waits until the resource may be available again.
-    pub(crate) async fn pass(&self, source: &impl FreeSpace, reserve_bytes: u64) {
+    pub(crate) async fn wait_until_over(&self, source: &impl FreeSpace, reserve_bytes: u64) {
         tokio::time::sleep(RESTART_PAUSE).await;
         while !self.is_over(source, reserve_bytes) {
             tokio::time::sleep(POLL_INTERVAL).await;
         }
-    }
-
-    /// Returns this shortage, marked as over.
-    pub(crate) fn passed(self) -> Self {
-        Self { over: true, ..self }
     }
 }
 

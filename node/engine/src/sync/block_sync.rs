@@ -14,11 +14,9 @@ mod tests;
 pub(crate) use requests::body;
 
 use crate::messages::{CoreStatus, Job, SyncJob, ValidatorKeys};
-use crate::network::link_limits::DISTANT;
 use crate::network::peer_status::{self, PeerStatuses};
 use crate::runtime::claims::Claims;
 use crate::runtime::failure::Fatal;
-use quorate_config::NodeConfig;
 use quorate_consensus::fetched::Certified;
 use quorate_consensus::message::EpochContext;
 use quorate_consensus::{Input, SealedBlock};
@@ -74,7 +72,7 @@ pub(crate) struct Fetcher {
     pub(crate) completing: Claims<BlockHash>,
     /// The round trip from which a block range is requested from a peer in several concurrent parts
     /// (stripes).
-    stripes_from: Duration,
+    pub(crate) stripes_from: Duration,
 }
 
 /// A compact proposal that is incomplete after this time has probably lost its sender, so block sync no
@@ -118,38 +116,6 @@ impl Bodies {
 }
 
 impl Fetcher {
-    pub(crate) fn new(
-        config: &NodeConfig,
-        context: watch::Receiver<Arc<EpochContext>>,
-        network: Network,
-        (core, executor): (mpsc::UnboundedSender<Input>, std::sync::mpsc::Sender<Job>),
-        committed: watch::Receiver<Height>,
-        status: watch::Receiver<CoreStatus>,
-        neighbours: watch::Receiver<PeerStatuses>,
-    ) -> Self {
-        let catching_up = Arc::new(watch::Sender::new(false));
-        let is_transferring = watch::Sender::new(false);
-        let trusted = config.trust.map(|pin| pin.epoch);
-        let verify_all = config.retention.verify_all;
-        let is_supervised = config.clean.is_some();
-        Self {
-            context,
-            network,
-            core,
-            committed,
-            catching_up,
-            status,
-            neighbours,
-            executor,
-            trusted,
-            is_transferring,
-            verify_all,
-            is_supervised,
-            completing: Claims::default(),
-            stripes_from: DISTANT,
-        }
-    }
-
     /// Starts the block sync task and returns the sender for its jobs.
     pub(crate) fn start(self, fatal: &Fatal) -> mpsc::Sender<SyncJob> {
         let (jobs, queue) = mpsc::channel(JOBS_WAITING_MAX);

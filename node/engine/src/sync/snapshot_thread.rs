@@ -18,7 +18,7 @@ use super::state_transfer::Sources;
 use crate::error::EngineError;
 use crate::messages::CoreStatus;
 use crate::network::peer_status::PeerStatuses;
-use crate::runtime::cpu_throttle::{CoreShare, CpuThrottle};
+use crate::runtime::cpu_throttle::{CoreShare, CpuThrottle, ThrottledThread};
 use crate::runtime::failure::Fatal;
 use backfill_state::Backfilling;
 use journal_repair::JournalRepairs;
@@ -31,8 +31,6 @@ use quorate_p2p::Network;
 use quorate_types::Height;
 use std::ops::ControlFlow;
 use std::path::PathBuf;
-use std::sync::mpsc::Sender;
-use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 use tokio::sync::watch;
 
@@ -50,8 +48,9 @@ const FILES_EVERY: Duration = Duration::from_secs(5);
 /// The pause before a failed snapshot operation is retried.
 const AGAIN_AFTER: Duration = Duration::from_secs(10);
 
-/// The handles and settings that the snapshot thread uses.
-pub(crate) struct SnapshotService {
+/// The state of the snapshot thread.
+struct Thread {
+    /// Creates and scrubs snapshots, and prunes blocks.
     upkeep: Upkeep,
     journal: JournalRepairs,
     reader: Reader,
@@ -61,21 +60,6 @@ pub(crate) struct SnapshotService {
     turn: RestartTurn,
     /// Tells block sync to pause while a state snapshot is being downloaded.
     is_transferring: watch::Sender<bool>,
-}
-
-/// The handle to the running snapshot thread. The thread ends when this is dropped.
-pub(crate) struct SnapshotThread(Sender<()>, JoinHandle<()>);
-
-impl SnapshotThread {
-    /// Stops the snapshot thread and waits until it has released the ledger.
-    pub(crate) async fn stop(self) {
-        drop(self.0);
-        let _ = tokio::task::spawn_blocking(move || self.1.join()).await;
-    }
-}
-
-struct Thread {
-    with: SnapshotService,
     sources: Sources,
     throttle: CpuThrottle,
     started_at: Instant,
@@ -108,54 +92,55 @@ struct Thread {
     failed: Option<String>,
 }
 
-impl SnapshotService {
-    pub(crate) fn new(
-        upkeep: Upkeep,
-        repair: JournalRepair,
-        reader: Reader,
-        neighbours: watch::Receiver<PeerStatuses>,
-        turn: RestartTurn,
-        blocks: &Fetcher,
-    ) -> Self {
-        let Fetcher { network, status: core, is_transferring, .. } = blocks.clone();
-        let journal = JournalRepairs::new(repair, reader.clone(), blocks);
-        Self { upkeep, journal, reader, network, neighbours, core, turn, is_transferring }
-    }
-
-    pub(crate) fn start(self, config: &NodeConfig, fatal: &Fatal) -> Result<SnapshotThread, EngineError> {
-        let (stop, throttle) = CpuThrottle::new();
-        let now = Instant::now();
-        let last_logged = fatal.clone();
-        let scrub_interval = config.ledger.scrub_interval;
-        let mut thread = Thread {
-            sources: Sources::new(self.network.clone(), config),
-            last_logged: (self.reader.tip().height, now),
-            is_joining: self.reader.tip().height == Height::ZERO
-                && self.reader.journal_damage().set_aside_up_to.is_none(),
-            with: self,
-            throttle,
-            started_at: now,
-            pacer: Pacer::new(config.workers, getrandom::u32().unwrap_or_default() as u8),
-            retention: config.retention,
-            scrub_interval,
-            behind: None,
-            missing: MissingBlock::default(),
-            backfilling: Backfilling::default(),
-            store_directory: config.home.join("data/state"),
-            backfill_at: now,
-            witnesses_since: None,
-            transfer_at: now,
-            files_at: now,
-            repair_at: now,
-            make_at: now,
-            scrub_at: (!scrub_interval.is_zero()).then_some(now),
-            stuck: None,
-            failed: None,
-        };
-        // The API and the index of lists and history read its report from their start on.
-        thread.start_backfill();
-        Ok(SnapshotThread(stop, fatal.thread("snapshots", move || thread.run(&last_logged))?))
-    }
+/// Starts the snapshot thread, which shares its channels with the block sync task `blocks`. It has released the ledger when it ends.
+pub(crate) fn start(
+    config: &NodeConfig,
+    upkeep: Upkeep,
+    repair: JournalRepair,
+    reader: Reader,
+    turn: RestartTurn,
+    blocks: &Fetcher,
+    fatal: &Fatal,
+) -> Result<ThrottledThread, EngineError> {
+    let Fetcher { network, status: core, neighbours, is_transferring, .. } = blocks.clone();
+    let (stop, throttle) = CpuThrottle::new();
+    let now = Instant::now();
+    let scrub_interval = config.ledger.scrub_interval;
+    let mut thread = Thread {
+        journal: JournalRepairs::new(repair, reader.clone(), blocks),
+        sources: Sources::new(network.clone(), config),
+        last_logged: (reader.tip().height, now),
+        is_joining: reader.tip().height == Height::ZERO && reader.journal_damage().set_aside_up_to.is_none(),
+        upkeep,
+        reader,
+        network,
+        neighbours,
+        core,
+        turn,
+        is_transferring,
+        throttle,
+        started_at: now,
+        pacer: Pacer::new(config.workers, getrandom::u32().unwrap_or_default() as u8),
+        retention: config.retention,
+        scrub_interval,
+        behind: None,
+        missing: MissingBlock::default(),
+        backfilling: Backfilling::default(),
+        store_directory: config.home.join("data/state"),
+        backfill_at: now,
+        witnesses_since: None,
+        transfer_at: now,
+        files_at: now,
+        repair_at: now,
+        make_at: now,
+        scrub_at: (!scrub_interval.is_zero()).then_some(now),
+        stuck: None,
+        failed: None,
+    };
+    // The API and the history index read from their start on whether blocks are missing, so that is checked first.
+    thread.start_backfill();
+    let failed = fatal.clone();
+    Ok(ThrottledThread { stop, thread: fatal.thread("snapshots", move || thread.run(&failed))? })
 }
 
 /// Checks whether the time `at` has come, and if so moves it `pause` into the future.
@@ -184,20 +169,18 @@ impl Thread {
         let mut is_busy = false;
         while self.pause(is_busy).is_continue() {
             // Work that was interrupted by a shutdown has not failed.
-            if self.throttle.none().is_break() {
+            if self.throttle.check_stop().is_break() {
                 return;
             }
             let waits =
                 self.stuck.clone().filter(|_| self.is_surely_behind()).or_else(|| self.failed.clone());
-            self.with.reader.snapshot_catalog().wait(waits);
+            self.reader.snapshot_catalog().wait(waits);
             // On an idle chain, no other task would notice the damage.
-            if self.with.reader.is_store_damaged() {
-                return fatal.failed(
-                    "the ledger",
-                    &LedgerError::Failed(self.with.reader.failure().unwrap_or_default()),
-                );
+            if self.reader.is_store_damaged() {
+                return fatal
+                    .failed("the ledger", &LedgerError::Failed(self.reader.failure().unwrap_or_default()));
             }
-            self.with.journal.step(&mut self.throttle);
+            self.journal.step(&mut self.throttle);
             if self.catch_up() {
                 return fatal.request_restart(
                     "state sync has downloaded a snapshot, which the node loads at startup",
@@ -225,8 +208,8 @@ impl Thread {
     /// Repairs damaged snapshots from peers. A snapshot that no peer can repair is rebuilt from the previous
     /// one.
     fn repair_snapshots(&mut self) {
-        let catalog = self.with.reader.snapshot_catalog();
-        let tip = self.with.reader.tip();
+        let catalog = self.reader.snapshot_catalog();
+        let tip = self.reader.tip();
         if is_due(&mut self.files_at, FILES_EVERY)
             && let Err(error) = catalog.look_for_deleted_files()
         {
@@ -250,10 +233,10 @@ impl Thread {
     }
 
     fn build_snapshot(&mut self) -> bool {
-        if !is_due(&mut self.make_at, Duration::ZERO) || self.with.reader.failure().is_some() {
+        if !is_due(&mut self.make_at, Duration::ZERO) || self.reader.failure().is_some() {
             return false;
         }
-        let made = self.with.upkeep.step(&mut || self.throttle.share(|| self.pacer.share(&self.with.reader)));
+        let made = self.upkeep.step(&mut || self.throttle.share(|| self.pacer.share(&self.reader)));
         if matches!(made, Ok(false)) {
             self.pacer.caught_up();
         }
@@ -261,7 +244,7 @@ impl Thread {
         self.failed = made.as_ref().err().filter(|error| !error.is_under_repair()).map(reason);
         if made.is_err() {
             self.make_at = Instant::now() + AGAIN_AFTER;
-        } else if self.with.reader.snapshot_catalog().cannot_rebuild_state() {
+        } else if self.reader.snapshot_catalog().cannot_rebuild_state() {
             self.failed = Some(
                 "no local state snapshot is intact and no peer has sent one, so pruning is paused and no backup can be \
                  created. Without peers, follow docs/operating/ledger-tools.md#recover-a-node-without-snapshots-or-peers".to_owned(),
@@ -274,7 +257,7 @@ impl Thread {
         if self.scrub_at.is_none_or(|at| at > Instant::now()) {
             return false;
         }
-        let pause = match self.with.upkeep.scrub() {
+        let pause = match self.upkeep.scrub() {
             Ok(true) => return true,
             Ok(false) => self.scrub_interval,
             Err(error) => {

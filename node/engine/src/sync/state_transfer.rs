@@ -186,7 +186,7 @@ impl Sources {
         drop(answers);
         let mut offers = Offers::new();
         let mut until = Instant::now() + REQUEST_TIMEOUT;
-        while Instant::now() < until && throttle.none().is_continue() {
+        while Instant::now() < until && throttle.check_stop().is_continue() {
             match answered.recv_timeout(POLL_INTERVAL) {
                 Ok(((peer, _), answer)) => {
                     offers.extend(answer.and_then(|bytes| Some((peer, decode(&bytes).ok()?))))
@@ -268,7 +268,7 @@ impl Sources {
         mut is_wanted: impl FnMut(Option<&Header>) -> bool,
     ) -> Result<Outcome, LedgerError> {
         let (answers, answered) = channel();
-        let pace = &mut || throttle.none();
+        let pace = &mut || throttle.check_stop();
         let mut meter = RateMeter::default();
         let mut reviewed_at = Instant::now();
         let mut was_proven = false;

@@ -15,7 +15,6 @@ use quorate_types::{BlockHash, CommitCertificate, Header, Transaction};
 use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Instant;
-use tokio::sync::oneshot;
 
 type Path = List<Header, 0, PATH_HEADERS_MAX>;
 /// A ledger method that commits a block with its certificate.
@@ -66,8 +65,7 @@ impl Executor {
         let mut unknown = self.links.known.unknown(transactions);
         if unknown.len() >= LARGE_FROM {
             let ids = unknown.iter().map(|one| one.id()).collect();
-            let (answer, pooled) = oneshot::channel();
-            let _ = self.links.mempool.send(MempoolJob::Pooled(ids, answer));
+            let pooled = self.links.mempool.ask(|answer| MempoolJob::Pooled(ids, answer));
             let pooled: HashSet<_> = pooled.blocking_recv().iter().flatten().map(Transaction::id).collect();
             unknown.retain(|transaction| !pooled.contains(&transaction.id()));
         }

@@ -1,17 +1,16 @@
 //! Tests that a node keeps serving honest peers while hostile peers flood it.
 
 use super::*;
-use crate::consensus::compact_proposals::{ProposalAssembler, Sources};
 use crate::consensus::core_queue::MESSAGES_WAITING_MAX;
-use crate::mempool::announcements::{self, Puller};
 use crate::mempool::forwarding::Forwarder;
 use crate::mempool::intake::{Intake, SUBMISSIONS_WAITING_MAX};
 use crate::mempool::overload::tests::unlimited;
 use crate::mempool::service::INSERTS_WAITING_MAX;
+use crate::mempool::transaction_cache::VerifiedTransactions;
 use crate::messages::{DiskLow, MempoolJob};
 use crate::telemetry::metrics::Metrics;
 use crate::test_support::{
-    CHAIN, Chain, Wire, broadcaster, context, forged, primary, star, transaction, transactions, until,
+    Chain, Wire, broadcaster, context, forged, primary, star, transaction, transactions, until,
 };
 use quorate_rpc::Submission;
 use quorate_types::Transaction;
@@ -70,33 +69,22 @@ impl Node {
         let (clients, submitted) = mpsc::channel(SUBMISSIONS_WAITING_MAX);
         let ingest = ingest.start(unlimited(), submitted, &fatal).unwrap();
         let (core, messages) = mpsc::channel(MESSAGES_WAITING_MAX);
-        let of = metrics.clone();
-        let sources = (known.clone(), network.clone());
-        let sources = Sources { chain: CHAIN, known: sources.0, network: sources.1, metrics: of.clone() };
-        let filler =
-            ProposalAssembler::new(sources, CommitLatency::default(), core.clone(), Default::default());
-        let intake = IntakeHandle { known: known.clone(), ingest: ingest.clone(), metrics: metrics.clone() };
-        let to_mempool = mempool.clone();
-        let reader = chain.reader.clone();
-        let puller = Puller::new(announcements::Sources {
+        let dispatcher = Dispatcher {
             network: network.clone(),
-            intake,
-            mempool: to_mempool,
-            reader,
-        });
-        let message_verifier =
-            MessageVerifier { context: watch::channel(Arc::new(context())).1, metrics: of };
-        let server = Server::new(chain.reader.clone(), std::sync::mpsc::channel().0, mempool, known.clone());
-        Dispatcher::start(
-            VerifierThread { message_verifier, core, ingest, filler, puller },
-            events,
-            server,
-            known,
+            reader: chain.reader.clone(),
             wants_gossip,
-            CommitLatency::default(),
-            &fatal,
-        )
-        .unwrap();
+            message_verifier: MessageVerifier {
+                context: watch::channel(Arc::new(context())).1,
+                metrics: metrics.clone(),
+            },
+            core,
+            intake: IntakeHandle { known: known.clone(), ingest, metrics: metrics.clone() },
+            mempool: mempool.clone(),
+            server: Server::new(chain.reader.clone(), std::sync::mpsc::channel().0, mempool, known),
+            commit_latency: CommitLatency::default(),
+            completing: Claims::default(),
+        };
+        dispatcher.start(events, &fatal).unwrap();
         Self { network, clients, jobs, inserted, metrics, _messages: messages, _low: low, _chain: chain }
     }
 

@@ -18,7 +18,7 @@ pub(super) struct ClassLimits {
     /// The maximum number of one peer's requests that are queued or being served. Further ones are rejected.
     pub(super) waiting_of_peer: usize,
     /// The maximum average response rate per peer, in bytes per second.
-    pub(super) bytes_a_second: u32,
+    pub(super) bytes_per_second: u32,
     /// The minimum time from the start of a peer's response to the start of its next one, as a multiple of
     /// the time that the first took to build.
     pub(super) rests: u32,
@@ -114,7 +114,7 @@ impl Permit {
 impl ClassLimits {
     /// Returns the minimum time from the start of one response to the start of the same peer's next one.
     fn pause(self, bytes: usize, took: Duration) -> Duration {
-        let sent = bytes.max(ANSWER_BYTES_MIN) as f64 / f64::from(self.bytes_a_second);
+        let sent = bytes.max(ANSWER_BYTES_MIN) as f64 / f64::from(self.bytes_per_second);
         Duration::from_secs_f64(sent).max(took * self.rests)
     }
 }
@@ -125,7 +125,7 @@ mod tests {
     use futures::FutureExt;
 
     const SHARE: ClassLimits =
-        ClassLimits { at_once: 4, of_peer: 2, waiting_of_peer: 3, bytes_a_second: 1024 * 1024, rests: 3 };
+        ClassLimits { at_once: 4, of_peer: 2, waiting_of_peer: 3, bytes_per_second: 1024 * 1024, rests: 3 };
     const PEERS: [NetworkKey; 4] =
         [NetworkKey([1; 32]), NetworkKey([2; 32]), NetworkKey([3; 32]), NetworkKey([4; 32])];
 

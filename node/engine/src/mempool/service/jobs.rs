@@ -9,7 +9,7 @@ use crate::injected_bugs::{InjectedBug, is_injected};
 use crate::mempool::limits::{QUOTA_MARGIN_MS, check_contents};
 use crate::mempool::mempool_store;
 use crate::messages::{Insertion, Progress};
-use crate::network::wire_format::{BATCH_BYTES_MAX, BATCH_TRANSACTIONS_MAX};
+use crate::network::wire_format::{BATCH_BYTES_MAX, BATCH_TRANSACTIONS_MAX, bytes_in_batch};
 use crate::runtime::clock::now;
 use crate::telemetry::metrics::Outcome;
 use crate::telemetry::transaction_trace;
@@ -324,7 +324,7 @@ impl MempoolService {
         let mut bytes = 0;
         let some = self.pool.relayed(first, since).take(BATCH_TRANSACTIONS_MAX);
         let some = some.take_while(|transaction| {
-            bytes += transaction.bytes().len() + 4;
+            bytes += bytes_in_batch(transaction);
             bytes <= BATCH_BYTES_MAX
         });
         some.cloned().collect()

@@ -9,7 +9,7 @@ use crate::mempool::probe_offers::PROBES_MAX;
 use crate::messages::Probe;
 use crate::network::link_limits::SMALL_BLOCK_BYTES;
 use crate::network::transaction_broadcast::is_common;
-use crate::network::wire_format::BATCH_BYTES_MAX;
+use crate::network::wire_format::{BATCH_BYTES_MAX, bytes_in_batch};
 use quorate_chain::Admission;
 use quorate_mempool::Eligibility;
 use quorate_types::{AccountId, Block, Nonce, TimestampMs, TransactionId};
@@ -90,7 +90,7 @@ impl MempoolService {
         let mut ids = Vec::new();
         for nonce in next.0..=body.nonce.0 {
             let transaction = self.pool.with_nonce(body.account, Nonce(nonce))?;
-            bytes += transaction.bytes().len() + 4;
+            bytes += bytes_in_batch(transaction);
             let is_plain = is_common(transaction) && !transaction.is_decision() && bytes <= BATCH_BYTES_MAX;
             if !is_plain
                 || admission.admit(transaction).is_err()

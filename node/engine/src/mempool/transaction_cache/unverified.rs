@@ -1,4 +1,4 @@
-//! Transactions from peers that wait for verification, in one lane per peer. Compact proposals are also reconstructed
+//! Transactions from peers that wait for verification, in one queue (lane) per peer. Compact proposals are also reconstructed
 //! from here.
 
 use crate::mempool::limits::signature_weight;
@@ -34,9 +34,10 @@ pub(crate) struct DueVerdict {
     pub(crate) is_whole: bool,
 }
 
+/// The transactions that have arrived from peers and are not verified yet.
 #[derive(Debug)]
 pub(super) struct Arrived {
-    lanes: Lanes<Delivery>,
+    pub(super) lanes: Lanes<Delivery>,
     /// An index of the transactions that are queued for any peer or are being verified.
     by_id: HashMap<ShortId, Transaction>,
 }
@@ -52,16 +53,8 @@ impl Arrived {
         self.by_id.get(&id)
     }
 
-    pub(super) fn has_room(&self, from: NetworkKey) -> bool {
-        self.lanes.has_room(from, 1)
-    }
-
     pub(super) fn len(&self) -> usize {
         self.by_id.len()
-    }
-
-    pub(super) fn bytes(&self) -> usize {
-        self.lanes.bytes()
     }
 
     /// Sets the capacity of each peer's queue of unverified transactions as close to `bytes` as the bounds
@@ -70,11 +63,6 @@ impl Arrived {
         let bytes = bytes.clamp(ARRIVED_BYTES_MIN as u64, ARRIVED_BYTES_MAX as u64);
         self.lanes.resize(bytes as usize);
         bytes
-    }
-
-    /// Returns the number of queued batches from peers and the total verification cost of their signatures.
-    pub(super) const fn waiting(&self) -> (usize, u64) {
-        (self.lanes.len(), self.lanes.work())
     }
 
     /// Adds a batch of transactions to the queue of the peer that sent it. Returns `false` if the queue has
@@ -89,10 +77,6 @@ impl Arrived {
         let work = transactions.iter().map(signature_weight).sum();
         self.by_id.extend(transactions.iter().map(|one| (one.id().short(), one.clone())));
         self.lanes.push(from, Load { what: delivery, bytes, work }).is_ok()
-    }
-
-    pub(super) fn next(&mut self) -> Option<Delivery> {
-        self.lanes.pop().map(|(_, delivery)| delivery)
     }
 
     pub(super) fn remove(&mut self, transaction: &Transaction) {

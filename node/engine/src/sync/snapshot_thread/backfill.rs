@@ -28,7 +28,7 @@ const OWN_PER_FETCHED: u64 = 10;
 
 /// Keeps the backfill to a quarter of a core, and ends it when the node stops.
 fn pace(throttle: &mut CpuThrottle) -> ControlFlow<()> {
-    throttle.none()?;
+    throttle.check_stop()?;
     throttle.share(|| CoreShare::Quarter)
 }
 
@@ -37,14 +37,14 @@ impl Thread {
     pub(super) fn start_backfill(&mut self) {
         // The operator has chosen a node without the earlier blocks, which lasts when the option is removed.
         let started = if self.retention.may_discard_retained && self.retention.upkeep.is_archive() {
-            Backfill::give_up(self.with.reader.snapshot_catalog()).map(|()| None)
+            Backfill::give_up(self.reader.snapshot_catalog()).map(|()| None)
         } else {
-            Backfill::start(&self.with.reader, self.retention.upkeep)
+            Backfill::start(&self.reader, self.retention.upkeep)
         };
         match started {
             Ok(None) => self.backfilling = Backfilling::NotNeeded,
             Ok(Some(backfill)) => {
-                let first = self.with.reader.first_block().0;
+                let first = self.reader.first_block().0;
                 tracing::info!(
                     first,
                     "this node lacks retained blocks below its first one, and will fetch them"
@@ -62,7 +62,7 @@ impl Thread {
     }
 
     fn postpone_backfill(&mut self, error: &LedgerError) {
-        if self.throttle.none().is_continue() {
+        if self.throttle.check_stop().is_continue() {
             tracing::warn!(%error, "cannot fetch the earlier blocks that this node may lack. This is tried again");
         }
         self.backfill_at = Instant::now() + AGAIN_AFTER;
@@ -71,7 +71,7 @@ impl Thread {
     /// Fetches blocks for one turn. Returns whether the node should restart, which adds them to its ledger.
     pub(super) fn backfill(&mut self) -> bool {
         let is_due = self.backfill_at <= Instant::now();
-        let tip = self.with.reader.tip();
+        let tip = self.reader.tip();
         let is_far_behind = self.reached(&tip).is_some_and(|reached| reached.0 > tip.height.0 + FAR_HEIGHTS);
         match std::mem::take(&mut self.backfilling) {
             Backfilling::Unchecked if is_due => self.start_backfill(),
@@ -100,11 +100,11 @@ impl Thread {
 
     fn fetch_for_a_turn(&mut self, running: &mut Running) -> Result<BackfillStep, LedgerError> {
         let began = Instant::now();
-        let validators = ValidatorKeys::of(&self.with.reader.tip().validators);
-        let mut peers = self.with.network.connected();
+        let validators = ValidatorKeys::of(&self.reader.tip().validators);
+        let mut peers = self.network.connected();
         peers.retain(|peer| validators.index_of(*peer).is_some());
         running.waited.retain(|peer, _| validators.index_of(*peer).is_some());
-        let journal = &self.with.journal;
+        let journal = &self.journal;
         let waited = RefCell::new(&mut running.waited);
         let throttle = RefCell::new(&mut self.throttle);
         loop {
@@ -144,16 +144,16 @@ impl Thread {
         }
         let blocked_for = running.blocked_since.get_or_insert_with(Instant::now).elapsed();
         self.backfill_at = Instant::now() + (blocked_for / 4).clamp(PAUSES.0, PAUSES.1);
-        let own = self.with.reader.tip().height.next().0 - self.with.reader.first_block().0;
+        let own = self.reader.tip().height.next().0 - self.reader.first_block().0;
         blocked_for >= GIVE_UP_AFTER && running.backfill.fetched_blocks() * OWN_PER_FETCHED >= own.max(1)
     }
 
     /// Checks whether the other validators can spare this node now. They can always spare an observer.
     fn is_restart_turn(&self) -> bool {
-        let tip = self.with.reader.tip();
-        let index = ValidatorKeys::of(&tip.validators).index_of(self.with.network.present_key());
-        let own = index.or(self.with.core.borrow().me);
-        own.is_none_or(|own| self.with.turn.is_now(own, &tip, &self.with.neighbours.borrow()))
+        let tip = self.reader.tip();
+        let index = ValidatorKeys::of(&tip.validators).index_of(self.network.present_key());
+        let own = index.or(self.core.borrow().me);
+        own.is_none_or(|own| self.turn.is_now(own, &tip, &self.neighbours.borrow()))
     }
 
     /// Lets the next start add the fetched blocks if that is safe, and returns whether the node may restart now.

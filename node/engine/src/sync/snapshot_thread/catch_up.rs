@@ -2,7 +2,6 @@
 
 use super::missing_block::{GIVE_UP_AFTER, MissingBlock};
 use super::{AGAIN_AFTER, ASK_EVERY, Thread, is_due, reason};
-use crate::messages::ValidatorKeys;
 use crate::network::peer_status;
 use crate::runtime::clock::now;
 use crate::sync::retention_guard::{Point, Situation, permits};
@@ -73,7 +72,7 @@ fn way_to_snapshot(is_agreed: bool) -> String {
 impl Thread {
     /// Runs a state transfer if one is needed and permitted. Returns whether the ledger must be opened again.
     pub(super) fn catch_up(&mut self) -> bool {
-        let tip = self.with.reader.tip();
+        let tip = self.reader.tip();
         self.is_joining &= self.reached(&tip).is_none_or(|reached| reached > tip.height);
         let Some(need) = self.need(tip.height) else {
             self.witnesses_since = None;
@@ -82,7 +81,7 @@ impl Thread {
         let known = (tip.epoch, &*tip.validators);
         let trusted_peers = self.sources.trusted_peers(known);
         // A round that cannot succeed would delay the next one by `ASK_EVERY`.
-        let peers = self.with.network.connected();
+        let peers = self.network.connected();
         let is_too_early = need == SyncReason::Behind(tip.height)
             && !trusted_peers.are_connected(&peers, &mut self.witnesses_since, Instant::now());
         if is_too_early || !is_due(&mut self.transfer_at, ASK_EVERY) {
@@ -99,17 +98,16 @@ impl Thread {
         let mut is_proven = false;
         let is_wanted = |choice: &Choice, header: Option<&Header>| {
             let is_wanted = match header {
-                None => self.may_transfer(choice, None, (need, &offers, &trusted_peers)),
+                None => self.may_transfer(choice, None, need, &offers, &trusted_peers),
                 Some(_) => self.is_still_wanted(choice, header, need, &trusted_peers),
             };
             (is_refused, is_proven) = (is_refused || !is_wanted, is_proven || header.is_some());
             // Block sync must go on while a block counts as lost, because its arrival saves the node's history.
-            self.with
-                .is_transferring
+            self.is_transferring
                 .send_replace(is_wanted && !is_lost && trusted_peers.has_honest_source(choice));
             is_wanted
         };
-        let catalog = self.with.reader.snapshot_catalog();
+        let catalog = self.reader.snapshot_catalog();
         let choices = trusted_peers.choices(catalog, need, &offers);
         self.stuck = match self.sources.take(catalog, choices, known, &self.throttle, is_wanted) {
             Ok(Ok(())) => return true,
@@ -120,15 +118,15 @@ impl Thread {
             Ok(Err(why)) => why,
             Err(error) => Some(reason(&error)),
         };
-        self.with.is_transferring.send_replace(false);
+        self.is_transferring.send_replace(false);
         self.transfer_at = Instant::now() + if is_refused && is_proven { AGAIN_AFTER } else { ASK_EVERY };
         // The disk may have failed after the step that counts.
-        catalog.first() > self.with.reader.tip().height.next()
+        catalog.first() > self.reader.tip().height.next()
     }
 
     /// Checks whether the next block cannot be obtained.
     fn is_stranded(&self, need: SyncReason, offers: &Offers, trusted_peers: &TrustedPeers) -> bool {
-        let tip = self.with.reader.tip().height;
+        let tip = self.reader.tip().height;
         trusted_peers.is_stranded(offers, tip, need == SyncReason::Stuck(tip))
             || self.missing.is_given_up(tip.next())
     }
@@ -144,14 +142,14 @@ impl Thread {
         offers: &Offers,
         trusted_peers: &TrustedPeers,
     ) -> bool {
-        let tip = self.with.reader.tip().height;
+        let tip = self.reader.tip().height;
         if need != SyncReason::Stuck(tip) || !trusted_peers.are_ahead(offers, tip) {
             self.missing.note_few_peers(Instant::now());
             return false;
         }
         let next = tip.next();
-        self.missing.note(next, Instant::now(), || self.with.journal.fetch_for_core(next, &self.throttle));
-        self.missing.is_given_up(next) || self.with.reader.journal_damage().set_aside_up_to.is_some()
+        self.missing.note(next, Instant::now(), || self.journal.fetch_for_core(next, &self.throttle));
+        self.missing.is_given_up(next) || self.reader.journal_damage().set_aside_up_to.is_some()
     }
 
     /// Returns the registered block stream readers (consumers) whose blocks state sync must not skip.
@@ -163,7 +161,7 @@ impl Thread {
         offers: &Offers,
         trusted_peers: &TrustedPeers,
     ) -> Vec<Consumer> {
-        let mut consumers = self.with.upkeep.consumers_needing(Height(u64::MAX));
+        let mut consumers = self.upkeep.consumers_needing(Height(u64::MAX));
         if self.is_stranded(need, offers, trusted_peers) {
             consumers.retain(|consumer| !quorate_webhooks::is_webhook(consumer));
         }
@@ -180,7 +178,7 @@ impl Thread {
         trusted_peers: &TrustedPeers,
     ) -> bool {
         let is_wanted = |offers: &Offers| {
-            let choices = trusted_peers.choices(self.with.reader.snapshot_catalog(), need, offers);
+            let choices = trusted_peers.choices(self.reader.snapshot_catalog(), need, offers);
             let is_outdone = !trusted_peers.has_honest_source(choice)
                 && choices
                     .iter()
@@ -188,7 +186,7 @@ impl Thread {
             let consumers = self.consumers_to_wait_for(need, offers, trusted_peers);
             !is_outdone
                 && consumers.iter().all(|consumer| choice.id.height < consumer.next)
-                && self.may_transfer(choice, header, (need, offers, trusted_peers))
+                && self.may_transfer(choice, header, need, offers, trusted_peers)
         };
         trusted_peers.review(choice, || self.sources.offers(trusted_peers, &self.throttle), is_wanted)
     }
@@ -199,10 +197,11 @@ impl Thread {
         &self,
         choice: &Choice,
         header: Option<&Header>,
-        round: (SyncReason, &Offers, &TrustedPeers),
+        need: SyncReason,
+        offers: &Offers,
+        trusted_peers: &TrustedPeers,
     ) -> bool {
-        let (need, offers, trusted_peers) = round;
-        let tip = self.with.reader.tip();
+        let tip = self.reader.tip();
         let is_stuck = need == SyncReason::Stuck(tip.height);
         // Blocks are arriving again, and a single peer's snapshot was only a last resort.
         let has_resumed = !is_stuck && !trusted_peers.has_honest_source(choice);
@@ -215,29 +214,28 @@ impl Thread {
             is_stranded: self.is_stranded(need, offers, trusted_peers),
             is_joining: self.is_joining,
         };
-        let situation = situation.with_set_aside(self.with.reader.journal_damage().set_aside_bounds);
+        let situation = situation.with_set_aside(self.reader.journal_damage().set_aside_bounds);
         choice.id.height > tip.height && !has_resumed && permits(&self.retention, situation)
     }
 
     /// Returns the heights that the peers report.
     fn heights(&self) -> Vec<Height> {
-        peer_status::recent(&self.with.neighbours.borrow()).map(|(_, reported)| reported.height).collect()
+        peer_status::recent(&self.neighbours.borrow()).map(|(_, reported)| reported.height).collect()
     }
 
     /// Returns a height that an honest validator has reached. A node with too few validators among its peers knows none.
     pub(super) fn reached(&self, tip: &Tip) -> Option<Height> {
-        let keys = ValidatorKeys::of(&tip.validators);
-        let neighbours = self.with.neighbours.borrow();
-        let validators = peer_status::recent(&neighbours).filter(|(peer, _)| keys.index_of(*peer).is_some());
-        peer_status::reached(validators.map(|(_, reported)| reported.height), keys.keys().len())
+        let neighbours = self.neighbours.borrow();
+        let heights =
+            peer_status::of_validators(&neighbours, &tip.validators).map(|reported| reported.height);
+        peer_status::reached(heights, tip.validators.validators().len())
     }
 
     /// Returns a time that both this node's clock and an honest validator's have reached, or zero if too few are connected.
     fn confirmed_time(&self, tip: &Tip) -> TimestampMs {
-        let keys = ValidatorKeys::of(&tip.validators);
-        let neighbours = self.with.neighbours.borrow();
-        let validators = peer_status::recent(&neighbours).filter(|(peer, _)| keys.index_of(*peer).is_some());
-        let mut ahead: Vec<_> = validators.map(|(_, reported)| reported.clock_ahead_ms.min(0)).collect();
+        let neighbours = self.neighbours.borrow();
+        let validators = peer_status::of_validators(&neighbours, &tip.validators);
+        let mut ahead: Vec<_> = validators.map(|reported| reported.clock_ahead_ms.min(0)).collect();
         ahead.sort_unstable_by(|one, other| other.cmp(one));
         let honest = ahead.get(tip.validators.quorum().f());
         TimestampMs(honest.map_or(0, |ahead| now().0.saturating_add_signed(*ahead)))
@@ -246,7 +244,7 @@ impl Thread {
     /// Checks whether at least f + 1 peers are ahead, or all responding peers if there are fewer. Otherwise
     /// the node does not report why it cannot catch up.
     pub(super) fn is_surely_behind(&self) -> bool {
-        let tip = self.with.reader.tip();
+        let tip = self.reader.tip();
         let heights = self.heights();
         let ahead = heights.iter().filter(|height| **height > tip.height).count();
         ahead >= heights.len().min(tip.validators.quorum().one_honest())
@@ -259,7 +257,7 @@ impl Thread {
         let lacks = highest.map_or(0, |highest| highest.0.saturating_sub(tip.0));
         self.is_joining &= highest.is_none() || lacks > 0;
         // R36: another node's state must not hide the reason why this node has halted.
-        if lacks == 0 || self.with.core.borrow().halted.is_some() {
+        if lacks == 0 || self.core.borrow().halted.is_some() {
             (self.behind, self.stuck, self.last_logged) = (None, None, (tip, Instant::now()));
             self.missing = MissingBlock::default();
             return None;

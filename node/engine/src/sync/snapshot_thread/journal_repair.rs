@@ -62,7 +62,7 @@ impl JournalRepairs {
     pub(super) fn step(&mut self, throttle: &mut CpuThrottle) {
         if self.read_at <= Instant::now()
             && let Err(error) = self.commit_set_aside(throttle)
-            && throttle.none().is_continue()
+            && throttle.check_stop().is_continue()
         {
             tracing::warn!(%error, "cannot use the journal segments that were set aside. This is tried again");
             self.read_at = Instant::now() + AGAIN_AFTER;
@@ -94,7 +94,7 @@ impl JournalRepairs {
             self.request(peers[peer], &Request::Outcome(height, offset), &throttle.borrow())?
         };
         let mut pace = || {
-            throttle.borrow().none()?;
+            throttle.borrow().check_stop()?;
             // Damage to the store needs a restart, which must not wait for a long repair.
             if self.reader.is_store_damaged() {
                 return ControlFlow::Break(());
@@ -156,7 +156,7 @@ impl JournalRepairs {
         });
         let response = loop {
             match answered.recv_timeout(POLL_INTERVAL) {
-                Err(RecvTimeoutError::Timeout) => throttle.none().continue_value()?,
+                Err(RecvTimeoutError::Timeout) => throttle.check_stop().continue_value()?,
                 response => break response.ok()?.ok()?,
             }
         };
@@ -166,7 +166,7 @@ impl JournalRepairs {
     /// Passes blocks from the segments that were set aside to the core, for as long as it commits them.
     fn commit_set_aside(&mut self, throttle: &mut CpuThrottle) -> Result<(), LedgerError> {
         loop {
-            let blocks = self.repair.set_aside_blocks(&mut || throttle.none())?;
+            let blocks = self.repair.set_aside_blocks(&mut || throttle.check_stop())?;
             let Some(from) = blocks.first().map(|(block, ..)| block.header.height) else { break };
             // A block with an invalid proof is left to block sync.
             let Some(last) = self.pass_to_core(blocks, from) else { break };
@@ -178,7 +178,7 @@ impl JournalRepairs {
                 break;
             }
         }
-        let bodies = self.repair.set_aside_bodies(&mut || throttle.none())?;
+        let bodies = self.repair.set_aside_bodies(&mut || throttle.check_stop())?;
         if bodies.is_empty() {
             return Ok(());
         }

@@ -1,6 +1,5 @@
 //! Decides when a node may restart for work that can wait, so that the other validators keep a quorum (R77).
 
-use crate::messages::ValidatorKeys;
 use crate::network::peer_reports::OwnReport;
 use crate::network::peer_status::{self, PeerStatuses};
 use crate::runtime::clock::now;
@@ -41,15 +40,15 @@ impl RestartTurn {
         };
         let available: Vec<_> =
             report.common.voting.iter().copied().filter(|index| !is_recovering(*index)).collect();
-        let time_ms = median_time_ms(&ValidatorKeys::of(&tip.validators), neighbours);
+        let time_ms = median_time_ms(tip, neighbours);
         !is_recovering(own) && is_turn(own, &available, tip.validators.quorum(), time_ms)
     }
 }
 
 /// Returns the median of the validators' clocks, on which they agree even if this node's clock is wrong.
-fn median_time_ms(keys: &ValidatorKeys, neighbours: &PeerStatuses) -> u64 {
-    let validators = peer_status::recent(neighbours).filter(|(peer, _)| keys.index_of(*peer).is_some());
-    let mut ahead_ms: Vec<_> = validators.map(|(_, reported)| reported.clock_ahead_ms).chain([0]).collect();
+fn median_time_ms(tip: &Tip, neighbours: &PeerStatuses) -> u64 {
+    let validators = peer_status::of_validators(neighbours, &tip.validators);
+    let mut ahead_ms: Vec<_> = validators.map(|reported| reported.clock_ahead_ms).chain([0]).collect();
     ahead_ms.sort_unstable();
     now().0.saturating_add_signed(ahead_ms[ahead_ms.len() / 2])
 }
