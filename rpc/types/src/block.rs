@@ -232,12 +232,8 @@ pub struct CommitView {
     pub commit: CommitCertificate,
     /// The headers from the next block up to the block that `commit` signs. The list is empty or omitted if this block
     /// has its own commit certificate.
-    #[serde(default, skip_serializing_if = "is_empty")]
+    #[serde(default, skip_serializing_if = "<[Header]>::is_empty")]
     pub path: List<Header, 0, PATH_HEADERS_MAX>,
-}
-
-fn is_empty(path: &[Header]) -> bool {
-    path.is_empty()
 }
 
 /// The receipts of a block's transactions, as returned by `block_results`.

@@ -6,6 +6,7 @@ use crate::idempotency::IdempotencyKey;
 use crate::steps::WrittenStep;
 use quorate_types::codec::{Bytes, encode};
 use quorate_types::crypto::{Domain, signed_bytes};
+use quorate_types::transaction::{signing_digest, wallet_message, wallet_message_hash};
 use quorate_types::{
     AccountId, ChainId, Height, Nonce, PublicKey, Signature, Step, Transaction, TransactionBody,
     TransactionId,
@@ -154,7 +155,6 @@ impl EncodedTxView {
         description: Description,
     ) -> Self {
         let message = signed_bytes(Domain::Transaction, chain, body);
-        let [wallet_message, secp256k1_digest, p256_digest] = ecdsa_inputs(&message);
         Self {
             chain_id: chain,
             account: body.account,
@@ -163,24 +163,15 @@ impl EncodedTxView {
             sponsor: body.sponsor,
             instructions: body.instructions.to_vec(),
             body: hex::encode(encode(body)),
-            signing_bytes: hex::encode(message),
-            wallet_message,
-            secp256k1_digest,
-            p256_digest,
+            signing_bytes: hex::encode(&message),
+            wallet_message: wallet_message(&message),
+            secp256k1_digest: hex::encode(wallet_message_hash(&message).0),
+            p256_digest: hex::encode(signing_digest(&message).0),
             id: signed.map(Transaction::id),
             signers: signed.into_iter().flat_map(Transaction::signers).collect(),
             description,
         }
     }
-}
-
-fn ecdsa_inputs(message: &[u8]) -> [String; 3] {
-    use quorate_types::transaction::{signing_digest, wallet_message, wallet_message_hash};
-    [
-        wallet_message(message),
-        hex::encode(wallet_message_hash(message).0),
-        hex::encode(signing_digest(message).0),
-    ]
 }
 
 /// A signed transaction, as returned by `assemble_tx`.

@@ -13,11 +13,12 @@ use crate::state::AssetView;
 use crate::symbols::look_alike_note;
 use crate::token_call::TokenCall;
 use quorate_types::codec::Text;
+use quorate_types::contracts::{LinkKind, asset_address, system_abi};
 use quorate_types::genesis::NATIVE_SYMBOL;
 use quorate_types::instruction::{DECIMALS_MAX, SYMBOL_BYTES_MAX};
 use quorate_types::state::{Roles, asset_id};
 use quorate_types::text::shown;
-use quorate_types::{AccountId, Amount, AssetId, Height, Instruction, Step, TransactionBody};
+use quorate_types::{AccountId, Address, Amount, AssetId, Height, Instruction, Step, TransactionBody};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
@@ -72,9 +73,7 @@ pub fn assets_of(body: &TransactionBody) -> Vec<AssetId> {
         | Instruction::Burn { asset, .. }
         | Instruction::FreezeHolder { asset, .. }
         | Instruction::RequireBalance { asset, .. } => Some(asset),
-        Instruction::LinkAddress { kind: quorate_types::contracts::LinkKind::Asset, id } => {
-            Some(AssetId(id.0))
-        }
+        Instruction::LinkAddress { kind: LinkKind::Asset, id } => Some(AssetId(id.0)),
         _ => None,
     });
     let mut assets: Vec<_> = named.filter(|asset| *asset != AssetId::NATIVE).collect();
@@ -191,7 +190,7 @@ fn explain_call(
         "Step {number} runs a contract, which acts on behalf of {actor}. Its effects depend on the contract's code and state."
     ));
     if let Instruction::CallContract { address, .. } = step.instruction
-        && quorate_types::contracts::system_abi(address).is_some()
+        && system_abi(address).is_some()
         && token_call.is_none()
     {
         warnings.push(format!(
@@ -214,11 +213,8 @@ impl Assets<'_> {
     }
 
     /// Returns the labelled asset whose token has this address.
-    fn at(&self, token: quorate_types::Address) -> Option<AssetId> {
-        self.labels
-            .iter()
-            .map(AssetLabel::id)
-            .find(|asset| quorate_types::contracts::asset_address(*asset) == token)
+    fn at(&self, token: Address) -> Option<AssetId> {
+        self.labels.iter().map(AssetLabel::id).find(|asset| asset_address(*asset) == token)
     }
 
     fn name(&self, asset: AssetId) -> String {
@@ -268,7 +264,7 @@ fn symbol_with_note(text: &str, note: fn(&str) -> String) -> String {
 fn quoted(bytes: &[u8]) -> String {
     match std::str::from_utf8(bytes) {
         Ok(text) => shown(&json!(text).to_string()).into_owned(),
-        Err(_) => format!("0x{}", hex::encode(bytes)),
+        Err(_) => hex::encode_prefixed(bytes),
     }
 }
 
@@ -364,7 +360,7 @@ fn action(instruction: &Instruction, assets: &Assets<'_>) -> String {
             assets.amount(*value, AssetId::NATIVE),
             hex::encode(&**input)
         ),
-        I::LinkAddress { kind: quorate_types::contracts::LinkKind::Asset, id } => {
+        I::LinkAddress { kind: LinkKind::Asset, id } => {
             format!("permanently links {} to its Ethereum address", assets.name(AssetId(id.0)))
         }
         I::LinkAddress { id, .. } => {

@@ -3,7 +3,7 @@
 
 use crate::error::Unproven;
 use crate::json;
-use crate::saved::{SavedProof, malformed_file, parse};
+use crate::saved::{SavedProof, check_format, malformed_file, parse};
 use quorate_types::proof::{Fork, Forked, LightClient, ProofError, TrustedCheckpoint};
 use quorate_types::text::shown;
 use serde::{Deserialize, Serialize};
@@ -48,12 +48,7 @@ impl SavedFork {
     /// Returns [`Unproven::Proof`] if the evidence is invalid or the finding stated in the file does not follow from
     /// it. Returns [`Unproven::Saved`] if the file has an unsupported format version.
     pub fn verify(&self, trusted: LightClient) -> Result<Forked, Unproven> {
-        if self.quorate_fork != FORMAT {
-            return Err(Unproven::Saved(format!(
-                "it has format version {}, but this program supports only version {FORMAT}",
-                self.quorate_fork
-            )));
-        }
+        check_format(self.quorate_fork, FORMAT)?;
         let forked = trusted.verify_fork(&self.fork)?;
         if json!(forked) == self.finding {
             Ok(forked)

@@ -9,7 +9,8 @@ use quorate_types::proof::LightClient;
 /// Returns a description of the problem if the JSON is malformed, belongs to another chain, or does not continue from
 /// the genesis validator set.
 pub fn resume(kept: &str, genesis: &LightClient) -> Result<LightClient, String> {
-    let kept = read(kept)?;
+    let kept = json::parse(kept).and_then(|kept| json::read::<LightClient>(&kept));
+    let kept = kept.map_err(|error| format!("it is not a valid list of validator sets ({error})"))?;
     if kept.chain() != genesis.chain() {
         Err(format!(
             "it belongs to chain {}, but the genesis document is for chain {}",
@@ -21,9 +22,4 @@ pub fn resume(kept: &str, genesis: &LightClient) -> Result<LightClient, String> 
     } else {
         Err("its validator sets do not start from the validators in the genesis document".to_owned())
     }
-}
-
-fn read(kept: &str) -> Result<LightClient, String> {
-    let read = json::parse(kept).and_then(|kept| json::read(&kept));
-    read.map_err(|error| format!("it is not a valid list of validator sets ({error})"))
 }

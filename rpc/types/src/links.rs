@@ -36,7 +36,7 @@ pub fn describe_tolerance(failures: u32) -> String {
 }
 
 /// The measurements of the connection to one peer.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct LinkView {
@@ -72,20 +72,8 @@ impl LinkView {
 
     /// Creates the view of a peer connection whose measurements are all zero.
     #[must_use]
-    pub const fn new(network: PublicKey, validator: Option<ValidatorIndex>) -> Self {
-        Self {
-            network,
-            validator,
-            round_trip_us: 0,
-            base_round_trip_us: 0,
-            queue_us: 0,
-            outstanding_bytes: 0,
-            sent_bytes_per_second: 0,
-            received_bytes_per_second: 0,
-            saturated: false,
-            stalled: false,
-            relay: None,
-        }
+    pub fn new(network: PublicKey, validator: Option<ValidatorIndex>) -> Self {
+        Self { network, validator, ..Self::default() }
     }
 
     /// Returns the measurements as text, with their units.

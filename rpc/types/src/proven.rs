@@ -4,7 +4,6 @@
 //! the two differ, they reject the response.
 
 use crate::block::{BlockAnswer, BlockCall};
-use crate::call::Provable;
 use crate::error::{RpcError, Unproven};
 use crate::state::{StateAnswer, StateCall};
 use quorate_types::proof::{LightClient, Proof, ProofError};
@@ -53,28 +52,6 @@ pub fn check_min_height(min_height: Option<Height>, proof: &Proof) -> Result<(),
     Ok(())
 }
 
-/// Verifies a proof and derives a state query's result from it alone, ignoring the rest of the node's
-/// response.
-fn prove_state<C: StateCall>(
-    call: &C,
-    proof: &Proof,
-    trusted: &LightClient,
-) -> Result<Verified<Option<C::Value>>, ProofError> {
-    proof.verify(trusted)?;
-    Ok(Verified::new(replay_state(call, proof)?, proof))
-}
-
-/// Verifies a proof and derives the requested block, transaction or receipts from it alone, ignoring the rest
-/// of the node's response.
-fn prove_block<C: BlockCall>(
-    call: &C,
-    proof: &Proof,
-    trusted: &LightClient,
-) -> Result<Verified<C::Value>, ProofError> {
-    proof.verify(trusted)?;
-    Ok(Verified::new(call.replay(proof)?, proof))
-}
-
 /// Returns the error for a response that has no proof.
 pub(crate) fn nothing() -> ProofError {
     other("nothing, because the response contains no proof")
@@ -110,7 +87,8 @@ pub fn check_state<C: StateCall>(
         }
         Err(error) => (None, error.proof().ok_or(error)?),
     };
-    let proven = prove_state(call, &proof, trusted)?;
+    proof.verify(trusted)?;
+    let proven = Verified::new(replay_state(call, &proof)?, &proof);
     let same = match (&claimed, &proven.value) {
         (Some((claimed, height, time)), Some(value)) => {
             claimed == value && (*height, *time) == (proven.height, proven.timestamp_ms)
@@ -133,9 +111,10 @@ pub fn check_block<C: BlockCall>(
     answer: C::Answer,
     trusted: &LightClient,
 ) -> Result<Verified<C::Value>, Unproven> {
-    let (claimed, proof) = BlockAnswer::split(answer);
+    let BlockAnswer { value: claimed, proof } = answer;
     let proof = proof.ok_or_else(nothing)?;
-    let proven = prove_block(call, &proof, trusted)?;
+    proof.verify(trusted)?;
+    let proven = Verified::new(call.replay(&proof)?, &proof);
     let same = proven.value == claimed;
     agreed(proven, same)
 }

@@ -26,6 +26,7 @@ use crate::movements::{Action, ActionKind, Movement, Owners};
 use crate::search::{Cursor, Notice};
 use quorate_types::receipt::{Event, Receipt, ReceiptStatus};
 use quorate_types::{AccountId, AssetId, Block, Digest, Height, Transaction};
+use std::fmt::Display;
 use std::str::FromStr;
 
 /// The maximum length of a query, in bytes.
@@ -240,8 +241,6 @@ impl Filter {
                 "{name} cannot be compared with {operator}. Only height supports operators other than ="
             ));
         }
-        let invalid_value =
-            |error: &dyn std::fmt::Display| format!("the value of {name} is invalid: {error}");
         // `type = transaction` can be combined with an event type, because only transactions have events.
         if name == "type" && value != "transaction" {
             once(name, &mut self.kind, value.to_owned())?;
@@ -256,23 +255,17 @@ impl Filter {
                 let names = format!("{names}, {}", ActionKind::NAMES.join(", "));
                 return Err(format!("unknown type {value:?}. The types are transaction, block, {names}"));
             }
-            "account" => self.accounts.push(value.parse().map_err(|error| invalid_value(&error))?),
-            "asset" => once(name, &mut self.asset, value.parse().map_err(|error| invalid_value(&error))?)?,
-            "data" => once(name, &mut self.data, hex::decode(value).map_err(|error| invalid_value(&error))?)?,
-            "reference" => {
-                once(name, &mut self.reference, value.parse().map_err(|error| invalid_value(&error))?)?
-            }
-            "collection" => {
-                once(name, &mut self.collection, value.parse().map_err(|error| invalid_value(&error))?)?
-            }
-            "commitment" => {
-                once(name, &mut self.commitment, value.parse().map_err(|error| invalid_value(&error))?)?
-            }
-            "hold" => once(name, &mut self.hold, value.parse().map_err(|error| invalid_value(&error))?)?,
+            "account" => self.accounts.push(parse(name, value)?),
+            "asset" => once(name, &mut self.asset, parse(name, value)?)?,
+            "data" => once(name, &mut self.data, hex::decode(value).map_err(|error| invalid(name, error))?)?,
+            "reference" => once(name, &mut self.reference, parse(name, value)?)?,
+            "collection" => once(name, &mut self.collection, parse(name, value)?)?,
+            "commitment" => once(name, &mut self.commitment, parse(name, value)?)?,
+            "hold" => once(name, &mut self.hold, parse(name, value)?)?,
             "status" if value == "success" => once(name, &mut self.success, true)?,
             "status" if value == "failed" => once(name, &mut self.success, false)?,
             "height" => {
-                let height = Height(value.parse().map_err(|error| invalid_value(&error))?);
+                let height = Height(parse(name, value)?);
                 let (first, last) = match operator {
                     "=" => (height, height),
                     "<" => (self.first, height.previous()),
@@ -317,6 +310,14 @@ const fn private_ids(event: &Event) -> Option<(Digest, Option<Digest>)> {
         }
         _ => None,
     }
+}
+
+fn parse<T: FromStr<Err: Display>>(name: &str, value: &str) -> Result<T, String> {
+    value.parse().map_err(|error| invalid(name, error))
+}
+
+fn invalid(name: &str, cause: impl Display) -> String {
+    format!("the value of {name} is invalid: {cause}")
 }
 
 /// Stores the value of a condition that may have only one, and fails if it already has a different value.

@@ -13,10 +13,9 @@ use crate::private::{
     resembles_disclosure,
 };
 use crate::proven::{Verified, agreed, nothing, replay_state};
-use crate::state::ReadOptions;
 use crate::state::{
-    Account, Asset, ConsensusParams, Data, Document, Organisation, QueryState, Rules, SeatOf, StateCall,
-    Validators,
+    Account, Asset, ConsensusParams, Data, Document, Organisation, QueryState, ReadOptions, Rules, SeatOf,
+    StateCall, Validators,
 };
 use crate::statement::{Evidence, StatementOf};
 use crate::system_state::{AssetControls, HoldOf, HoldsOf, Membership, RegistrySettings};
@@ -245,12 +244,7 @@ impl SavedProof {
     /// # Errors
     /// Fails in the same cases as [`Self::verify`].
     pub fn verify_learning(&self, trusted: &mut LightClient) -> Result<Verified<Value>, Unproven> {
-        if self.quorate_proof != FORMAT {
-            return Err(Unproven::Saved(format!(
-                "it has format version {}, but this program supports only version {FORMAT}",
-                self.quorate_proof
-            )));
-        }
+        check_format(self.quorate_proof, FORMAT)?;
         if self.variable.is_some() && self.method != "contract_storage" {
             return Err(Unproven::Saved("only a proof of contract storage may name a `variable`".to_owned()));
         }
@@ -448,6 +442,15 @@ impl SavedProof {
             && expected.all(|(name, value)| is_compared(name) && claimed.get(name) == Some(value));
         agreed(proven, is_same)
     }
+}
+
+/// Checks the format version of a proof file or fork evidence file.
+pub(crate) fn check_format(found: u32, supported: u32) -> Result<(), Unproven> {
+    if found == supported {
+        return Ok(());
+    }
+    let cause = format!("it has format version {found}, but this program supports only version {supported}");
+    Err(Unproven::Saved(cause))
 }
 
 /// Parses the text of a proof file or fork evidence file as JSON, within the size limit.

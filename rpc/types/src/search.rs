@@ -2,8 +2,7 @@
 
 use crate::block::{HeaderView, TransactionAnswer};
 use crate::call::{call, custom_schema};
-use crate::movements::Action;
-use crate::movements::Movement;
+use crate::movements::{Action, Movement};
 use crate::node::Trust;
 use crate::state::{first_page, from_one, per_page};
 use quorate_types::state::{StateError, StateReader};
@@ -145,15 +144,16 @@ impl<'de> Deserialize<'de> for Cursor {
     /// Accepts a plain height as a JSON number. A cursor with an index must be a string, because 12.3 and
     /// 12.30 are equal as numbers but are different positions.
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        match <Value as Deserialize>::deserialize(deserializer)? {
-            Value::String(text) => text.parse().map_err(serde::de::Error::custom),
-            value => match value.as_u64() {
-                Some(height) => Ok(Self { height: Height(height), index: None }),
-                None => Err(serde::de::Error::custom(
-                    "a cursor must be a height, or a string of the form HEIGHT.INDEX such as \"12.3\"",
-                )),
-            },
-        }
+        let cursor = match <Value as Deserialize>::deserialize(deserializer)? {
+            Value::String(text) => text.parse(),
+            value => {
+                value.as_u64().map(|height| Self { height: Height(height), index: None }).ok_or_else(|| {
+                    "a cursor must be a height, or a string of the form HEIGHT.INDEX such as \"12.3\""
+                        .to_owned()
+                })
+            }
+        };
+        cursor.map_err(serde::de::Error::custom)
     }
 }
 

@@ -111,11 +111,10 @@ impl TryFrom<Map<String, Value>> for StepInput {
         }
         let fields = Value::Object(fields);
         let invalid = |cause: String| format!("invalid {kind} step: {cause}");
-        let step = crate::json::read::<Step>(&fields);
-        if let Err(error) = &step {
-            return operation::read(&kind, &fields, error).map(Self).map_err(invalid);
-        }
-        let mut step = step.map_err(|error| invalid(error.to_string()))?;
+        let mut step = match crate::json::read::<Step>(&fields) {
+            Ok(step) => step,
+            Err(error) => return operation::read(&kind, &fields, &error).map(Self).map_err(invalid),
+        };
         let known = json!(step);
         let is_known = |name: &str| {
             let encoded = name.strip_suffix("_text").filter(|field| as_text.contains(field));
@@ -129,35 +128,32 @@ impl TryFrom<Map<String, Value>> for StepInput {
         {
             return Err(invalid(format!("the `payee` {payee} is not that of an ERC-20 transfer in `input`")));
         }
-        sort_lists(&mut step.instruction)?;
+        sort_lists(&mut step.instruction);
         Ok(Self(step))
     }
 }
 
 /// Sorts a list by a key, as the chain requires for keys, members and signatures.
-///
-/// # Errors
-/// Never fails in practice, because sorting does not change the list's length.
 pub fn sort_list<T: Clone, K: Ord, const MIN: usize, const MAX: usize>(
     list: &mut List<T, MIN, MAX>,
     key: impl Fn(&T) -> K,
-) -> Result<(), String> {
+) {
     let mut sorted = list.to_vec();
     sorted.sort_unstable_by_key(key);
-    *list = List::new(sorted).map_err(|error| error.0)?;
-    Ok(())
+    // The length has not changed, so it is still within the bounds.
+    *list = List::new(sorted).unwrap_or_else(|_| list.clone());
 }
 
 /// Sorts the lists of an instruction that a request may give in any order.
-fn sort_lists(instruction: &mut Instruction) -> Result<(), String> {
+fn sort_lists(instruction: &mut Instruction) {
     match instruction {
         Instruction::SetAccountKeys { keys, .. } => sort_list(keys, |key| key.key),
         Instruction::SetVaults { descriptor, .. } => sort_list(&mut descriptor.vaults, |vault| vault.key),
         Instruction::SetCollection { terms, signatures, .. } => {
-            sort_list(&mut terms.members, |member| member.organisation)?;
-            sort_list(signatures, |signed| signed.organisation)
+            sort_list(&mut terms.members, |member| member.organisation);
+            sort_list(signatures, |signed| signed.organisation);
         }
-        _ => Ok(()),
+        _ => {}
     }
 }
 

@@ -82,7 +82,7 @@ struct Size(u64);
 impl fmt::Display for Size {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.0 {
-            bytes @ ..0x10_0000 => write!(f, "{} KiB", bytes.div_ceil(1024)),
+            bytes if bytes < 1 << 20 => write!(f, "{} KiB", bytes.div_ceil(1024)),
             bytes => write!(f, "{:.1} MiB", bytes as f64 / f64::from(1 << 20)),
         }
     }
@@ -94,33 +94,22 @@ impl SyncView {
     pub fn rows(&self) -> Vec<(&'static str, String)> {
         let Self { first_block: first, height, highest, blocks_per_s, .. } = self;
         let left = |seconds: Option<u64>| seconds.map(|left| format!(", {left} s left")).unwrap_or_default();
-        let mut rows = vec![
-            (
-                "Height",
-                match highest > height {
-                    true => {
-                        format!("{height} of {highest}, {blocks_per_s} blocks/s{}", left(self.seconds_left))
-                    }
-                    false => format!("{height}, the highest known to this node"),
-                },
-            ),
-            (
-                "Blocks",
-                if first.0 > 1 { format!("kept from height {first} on") } else { "all are kept".to_owned() },
-            ),
-        ];
+        let progress = match highest > height {
+            true => format!("{height} of {highest}, {blocks_per_s} blocks/s{}", left(self.seconds_left)),
+            false => format!("{height}, the highest known to this node"),
+        };
+        let kept =
+            if first.0 > 1 { format!("kept from height {first} on") } else { "all are kept".to_owned() };
+        let mut rows = vec![("Height", progress), ("Blocks", kept)];
         rows.extend(self.missing_blocks.clone().map(|report| ("Missing", report)));
         for BaseView { height, bytes, damaged } in &self.bases {
-            rows.push((
-                "Snapshot",
-                format!("at height {height}, {}{}", Size(*bytes), if *damaged { ", damaged" } else { "" }),
-            ));
+            let damage = if *damaged { ", damaged" } else { "" };
+            rows.push(("Snapshot", format!("at height {height}, {}{damage}", Size(*bytes))));
         }
         rows.extend(self.bases.is_empty().then(|| ("Snapshot", "none yet".to_owned())));
         if let Some(work) = &self.work {
             let [done, total, rate] = [work.done_bytes, work.total_bytes, work.bytes_per_s].map(Size);
-            let task = &work.task;
-            let height = work.height;
+            let WorkView { task, height, .. } = work;
             let left = left(work.seconds_left);
             rows.push((
                 "Progress",

@@ -7,8 +7,7 @@ use crate::description::{AssetLabel, Description, assets_of, describe, describe_
 use crate::json;
 use quorate_types::codec::{decode, encode};
 use quorate_types::crypto::{Domain, SignedMessage, signed_bytes, verify_zip215};
-use quorate_types::transaction::KeyWitness;
-use quorate_types::transaction::{ChainTag, WITNESSES_MAX};
+use quorate_types::transaction::{ChainTag, KeyWitness, WITNESSES_MAX};
 use quorate_types::{ChainId, PublicKey, Signature, Transaction, TransactionBody};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -152,9 +151,7 @@ impl TransactionFile {
     /// order.
     #[must_use]
     pub fn keys(&self) -> Vec<PublicKey> {
-        let keys = self.signatures.keys();
-        let keys = keys.chain(self.ecdsa_signatures.keys());
-        let mut keys: Vec<_> = keys.copied().collect();
+        let mut keys: Vec<_> = self.signatures.keys().chain(self.ecdsa_signatures.keys()).copied().collect();
         keys.sort_unstable();
         keys
     }
@@ -167,6 +164,21 @@ impl TransactionFile {
         } else {
             self.ecdsa_signatures.insert(witness.name(), witness);
         }
+    }
+
+    /// Returns all signatures, starting with those of Ed25519 keys.
+    pub fn witnesses(&self) -> impl Iterator<Item = KeyWitness> {
+        let ed25519 = self.signatures.iter().map(|(&key, &signature)| KeyWitness::Ed25519 { key, signature });
+        ed25519.chain(self.ecdsa_signatures.values().cloned())
+    }
+
+    /// Adds the signatures in a copy of this file by keys that have not signed here, without verifying them. A second signature
+    /// by the same key would only change the transaction's id.
+    pub fn add_missing(&mut self, copy: &Self) {
+        let known = self.keys();
+        copy.witnesses()
+            .filter(|witness| !known.contains(&witness.name()))
+            .for_each(|witness| self.add(witness));
     }
 
     /// Removes the signature of a key, if the file has one.
@@ -209,14 +221,7 @@ impl TransactionFile {
     /// # Errors
     /// Fails if there are no signatures or too many, or if the transaction is too large.
     pub fn transaction(&self) -> Result<Transaction, String> {
-        if !self.ecdsa_signatures.is_empty() {
-            let ed25519 =
-                self.signatures.iter().map(|(&key, &signature)| KeyWitness::Ed25519 { key, signature });
-            let witnesses = ed25519.chain(self.ecdsa_signatures.values().cloned()).collect();
-            return Transaction::with_witnesses(self.body.clone(), witnesses).map_err(|error| error.0);
-        }
-        let signatures = self.signatures.iter().map(|(key, signature)| (*key, *signature)).collect();
-        Transaction::with_signatures(self.body.clone(), signatures).map_err(|error| error.0)
+        Transaction::with_witnesses(self.body.clone(), self.witnesses().collect()).map_err(|error| error.0)
     }
 
     /// Describes the transaction. Pass the asset labels from a node as `confirmed`. Without them, amounts are shown in

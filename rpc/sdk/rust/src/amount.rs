@@ -7,7 +7,8 @@ use quorate_rpc_types::amount::{self, Unit};
 use quorate_rpc_types::{At, state};
 use quorate_types::codec::Text;
 use quorate_types::genesis::NATIVE_SYMBOL;
-use quorate_types::state::asset_id;
+use quorate_types::proof::HexEncoded;
+use quorate_types::state::{StateKey, StateValue, asset_id};
 use quorate_types::text::shown;
 use quorate_types::{AccountId, Amount, AssetId};
 use serde::{Deserialize, Serialize};
@@ -133,16 +134,14 @@ impl Client {
             return Ok(asset.units(balance.amount));
         }
         // The response lists only the first balances of an account with very many.
-        let mut units = Amount(0);
         if asset.id != AssetId::NATIVE && account.holdings as usize >= account.balances.len() {
-            let key =
-                quorate_types::proof::HexEncoded(quorate_types::state::StateKey::Balance(address, asset.id));
+            let key = HexEncoded(StateKey::Balance(address, asset.id));
             let call = state::QueryState { height, ..state::QueryState::new(key) };
             let entry = self.state(call).await?.value.and_then(|entry| entry.value);
-            if let Some(quorate_types::state::StateValue::Balance(holding)) = entry.map(|value| value.0) {
-                units = holding.amount;
+            if let Some(HexEncoded(StateValue::Balance(holding))) = entry {
+                return Ok(asset.units(holding.amount));
             }
         }
-        Ok(asset.units(units))
+        Ok(asset.units(Amount(0)))
     }
 }

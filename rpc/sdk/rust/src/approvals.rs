@@ -227,12 +227,8 @@ pub fn merge_files(file: &mut TransactionFile, copy: &TransactionFile) -> Result
         ));
     }
     copy.check_signatures().map_err(Error::invalid)?;
-    // A second signature by the same key would only change the transaction's id.
-    let mut added = copy.clone();
-    file.keys().into_iter().for_each(|key| added.remove(key));
     let mut merged = file.clone();
-    merged.signatures.extend(added.signatures);
-    merged.ecdsa_signatures.extend(added.ecdsa_signatures);
+    merged.add_missing(copy);
     merged.check_signatures().map_err(Error::invalid)?;
     *file = merged;
     Ok(())

@@ -21,7 +21,7 @@ use std::collections::HashMap;
 use std::time::Duration;
 
 /// The number of transactions in one request, which is the node's limit.
-pub(crate) const BATCH_TRANSACTIONS: usize = 1_000;
+pub(crate) const BATCH_TRANSACTIONS: usize = quorate_rpc_types::submit::MANY_MAX;
 /// The maximum size of the transaction bodies in one request, in bytes. It is half of the node's default
 /// limit of 1 MiB, which leaves room for a few signatures per transaction.
 pub(crate) const BATCH_BYTES: usize = 512 * 1024;

@@ -10,8 +10,7 @@ use quorate_rpc_types::lists::{
 };
 use quorate_rpc_types::movements::TransactionRow;
 use quorate_rpc_types::private::{CollectionRow, ListCollections};
-use quorate_rpc_types::state::ReadOptions;
-use quorate_rpc_types::state::{AssetView, OrganisationView};
+use quorate_rpc_types::state::{AssetView, OrganisationView, ReadOptions};
 use quorate_rpc_types::statement::{Line, StatementAnswer, StatementOf};
 use quorate_rpc_types::{At, Call, RpcError, Time};
 use quorate_types::Height;

@@ -45,9 +45,9 @@ impl<C: Call> Answers<'_, C> {
         let call = self.calls.get(position)?;
         self.position += 1;
         Some(match self.received.remove(&position) {
-            Some(Err(error)) if error.kind() != ErrorKind::NotFound => self.client.ask(call).await,
-            Some(answer) => answer,
-            None => self.client.ask(call).await,
+            Some(Ok(answer)) => Ok(answer),
+            Some(Err(error)) if error.kind() == ErrorKind::NotFound => Err(error),
+            _ => self.client.ask(call).await,
         })
     }
 

@@ -223,7 +223,7 @@ pub fn set_collection(
     mut terms: Terms,
     mut signatures: Vec<TermsSignature>,
 ) -> Result<Step, Error> {
-    sort_list(&mut terms.members, |member| member.organisation).map_err(Error::invalid)?;
+    sort_list(&mut terms.members, |member| member.organisation);
     signatures.sort_unstable_by_key(|signed| signed.organisation);
     Ok(Instruction::SetCollection { collection, terms, signatures: List::new(signatures)? }.into())
 }

@@ -5,14 +5,14 @@
 use crate::contracts::{contract, logs, values};
 use crate::marked;
 use crate::tasks::{Outcome, argument};
-use crate::trust::proof_file;
+use crate::trust::{proof_file, unverified};
 use quorate_sdk::abi::storage::{Layout, Variable, known_slots};
 use quorate_sdk::api::block::Tx;
 use quorate_sdk::api::contracts::{ContractStorage, FullContractCode};
 use quorate_sdk::api::{At, Call, SavedProof};
 use quorate_sdk::types::Address;
 use quorate_sdk::types::receipt::Event;
-use quorate_sdk::{Client, Error, ErrorKind, Verified};
+use quorate_sdk::{Client, Error, Verified};
 use serde_json::{Value, json};
 
 /// A variable of a contract, as the arguments `contract`, `layout`, `name` and `keys` describe it.
@@ -77,10 +77,6 @@ pub(crate) async fn prove_variable(client: &Client, arguments: &Value) -> Outcom
 
 pub(crate) async fn prove_code(client: &Client, arguments: &Value) -> Outcome {
     Ok(file_text(&client.prove_code(argument(arguments, "contract")?, height(arguments)?).await?))
-}
-
-fn unverified(cause: impl std::fmt::Display) -> Error {
-    Error::new(ErrorKind::Unverified, cause)
 }
 
 /// Verifies a proof file, and checks that it answers the method and is about the address, if one is given.

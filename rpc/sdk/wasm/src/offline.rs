@@ -1,7 +1,7 @@
 //! The operations that need no node: addresses, amounts, encodings, transaction files and saved proofs.
 
 use crate::tasks::{Outcome, argument, bytes, text_file};
-use crate::trust::proof_file;
+use crate::trust::{proof_file, unverified};
 use crate::{contract_proofs, contracts, requests};
 use quorate_sdk::api::address::visible;
 use quorate_sdk::api::building::{AssembledView, EncodedTxView, KeySignature};
@@ -17,9 +17,7 @@ use quorate_sdk::types::transaction::KeyWitness;
 use quorate_sdk::types::{
     AccountId, Amount, ChainId, Height, PublicKey, Step, Transaction, TransactionBody, Word,
 };
-use quorate_sdk::{
-    Asset, Error, ErrorKind, Proxy, TransactionFile, WholeStatement, find_mistakes, merge_files,
-};
+use quorate_sdk::{Asset, Error, Proxy, TransactionFile, WholeStatement, find_mistakes, merge_files};
 use serde_json::{Value, json};
 
 /// Runs the SDK operation with this name, or returns `None` if it is not one of this module.
@@ -153,7 +151,7 @@ fn verify_proof(arguments: &Value) -> Outcome {
     let (saved, trusted) = proof_file(arguments)?;
     let verified = saved.verify(trusted).map_err(|error| {
         let advice = "Check that the genesis document is this chain's, and that the file is unchanged";
-        Error::new(ErrorKind::Unverified, format_args!("{error}. {advice}"))
+        unverified(format_args!("{error}. {advice}"))
     })?;
     Ok(
         json!({ "method": saved.method, "params": saved.params, "value": verified.value, "height": verified.height, "timestamp_ms": verified.timestamp_ms }),
@@ -196,10 +194,8 @@ pub(crate) fn file_json(file: &TransactionFile) -> Value {
     let mut content = EncodedTxView::new(file.chain, &file.body, None, file.describe(None));
     let (valid, invalid) = file.signers();
     content.signers = valid;
-    content.description.warnings.extend(find_mistakes(&file.body.instructions));
-    content
-        .description
-        .warnings
-        .extend(invalid.iter().map(|key| format!("The signature of {key} is not valid.")));
+    let warnings = &mut content.description.warnings;
+    warnings.extend(find_mistakes(&file.body.instructions));
+    warnings.extend(invalid.iter().map(|key| format!("The signature of {key} is not valid.")));
     json!({ "text": file.to_json(), "content": content })
 }

@@ -207,39 +207,24 @@ fn options(arguments: &Value) -> Result<SendOptions, Error> {
 /// genesis document. A `statement` is verified only by the operation of that name. The result has the form of
 /// the API's response.
 async fn call(client: &Client, method: &str, arguments: &Value) -> Outcome {
+    // Returns the result of the function `$read` if the method is that of one of these request types.
+    macro_rules! answer_with {
+        ($read:ident: $($call:ty),*) => {$(
+            if method == <$call>::METHOD {
+                return $read::<$call>(client, arguments).await;
+            }
+        )*};
+    }
+    answer_with! { state:
+        state::Account, state::Asset, state::ConsensusParams, state::Data, state::DataMany, state::Document,
+        state::Organisation, state::QueryState, state::Rules, state::SeatOf, state::Validators,
+        ContractSettingsOf, EthereumAddress, ContractStorage, FullContractCode, VaultsOf, CollectionOf,
+        CollectionRecord, CollectionRecords, RegistrySettings, Membership, AccountName, AssetControls, HoldOf,
+        HoldsOf, FileAt
+    }
+    answer_with! { block: Block, BlockByHash, BlockResults, HeaderAt, Tx }
     let params = &arguments["params"];
     match method {
-        state::Account::METHOD => state::<state::Account>(client, arguments).await,
-        state::Asset::METHOD => state::<state::Asset>(client, arguments).await,
-        state::ConsensusParams::METHOD => state::<state::ConsensusParams>(client, arguments).await,
-        state::Data::METHOD => state::<state::Data>(client, arguments).await,
-        state::DataMany::METHOD => state::<state::DataMany>(client, arguments).await,
-        state::Document::METHOD => state::<state::Document>(client, arguments).await,
-        state::Organisation::METHOD => state::<state::Organisation>(client, arguments).await,
-        state::QueryState::METHOD => state::<state::QueryState>(client, arguments).await,
-        state::Rules::METHOD => state::<state::Rules>(client, arguments).await,
-        state::SeatOf::METHOD => state::<state::SeatOf>(client, arguments).await,
-        state::Validators::METHOD => state::<state::Validators>(client, arguments).await,
-        ContractSettingsOf::METHOD => state::<ContractSettingsOf>(client, arguments).await,
-        EthereumAddress::METHOD => state::<EthereumAddress>(client, arguments).await,
-        ContractStorage::METHOD => state::<ContractStorage>(client, arguments).await,
-        FullContractCode::METHOD => state::<FullContractCode>(client, arguments).await,
-        VaultsOf::METHOD => state::<VaultsOf>(client, arguments).await,
-        CollectionOf::METHOD => state::<CollectionOf>(client, arguments).await,
-        CollectionRecord::METHOD => state::<CollectionRecord>(client, arguments).await,
-        CollectionRecords::METHOD => state::<CollectionRecords>(client, arguments).await,
-        RegistrySettings::METHOD => state::<RegistrySettings>(client, arguments).await,
-        Membership::METHOD => state::<Membership>(client, arguments).await,
-        AccountName::METHOD => state::<AccountName>(client, arguments).await,
-        AssetControls::METHOD => state::<AssetControls>(client, arguments).await,
-        HoldOf::METHOD => state::<HoldOf>(client, arguments).await,
-        HoldsOf::METHOD => state::<HoldsOf>(client, arguments).await,
-        FileAt::METHOD => state::<FileAt>(client, arguments).await,
-        Block::METHOD => block::<Block>(client, arguments).await,
-        BlockByHash::METHOD => block::<BlockByHash>(client, arguments).await,
-        BlockResults::METHOD => block::<BlockResults>(client, arguments).await,
-        HeaderAt::METHOD => block::<HeaderAt>(client, arguments).await,
-        Tx::METHOD => block::<Tx>(client, arguments).await,
         Commit::METHOD => {
             let height: At = argument::<Commit>(arguments, "params")?.height;
             let saved = client.proof(HeaderAt::METHOD, json!({ "height": height })).await?;

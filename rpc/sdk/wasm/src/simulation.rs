@@ -32,11 +32,7 @@ pub(crate) async fn gas_limit(
         check_grants(&receipt)?;
         match estimate.advance(receipt) {
             Estimated::Done(body) => {
-                return Ok(Ok(body
-                    .instructions
-                    .iter()
-                    .filter_map(|step| step.instruction.gas_limit())
-                    .sum()));
+                return Ok(Ok(body.instructions[0].instruction.gas_limit().unwrap_or(0)));
             }
             Estimated::Fails(receipt) => return Ok(Err(receipt)),
             _ => {}

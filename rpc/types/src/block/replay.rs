@@ -5,6 +5,7 @@ use super::{
     TransactionAnswer, Tx,
 };
 use crate::call::At;
+use quorate_types::Word;
 use quorate_types::proof::{Content, Proof, ProofError};
 
 fn whole_block(proof: &Proof) -> Result<BlockView, ProofError> {
@@ -99,14 +100,8 @@ impl BlockCall for Tx {
             return Err(ProofError::Other("other data than the requested transaction".to_owned()));
         };
         let found = one.transaction.0.id();
-        let is_requested = found == self.id;
-        let is_requested = is_requested
-            || one
-                .transaction
-                .0
-                .ethereum_raw()
-                .is_some_and(|raw| quorate_types::Word::keccak(raw).0 == self.id.0);
-        if !is_requested {
+        let has_requested_hash = |raw: &[u8]| Word::keccak(raw).0 == self.id.0;
+        if found != self.id && !one.transaction.0.ethereum_raw().is_some_and(has_requested_hash) {
             return Err(ProofError::Other(format!(
                 "transaction {found}, but the request was for transaction {}",
                 self.id

@@ -29,18 +29,6 @@ impl Owners {
         owners
     }
 
-    /// Looks up the ids that some movements lack. A link is permanent, so the latest state serves every height.
-    ///
-    /// # Errors
-    /// Fails if the state cannot be read.
-    pub fn linked(movements: &[Movement], state: &dyn StateReader) -> Result<Self, StateError> {
-        let mut owners = Self::default();
-        for address in movements.iter().flat_map(Movement::unidentified) {
-            owners.0.extend(state.link(address)?.map(|id| (address, id.0)));
-        }
-        Ok(owners)
-    }
-
     /// Adds an account.
     pub fn add_account(&mut self, account: AccountId) {
         self.0.insert(account_address(account), account.0);
@@ -98,7 +86,11 @@ impl Movement {
     /// # Errors
     /// Fails if the state cannot be read.
     pub fn identify_all(movements: &mut [Self], state: &dyn StateReader) -> Result<(), StateError> {
-        let owners = Owners::linked(movements, state)?;
+        // A link is permanent, so the latest state serves every height.
+        let mut owners = Owners::default();
+        for address in movements.iter().flat_map(Self::unidentified) {
+            owners.0.extend(state.link(address)?.map(|id| (address, id.0)));
+        }
         movements.iter_mut().for_each(|movement| movement.identify(&|address| owners.get(address)));
         Ok(())
     }
@@ -118,7 +110,9 @@ impl TransactionAnswer {
     /// Fails if the state cannot be read.
     pub fn identify(&mut self, state: &dyn StateReader) -> Result<(), StateError> {
         if self.lacks_ids() {
-            self.add_ids(&Owners::linked(&self.movements(), state)?);
+            let mut movements = self.movements();
+            Movement::identify_all(&mut movements, state)?;
+            self.committed.receipt.movements = Some(movements);
         }
         Ok(())
     }
@@ -127,13 +121,10 @@ impl TransactionAnswer {
     /// from it, and a false id is ignored.
     pub fn identify_like(&mut self, unverified: &Self) {
         if self.lacks_ids() {
-            self.add_ids(&Owners::of(&unverified.movements()));
+            let owners = Owners::of(&unverified.movements());
+            let mut movements = self.movements();
+            movements.iter_mut().for_each(|movement| movement.identify(&|address| owners.get(address)));
+            self.committed.receipt.movements = Some(movements);
         }
-    }
-
-    fn add_ids(&mut self, owners: &Owners) {
-        let mut movements = self.movements();
-        movements.iter_mut().for_each(|movement| movement.identify(&|address| owners.get(address)));
-        self.committed.receipt.movements = Some(movements);
     }
 }

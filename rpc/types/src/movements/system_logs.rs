@@ -3,13 +3,13 @@
 //! Only the protocol's own code runs at those addresses, and it never delegates a call. No other contract can therefore forge
 //! an action, and no block before protocol version 4 has one.
 
+use super::Owners;
 use super::actions::{Action, ActionKind};
 use crate::system_state::{PartyView, deadline_time};
 use quorate_types::contracts::{Arguments, ESCROW, Log, REGISTRY, TRANSFER_TOPIC, account_address};
 use quorate_types::receipt::Event;
 use quorate_types::state::HoldState;
 use quorate_types::{AccountId, Address, Amount, Word};
-use std::collections::BTreeMap;
 
 const FORCED: &str = "ForcedTransferReason(address,address,bytes32,uint256,address,string)";
 const CREATED: &str = "HoldCreated(bytes32,address,address,address,uint256,uint64,bytes32,address)";
@@ -30,14 +30,14 @@ impl Action {
         if actions.is_empty() {
             return actions;
         }
-        let mut owners = BTreeMap::new();
-        owners.insert(account_address(sender), sender.0);
+        let mut owners = Owners::default();
+        owners.add_account(sender);
         for change in events.iter().flat_map(Event::balance_changes) {
-            owners.insert(account_address(change.account), change.account.0);
-            owners.insert(Self::token_of(change.asset), change.asset.0);
+            owners.add_account(change.account);
+            owners.add_asset(change.asset);
         }
         for action in &mut actions {
-            action.identify(&mut |address| owners.get(&address).copied());
+            action.identify(&mut |address| owners.get(address));
         }
         actions
     }

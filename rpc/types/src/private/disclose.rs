@@ -2,6 +2,7 @@
 //! records to someone outside their collection (P26).
 
 use super::disclosure::OpenedRecord;
+use super::fields::hidden_debug;
 use super::records::RecordState;
 use crate::call::{call, custom_schema};
 use quorate_types::codec::List;
@@ -10,7 +11,6 @@ use quorate_types::{CollectionId, Commitment, Height};
 use serde::de::Error;
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::{Map, Value};
-use std::fmt;
 
 /// The maximum number of private records in one request of `private_open`.
 pub const OPEN_RECORDS_MAX: usize = 100;
@@ -170,14 +170,4 @@ pub struct UnopenedRecord {
     pub state: RecordState,
 }
 
-impl fmt::Debug for ChosenFields {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("ChosenFields(..)")
-    }
-}
-
-impl fmt::Debug for PrivateDiscloseView {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("PrivateDiscloseView").finish_non_exhaustive()
-    }
-}
+hidden_debug!(ChosenFields, PrivateDiscloseView);

@@ -4,7 +4,7 @@
 //! additional member `disclosure`. No error in this file repeats a field's name or value.
 
 use super::collections::{CollectionRecords, RecordView, RecordsView};
-use super::fields::FieldValue;
+use super::fields::{FieldValue, hidden_debug};
 use crate::proven::other;
 use crate::state::StateCall;
 use quorate_types::codec::List;
@@ -17,7 +17,6 @@ use quorate_types::{
     AccountId, Commitment, Digest, Epoch, Height, Instruction, OrganisationId, TransactionId,
 };
 use serde::{Deserialize, Serialize};
-use std::fmt;
 
 /// The maximum size of a disclosure file (a proof of chosen fields of private records), in bytes (256 MiB).
 /// The proof of a record's entry takes up to 6 KiB.
@@ -294,14 +293,4 @@ impl Disclosure {
     }
 }
 
-impl fmt::Debug for SaltedField {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("SaltedField").finish_non_exhaustive()
-    }
-}
-
-impl fmt::Debug for DisclosedField {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("DisclosedField").finish_non_exhaustive()
-    }
-}
+hidden_debug!(SaltedField, DisclosedField);

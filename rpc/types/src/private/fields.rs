@@ -131,17 +131,19 @@ impl<'de> Deserialize<'de> for Fields {
     }
 }
 
-impl fmt::Debug for FieldValue {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("FieldValue(..)")
-    }
+/// Implements `Debug` for types that hold names or values of private fields, so that only the type's name is shown.
+macro_rules! hidden_debug {
+    ($($name:ident),*) => {$(
+        impl std::fmt::Debug for $name {
+            fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                f.debug_struct(stringify!($name)).finish_non_exhaustive()
+            }
+        }
+    )*};
 }
+pub(super) use hidden_debug;
 
-impl fmt::Debug for Fields {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Fields(..)")
-    }
-}
+hidden_debug!(FieldValue, Fields);
 
 custom_schema!(FieldValue, {
     "description": "The value of a field. Text is a string, and other data is an object with its Base64 form.",

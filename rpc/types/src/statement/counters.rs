@@ -2,8 +2,7 @@
 //! statement.
 
 use quorate_types::AccountId;
-use quorate_types::state::ContractReader;
-use quorate_types::state::{StateError, StateReader};
+use quorate_types::state::{ContractReader, StateError, StateReader};
 
 /// The first protocol version that counts an account's debits in other accounts' transactions.
 pub(super) const COUNTING_VERSION: u16 = 3;
@@ -29,12 +28,9 @@ impl Counters {
         if version < COUNTING_VERSION {
             return Ok(Self { sent, debited_by_others: 0 });
         }
-        {
-            // A contract sends no transactions. Its nonce counts the contracts that it has created.
-            let code =
-                account.wallet_address().map(|address| state.code_hash(address)).transpose()?.flatten();
-            let sent = if code.is_some() { 0 } else { sent };
-            Ok(Self { sent, debited_by_others: state.debits_by_others(account)? })
-        }
+        // A contract sends no transactions. Its nonce counts the contracts that it has created.
+        let code = account.wallet_address().map(|address| state.code_hash(address)).transpose()?.flatten();
+        let sent = if code.is_some() { 0 } else { sent };
+        Ok(Self { sent, debited_by_others: state.debits_by_others(account)? })
     }
 }

@@ -115,16 +115,9 @@ impl Csv {
     }
 
     fn number(self, amount: Amount, decimals: u8) -> String {
-        let decimals = usize::from(decimals);
-        let digits = format!("{:0>width$}", amount.0, width = decimals + 1);
-        let (whole, fraction) = digits.split_at(digits.len() - decimals);
-        let mark = if self.decimal_comma { ',' } else { '.' };
-        match decimals {
-            0 => whole.to_owned(),
-            // With the wrong locale, a spreadsheet would read 1.500 as fifteen hundred. It leaves 1.5000 as text.
-            3 => format!("{whole}{mark}{fraction}0"),
-            _ => format!("{whole}{mark}{fraction}"),
-        }
+        // With the wrong locale, a spreadsheet would read 1.500 as fifteen hundred. It leaves 1.5000 as text.
+        let number = amount.with_decimals(decimals) + if decimals == 3 { "0" } else { "" };
+        if self.decimal_comma { number.replace('.', ",") } else { number }
     }
 
     /// Returns a hexadecimal id. One that looks like a number, as the native asset's does, is marked as text.

@@ -17,8 +17,7 @@ pub use wire_flag::AlwaysTrue;
 
 use crate::address::visible;
 use crate::call::call;
-use crate::movements::Action;
-use crate::movements::TransactionRow;
+use crate::movements::{Action, TransactionRow};
 use crate::time::Time;
 use quorate_types::codec::Bytes;
 use quorate_types::contracts::{account_address, asset_address};
@@ -191,10 +190,9 @@ impl Line {
     /// Returns the kind of movement in one word: `received`, `sent`, `minted` or `burned`.
     #[must_use]
     pub const fn kind(&self) -> &'static str {
-        match (
-            self.counterparty.is_some() || self.counterparty_address.is_some() || self.remainder,
-            self.credit,
-        ) {
+        let is_transfer =
+            self.counterparty.is_some() || self.counterparty_address.is_some() || self.remainder;
+        match (is_transfer, self.credit) {
             (true, true) => "received",
             (true, false) => "sent",
             (false, true) => "minted",

@@ -3,10 +3,11 @@
 //! A wrong guess here costs only time. Whether a payment may be signed again is decided in `attempts.rs`, by proofs.
 
 use super::attempts::{Delivered, UndeliveredReason};
+use crate::lock::lock;
 use quorate_rpc_types::status::PendingNonceView;
 use quorate_types::Nonce;
 use std::collections::BTreeSet;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 /// An account that has been idle for this long asks a node for its nonce again, because others may have used it.
@@ -38,20 +39,16 @@ impl Nonces {
         Arc::new(Self(Mutex::new(state)))
     }
 
-    fn state(&self) -> MutexGuard<'_, State> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     /// Checks whether a node must be asked before the next nonce is reserved.
     #[must_use]
     pub fn is_stale(&self, now: Duration) -> bool {
-        let state = self.state();
+        let state = lock(&self.0);
         state.active_at.is_none_or(|at| state.held.is_empty() && now.saturating_sub(at) > IDLE)
     }
 
     /// Updates the nonce state from a node's report of the account's committed and pending nonces.
     pub fn observe(&self, view: &PendingNonceView, now: Duration) {
-        let mut state = self.state();
+        let mut state = lock(&self.0);
         if state.held.is_empty() {
             // The next transaction replaces an invalid one, which would hold it up.
             let is_replaceable = view.blocked.is_some() && view.nonce >= state.committed;
@@ -66,7 +63,7 @@ impl Nonces {
     /// Reserves the next nonce.
     #[must_use]
     pub fn reserve(self: &Arc<Self>) -> Reserved {
-        let mut state = self.state();
+        let mut state = lock(&self.0);
         let nonce = state.free.pop_first().unwrap_or_else(|| {
             while state.held.contains(&state.next) && state.next.0 < u64::MAX {
                 state.next = state.next.next();
@@ -82,7 +79,7 @@ impl Nonces {
     /// Reserves a particular nonce, unless a running call holds it.
     #[must_use]
     pub fn claim(self: &Arc<Self>, nonce: Nonce) -> Option<Reserved> {
-        let mut state = self.state();
+        let mut state = lock(&self.0);
         state.free.remove(&nonce);
         state.held.insert(nonce).then(|| Reserved { nonce, nonces: Arc::clone(self), is_taken: false })
     }
@@ -104,7 +101,7 @@ impl Reserved {
             Ok(None) => self.submitted(),
             Ok(Some(_)) => self.committed(Some(now)),
             Err(UndeliveredReason::Overtaken | UndeliveredReason::Replaced) => self.committed(None),
-            Err(UndeliveredReason::Unknown) => self.nonces.state().active_at = None,
+            Err(UndeliveredReason::Unknown) => lock(&self.nonces.0).active_at = None,
             Err(UndeliveredReason::Rejected | UndeliveredReason::Expired) => {}
         }
     }
@@ -117,7 +114,7 @@ impl Reserved {
     /// Records that the nonce is committed. Pass the time if it was this call's transaction, and `None` if another
     /// process has used it, so that a node is asked for the next one.
     pub fn committed(self, own_at: Option<Duration>) {
-        let mut state = self.nonces.state();
+        let mut state = lock(&self.nonces.0);
         let committed = state.committed.max(self.nonce.next());
         state.free.retain(|nonce| *nonce >= committed);
         (state.committed, state.next) = (committed, state.next.max(committed));
@@ -127,7 +124,7 @@ impl Reserved {
 
 impl Drop for Reserved {
     fn drop(&mut self) {
-        let state = &mut *self.nonces.state();
+        let state = &mut *lock(&self.nonces.0);
         state.held.remove(&self.nonce);
         if !self.is_taken && (state.committed..state.next).contains(&self.nonce) {
             state.free.insert(self.nonce);

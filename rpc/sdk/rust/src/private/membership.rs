@@ -27,7 +27,7 @@ pub async fn sign_vaults(
             descriptor.organisation
         )));
     }
-    sort_list(&mut descriptor.vaults, |vault| vault.key).map_err(Error::invalid)?;
+    sort_list(&mut descriptor.vaults, |vault| vault.key);
     if !descriptor.vaults.is_sorted_by(|a, b| a.key < b.key) {
         return Err(Error::invalid("the descriptor lists a vault key twice"));
     }
@@ -53,7 +53,7 @@ pub async fn sign_terms(
     identity: &dyn Signer,
 ) -> Result<(CollectionId, TermsSignature), Error> {
     let mut terms = terms.clone();
-    sort_list(&mut terms.members, |member| member.organisation).map_err(Error::invalid)?;
+    sort_list(&mut terms.members, |member| member.organisation);
     // Only the chain can compare `since_ms` with the block time.
     terms
         .check(TimestampMs(u64::MAX))

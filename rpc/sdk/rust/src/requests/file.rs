@@ -69,7 +69,7 @@ impl From<PaymentRequest> for Form {
     fn from(request: PaymentRequest) -> Self {
         Self {
             payment_request: FORMAT,
-            signatures: request.parts.iter().map(witnesses).collect(),
+            signatures: request.parts.iter().map(|part| part.witnesses().collect()).collect(),
             terms: request.terms,
             author_signature: request.author_signature,
             carrier_signature: request.carrier_signature,
@@ -111,11 +111,6 @@ impl TryFrom<Form> for PaymentRequest {
         request.check_signatures()?;
         Ok(request)
     }
-}
-
-fn witnesses(part: &TransactionFile) -> Vec<KeyWitness> {
-    let ed25519 = part.signatures.iter().map(|(&key, &signature)| KeyWitness::Ed25519 { key, signature });
-    ed25519.chain(part.ecdsa_signatures.values().cloned()).collect()
 }
 
 /// Has a signer sign messages in one call, and verifies the signatures.
@@ -236,10 +231,7 @@ impl PaymentRequest {
         }
         let mut merged = self.clone();
         for (part, other) in merged.parts.iter_mut().zip(&copy.parts) {
-            let known = part.keys();
-            for witness in witnesses(other).into_iter().filter(|witness| !known.contains(&witness.name())) {
-                part.add(witness);
-            }
+            part.add_missing(other);
         }
         for (key, decline) in &copy.declines {
             // The choice between two reasons of one key must not depend on the order of merging.
@@ -267,9 +259,9 @@ impl PaymentRequest {
     pub(super) fn transaction(&self, part: usize, keys: &[PublicKey]) -> Result<Transaction, Error> {
         let part = &self.parts[part];
         let carrier = PublicKey(self.terms.carrier.0);
-        let mut chosen = witnesses(part);
-        chosen.retain(|witness| witness.name() == carrier || keys.contains(&witness.name()));
-        Ok(Transaction::with_witnesses(part.body.clone(), chosen)?)
+        let chosen =
+            part.witnesses().filter(|witness| witness.name() == carrier || keys.contains(&witness.name()));
+        Ok(Transaction::with_witnesses(part.body.clone(), chosen.collect())?)
     }
 
     /// Adds a key's signature to the parts from position `first` on that lack it.

@@ -8,8 +8,8 @@ use crate::error::Error;
 use quorate_rpc_types::address::visible;
 use quorate_rpc_types::description::AssetLabel;
 use quorate_rpc_types::idempotency::IdempotencyKey;
+use quorate_rpc_types::movements::display_text;
 use quorate_types::genesis::NATIVE_SYMBOL;
-use quorate_types::text::shown;
 use quorate_types::{Amount, AssetId, Height};
 use serde::Serialize;
 use std::collections::BTreeMap;
@@ -112,10 +112,7 @@ pub(super) fn rows(request: &PaymentRequest, standing: &Standing, labels: &Label
     for (row, payment) in rows.iter_mut().zip(payments) {
         row.to = visible(payment.to);
         row.amount = amount(labels, payment.asset, payment.amount);
-        row.memo = match std::str::from_utf8(&payment.memo) {
-            Ok(text) => shown(text).into_owned(),
-            Err(_) => format!("0x{}", hex::encode(&*payment.memo)),
-        };
+        row.memo = display_text(&payment.memo);
     }
     rows
 }
