@@ -2,7 +2,7 @@
 //! key, so later runs reuse them.
 
 use crate::error::BenchError;
-use crate::setup::{stopped, with_retries};
+use crate::setup::{check_running, with_retries};
 use crate::target_network::{Network, Node};
 use quorate_rpc_client::types::Call;
 use quorate_rpc_client::types::state::{Account as AccountCall, AccountView};
@@ -42,7 +42,7 @@ impl Account {
     }
 }
 
-/// All sending accounts. Account `a` uses the connection (lane) `a % lanes`.
+/// All sending accounts. Account `a` uses the connection whose index is `a` modulo the number of connections.
 #[derive(Debug)]
 pub(crate) struct Accounts(pub(crate) Vec<Account>);
 
@@ -62,8 +62,8 @@ impl Accounts {
             let numbers = (first..count).take(each).take_while(|_| !stop.load(Ordering::Relaxed));
             Ok(numbers.map(|number| Account::derive(funder, number, number < wallets)).collect::<Vec<_>>())
         })?;
-        let accounts: Vec<_> = parts.into_iter().flatten().collect();
-        if accounts.len() == count { Ok(Self(accounts)) } else { Err(stopped()) }
+        check_running(stop)?;
+        Ok(Self(parts.into_iter().flatten().collect()))
     }
 
     /// Fetches every account's nonce and balance. The nodes share that work.
@@ -95,9 +95,7 @@ fn on_threads<J: Send, T: Send>(
 /// Fetches consecutive accounts of one kind. They are created in order, so none exists after a batch of missing ones.
 fn refresh(accounts: &mut [Account], node: &Node, stop: &AtomicBool) -> Result<(), BenchError> {
     for batch in accounts.chunks_mut(QUERY_BATCH) {
-        if stop.load(Ordering::Relaxed) {
-            return Err(stopped());
-        }
+        check_running(stop)?;
         let mut views = query_batch(batch, node).unwrap_or_default().into_iter();
         let mut does_any_exist = false;
         for account in batch {

@@ -1,4 +1,6 @@
 //! The `asset` and `controlled` workloads: issues a new asset for each, and gives some to every sender.
+//!
+//! A controlled asset's issuer has powers over it, such as approving its holders, which every transfer must check.
 
 use crate::accounts::Accounts;
 use crate::error::BenchError;
@@ -28,13 +30,12 @@ pub(crate) fn issue(
     output: Output,
     stop: &AtomicBool,
 ) -> Result<Vec<(Kind, AssetId)>, BenchError> {
-    let Some(node) = network.nodes.first() else { return Ok(Vec::new()) };
     let mut assets = Vec::new();
     for kind in [Kind::Asset, Kind::Controlled].into_iter().filter(|kind| mix.contains(kind)) {
-        let (asset, create) = creation(network, node)?;
+        let (asset, create) = creation(network)?;
         let mut steps = vec![create];
         if kind == Kind::Controlled {
-            check_version(node)?;
+            check_version(network.first_node())?;
             steps.extend(controls(asset));
             steps.extend(accounts.0.iter().map(|holder| approval(asset, holder.address)));
         }
@@ -48,9 +49,9 @@ pub(crate) fn issue(
 }
 
 /// Returns the id of a new asset, and the step that creates it.
-fn creation(network: &Network, node: &Node) -> Result<(AssetId, Instruction), BenchError> {
+fn creation(network: &Network) -> Result<(AssetId, Instruction), BenchError> {
     let issuer = network.funder_address();
-    let account = funding_account(network, node)?;
+    let account = funding_account(network)?;
     if !account.roles.has(Roles::ISSUER) {
         return Err(BenchError::Invalid(format!(
             "the funding account {issuer} cannot create the benchmark's asset, because it lacks the role issuer. \
@@ -62,6 +63,7 @@ fn creation(network: &Network, node: &Node) -> Result<(AssetId, Instruction), Be
         .map_err(|error| BenchError::Invalid(format!("cannot name the benchmark's asset: {}", error.0)))?;
     let asset = asset_id(issuer, &symbol);
     let rules = AssetRules { mint: true, burn: true, freeze: true };
+    // The supply is enough for 2^32 senders.
     let supply = Amount(SHARE.0 << 32);
     Ok((asset, Instruction::CreateAsset { symbol, decimals: 0, rules, supply_max: None, supply }))
 }

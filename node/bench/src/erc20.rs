@@ -44,16 +44,14 @@ pub(crate) fn chain_id(options: &Options, network: &Network) -> Result<u64, Benc
             "--mix erc20 cannot be combined with another kind or with --payload".into(),
         ));
     }
-    let settings =
-        network.nodes.first().map(|node| node.client.call("contract_settings", &serde_json::json!({})));
-    let settings: Option<ContractSettingsView> = settings.transpose()?;
-    settings.filter(|found| found.mode != ContractMode::Off).map(|found| found.evm_chain_id).ok_or_else(
-        || {
-            BenchError::Invalid(
-                "contracts are not enabled on this chain. Run the benchmark on a new devnet".into(),
-            )
-        },
-    )
+    let settings: ContractSettingsView =
+        network.first_node().client.call("contract_settings", &serde_json::json!({}))?;
+    if settings.mode == ContractMode::Off {
+        return Err(BenchError::Invalid(
+            "contracts are not enabled on this chain. Run the benchmark on a new devnet".into(),
+        ));
+    }
+    Ok(settings.evm_chain_id)
 }
 
 impl Token {
@@ -69,14 +67,14 @@ impl Token {
         let invalid =
             |error: DecodeError| BenchError::Invalid(format!("cannot deploy the token: {}", error.0));
         let mut token = Self { chain: network.chain, evm_chain_id, address: None };
-        let (Some((first, others)), Some(node)) = (accounts.0.split_first(), network.nodes.first()) else {
+        let Some((first, others)) = accounts.0.split_first() else {
             return Ok(token);
         };
         output.progress(&format!("deploying an ERC-20 token for {} accounts", accounts.0.len()));
         let code = hex::decode(CREATION_CODE).map_err(|error| invalid(DecodeError(error.to_string())))?;
         let creation = token.sign(first, first.nonce, DEPLOY_GAS, &code).map_err(invalid)?;
         commit(network, [Ok(creation.clone())], stop)?;
-        let events = node.client.tx(creation.id())?.committed.receipt.events;
+        let events = network.first_node().client.tx(creation.id())?.committed.receipt.events;
         token.address = events
             .iter()
             .find_map(|event| if let Event::ContractRan { created, .. } = event { *created } else { None });

@@ -1,12 +1,10 @@
-//! One run at a fixed rate. It starts the senders and the commit watcher, and prints progress once a second.
+//! One run at a fixed rate. It starts the sending connections (lanes), records the commits, and prints progress once a second.
 
 use crate::accounts::Accounts;
-use crate::commit_watcher::CommitWatcher;
-use crate::erc20::Token;
 use crate::error::BenchError;
 use crate::hostile_clients::{HostileClient, HostileCounts};
 use crate::latency::Timeline;
-use crate::options::{Kind, Options};
+use crate::options::Options;
 use crate::resource_usage::{Processes, Usage};
 use crate::results::RunResults;
 use crate::schedule::Schedule;
@@ -17,7 +15,7 @@ use crate::tracker::Tally;
 use crate::workload::{Workload, WorkloadSettings, sign};
 use parking_lot::Mutex;
 use quorate_platform::output::Output;
-use quorate_types::AssetId;
+use quorate_types::{Height, TransactionId};
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
@@ -26,6 +24,10 @@ use std::time::{Duration, Instant};
 const LEAD: Duration = Duration::from_millis(100);
 /// The interval at which the run's progress is checked.
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
+/// How long a node is asked to wait for a block.
+const BLOCK_WAIT: Duration = Duration::from_millis(500);
+/// The pause after a node has failed to respond to a request for blocks.
+const FAILURE_PAUSE: Duration = Duration::from_millis(50);
 /// The time without a commit after Ctrl-C at which the remaining transactions count as lost.
 const SETTLE_STOPPED: Duration = Duration::from_secs(2);
 /// How long after the end of its schedule a single run may still send overdue transactions.
@@ -39,10 +41,7 @@ pub(crate) struct Bench<'a> {
     pub(crate) options: &'a Options,
     pub(crate) network: &'a Network,
     pub(crate) accounts: Accounts,
-    /// The token contract of the `erc20` workload.
-    pub(crate) token: Option<Token>,
-    /// The issued asset of each kind of transaction that has one.
-    pub(crate) assets: Vec<(Kind, AssetId)>,
+    pub(crate) workload: WorkloadSettings<'a>,
     pub(crate) hostile: Vec<HostileClient>,
     pub(crate) lanes: usize,
     pub(crate) output: Output,
@@ -56,7 +55,7 @@ struct Run<'a> {
     schedule: Schedule,
     tally: Tally,
     timeline: Mutex<Timeline>,
-    /// Set to stop the commit watcher.
+    /// Set when the run is over, which ends the threads that follow commits and send hostile requests.
     over: AtomicBool,
     start: Instant,
 }
@@ -73,22 +72,12 @@ impl Bench<'_> {
     /// after the end of the schedule stay unsent.
     pub(crate) fn run(&mut self, rate: u32, overtime: Duration) -> Result<RunResults, BenchError> {
         let schedule = Schedule::new(rate, self.options.duration, self.lanes);
-        let Options { mix, payload, .. } = self.options;
-        let recipe = WorkloadSettings {
-            chain: self.network.chain,
-            mix,
-            payload: *payload,
-            token: self.token,
-            assets: &self.assets,
-            operation: self.options.operation.as_deref().unwrap_or_default(),
-            gas: self.options.gas,
-        };
         self.output.progress(&format!("signing {} transactions before the run", schedule.count()));
-        let work = sign(recipe, &self.accounts, schedule, self.stop)?;
+        let work = sign(self.workload, &self.accounts, schedule, self.stop)?;
         // Whether remote nodes share processors is unknown.
         let local = self.network.nodes.iter().all(|node| node.process.is_some());
-        // The bound is measured with Ed25519, so it says nothing about Ethereum transactions.
-        let applies = local && self.token.is_none();
+        // The throughput limit that signatures impose is measured with Ed25519, so it says nothing about Ethereum transactions.
+        let applies = local && self.workload.token.is_none();
         let signatures_per_s = applies.then(|| signature_bound::limit_per_s(self.network.nodes.len()));
         let run = Run {
             bench: self,
@@ -101,74 +90,85 @@ impl Bench<'_> {
         };
         run.run_at(rate, overtime).map(|figures| RunResults { signatures_per_s, ..figures })
     }
-
-    /// Queries the accounts' nonces again, because the previous run may have left a gap.
-    pub(crate) fn refresh(&mut self) -> Result<(), BenchError> {
-        self.accounts.refresh(self.network, self.stop)
-    }
 }
 
 impl Run<'_> {
     fn run_at(&self, rate: u32, overtime: Duration) -> Result<RunResults, BenchError> {
         let Bench { options, network, hostile, lanes, output, stop, .. } = self.bench;
-        let Some(first) = network.nodes.first() else {
-            return Err(BenchError::Invalid("there are no nodes to send transactions to".to_owned()));
-        };
-        let from = first.client.status()?.height.next();
+        let from = network.first_node().client.status()?.height.next();
         output.progress(&format!(
             "sending {rate} tx/s for {} s over {lanes} connections to {} nodes",
             options.duration.as_secs(),
             network.nodes.len()
         ));
         let end = self.start + options.duration + overtime;
-        std::thread::scope(|scope| {
-            let follower = scope.spawn(move || self.follower(from).run());
+        let hostile_counts = Mutex::new(HostileCounts::default());
+        let (submitted, usages, reasons, blocks) = std::thread::scope(|scope| {
+            let follower = scope.spawn(move || self.follow_commits(from));
             let sending: Vec<_> = (0..*lanes)
                 .filter_map(|number| self.lane(number, end))
                 .map(|lane| scope.spawn(move || lane.run()))
                 .collect();
-            let nodes = network.nodes.iter().cycle();
-            let hostile_threads: Vec<_> = hostile
-                .iter()
-                .zip(nodes)
-                .map(|(one, node)| scope.spawn(|| one.run(node, &self.over)))
-                .collect();
+            for (client, node) in hostile.iter().zip(network.nodes.iter().cycle()) {
+                scope.spawn(|| client.run(node, &self.over, &hostile_counts));
+            }
             let (submitted, usages) = self.watch(|| sending.iter().all(|lane| lane.is_finished()));
             let reasons: BTreeMap<usize, String> =
                 sending.into_iter().filter_map(|lane| lane.join().ok()).flatten().collect();
             self.over.store(true, Ordering::Relaxed);
             let blocks = follower.join().unwrap_or(0);
-            let counts = hostile_threads.into_iter().filter_map(|one| one.join().ok());
-            let hostile_counts = counts.fold(HostileCounts::default(), HostileCounts::and);
-            let timeline = self.timeline.lock().clone();
-            Ok(RunResults {
-                rate,
-                duration: options.duration,
-                elapsed: self.elapsed(),
-                interrupted: stop.load(Ordering::Relaxed),
-                account: self.tally.close(&reasons),
-                timeline,
-                blocks,
-                submitted,
-                hostile_counts,
-                usages,
-                transaction_bytes: self.work.mean_bytes(),
-                signatures_per_s: None,
-            })
+            (submitted, usages, reasons, blocks)
+        });
+        Ok(RunResults {
+            rate,
+            duration: options.duration,
+            elapsed: self.elapsed(),
+            interrupted: stop.load(Ordering::Relaxed),
+            outcomes: self.tally.close(&reasons),
+            timeline: self.timeline.lock().clone(),
+            blocks,
+            submitted,
+            hostile_counts: hostile_counts.into_inner(),
+            usages,
+            transaction_bytes: self.work.mean_bytes(),
+            signatures_per_s: None,
         })
     }
 
-    fn follower(&self, from: quorate_types::Height) -> CommitWatcher<'_> {
-        CommitWatcher {
-            nodes: &self.bench.network.nodes,
-            from,
-            numbers: &self.work.numbers,
-            schedule: self.schedule,
-            start: self.start,
-            tally: &self.tally,
-            timeline: &self.timeline,
-            over: &self.over,
+    /// Follows the chain from the height `from` until the run is over, as a client does, with requests that a node answers as soon as
+    /// it has a new block. A node that fails is replaced by the next. Returns the number of blocks with transactions of the run.
+    fn follow_commits(&self, mut from: Height) -> u64 {
+        let mut blocks = 0;
+        let mut nodes = self.bench.network.nodes.iter().cycle();
+        let Some(mut node) = nodes.next() else { return 0 };
+        while !self.over.load(Ordering::Relaxed) {
+            let Ok(found) = node.client.outcomes(from, BLOCK_WAIT) else {
+                std::thread::sleep(FAILURE_PAUSE);
+                node = nodes.next().unwrap_or(node);
+                continue;
+            };
+            let seen = self.elapsed();
+            for block in found {
+                blocks += u64::from(self.record_block(&block.transactions, seen));
+                from = block.height.next();
+            }
         }
+        blocks
+    }
+
+    /// Records the transactions of one block, each with whether it has succeeded. Returns whether any belongs to this run.
+    fn record_block(&self, transactions: &[(TransactionId, bool)], seen: Duration) -> bool {
+        let mut timeline = self.timeline.lock();
+        let mut any = false;
+        for (id, succeeded) in transactions {
+            let Some(signed) = self.work.numbers.get(id) else { continue };
+            let number = self.tally.scheduled_as(signed);
+            any = true;
+            if self.tally.commit(number, *succeeded) {
+                timeline.record(self.schedule.due(number), seen);
+            }
+        }
+        any
     }
 
     fn lane(&self, number: usize, end: Instant) -> Option<Lane<'_>> {

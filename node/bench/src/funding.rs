@@ -3,7 +3,7 @@
 use crate::accounts::{Accounts, native_balance};
 use crate::error::BenchError;
 use crate::setup::{commit, commit_steps, funding_account};
-use crate::target_network::{Network, Node};
+use crate::target_network::Network;
 use quorate_platform::output::Output;
 use quorate_types::codec::Bytes;
 use quorate_types::crypto::ecdsa::Secp256k1Key;
@@ -34,11 +34,11 @@ pub(crate) fn fund(
 ) -> Result<(), BenchError> {
     let low = lowest_balance(accounts.0.len());
     let underfunded = || accounts.0.iter().filter(|account| account.balance < low);
-    let (count @ 1.., Some(node)) = (underfunded().count(), network.nodes.first()) else { return Ok(()) };
-    let mut held = native_balance(&funding_account(network, node)?);
+    let count @ 1.. = underfunded().count() else { return Ok(()) };
+    let mut held = native_balance(&funding_account(network)?);
     if let Some(wallet) = network.reserve.as_ref().filter(|_| share(held, count, low).is_err()) {
         let amount = 2 * FUNDS * count as u128;
-        top_up(network, node, wallet, Amount(amount), stop)?;
+        top_up(network, wallet, Amount(amount), stop)?;
         held += amount;
     }
     let amount = Amount(share(held, count, low)?);
@@ -53,13 +53,12 @@ fn transfer(to: AccountId, amount: Amount) -> Instruction {
 /// Pays the funding account from a devnet's wallet.
 fn top_up(
     network: &Network,
-    node: &Node,
     wallet: &Secp256k1Key,
     amount: Amount,
     stop: &AtomicBool,
 ) -> Result<(), BenchError> {
     let sender = wallet.address().account();
-    let nonce = node.client.account(sender)?.nonce;
+    let nonce = network.first_node().client.account(sender)?.nonce;
     let payment = transfer(network.funder_address(), amount);
     let signed = TransactionBody::new(network.chain, sender, nonce, vec![payment]).and_then(|body| {
         let message = signed_bytes(Domain::Transaction, network.chain, &body);

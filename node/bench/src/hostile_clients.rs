@@ -5,6 +5,7 @@
 use crate::accounts::Account;
 use crate::error::BenchError;
 use crate::target_network::Node;
+use parking_lot::Mutex;
 use quorate_rpc_client::types::submit::MANY_MAX;
 use quorate_types::codec::{Bytes, List, encode};
 use quorate_types::crypto::Domain;
@@ -33,17 +34,6 @@ pub(crate) struct HostileCounts {
     pub(crate) turned_away: u64,
 }
 
-impl HostileCounts {
-    pub(crate) const fn and(self, other: Self) -> Self {
-        Self {
-            sent: self.sent + other.sent,
-            taken: self.taken + other.taken,
-            refused: self.refused + other.refused,
-            turned_away: self.turned_away + other.turned_away,
-        }
-    }
-}
-
 /// A benchmark client that sends invalid transactions, with the requests that it has prepared.
 #[derive(Debug)]
 pub(crate) struct HostileClient {
@@ -61,7 +51,7 @@ impl HostileClient {
             let amount = Amount(1);
             let transfer =
                 Instruction::Transfer { to, asset: AssetId::NATIVE, amount, memo: Bytes::default() };
-            // The account's next nonce never comes.
+            // The account's next nonce is skipped, so none of these transactions can be committed.
             let nonce = Nonce(account.nonce.0 + 1 + number);
             let body = TransactionBody::new(chain, account.address, nonce, vec![transfer])?;
             let mut signature = account.key.sign(Domain::Transaction, chain, &body);
@@ -85,22 +75,20 @@ impl HostileClient {
         Ok(Self { requests })
     }
 
-    /// Sends the prepared requests to a node repeatedly, until the run is over.
-    pub(crate) fn run(&self, node: &Node, over: &AtomicBool) -> HostileCounts {
-        let mut all = HostileCounts::default();
-        for request in self.requests.iter().cycle() {
-            if over.load(Ordering::Relaxed) {
-                break;
-            }
-            let sent = HostileCounts { sent: REQUEST, ..HostileCounts::default() };
-            all = all.and(match node.client.broadcast_many(request) {
+    /// Sends the prepared requests to a node repeatedly, until the run is over, and adds the outcomes to `counts`.
+    pub(crate) fn run(&self, node: &Node, over: &AtomicBool, counts: &Mutex<HostileCounts>) {
+        for request in self.requests.iter().cycle().take_while(|_| !over.load(Ordering::Relaxed)) {
+            let response = node.client.broadcast_many(request);
+            let mut counts = counts.lock();
+            counts.sent += REQUEST;
+            match response {
                 Ok(many) => {
-                    HostileCounts { taken: many.taken.into(), refused: many.refused.len() as u64, ..sent }
+                    counts.taken += u64::from(many.taken);
+                    counts.refused += many.refused.len() as u64;
                 }
-                Err(_) => HostileCounts { turned_away: REQUEST, ..sent },
-            });
+                Err(_) => counts.turned_away += REQUEST,
+            }
         }
-        all
     }
 }
 

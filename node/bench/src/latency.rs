@@ -10,46 +10,38 @@ const DIGITS: u8 = 3;
 
 /// Latencies in µs.
 #[derive(Clone, Debug)]
-pub(crate) struct Latencies(Option<Histogram<u64>>);
+pub(crate) struct Latencies(Histogram<u64>);
 
 impl Latencies {
     /// Creates an empty histogram.
+    #[expect(clippy::expect_used, reason = "the bounds are valid constants")]
     pub(crate) fn new() -> Self {
-        // The bounds are constants that the histogram takes; a test makes one.
-        Self(Histogram::new_with_bounds(1, LONGEST_US, DIGITS).ok())
+        Self(Histogram::new_with_bounds(1, LONGEST_US, DIGITS).expect("valid bounds"))
     }
 
     fn record(&mut self, latency: Duration) {
         let us = u64::try_from(latency.as_micros()).unwrap_or(u64::MAX);
-        if let Some(histogram) = &mut self.0 {
-            histogram.saturating_record(us.max(1));
-        }
-    }
-
-    fn clear(&mut self) {
-        if let Some(histogram) = &mut self.0 {
-            histogram.clear();
-        }
+        self.0.saturating_record(us.max(1));
     }
 
     /// Returns the number of recorded latencies.
     pub(crate) fn count(&self) -> u64 {
-        self.0.as_ref().map_or(0, Histogram::len)
+        self.0.len()
     }
 
     /// Returns the latency at a percentile from 0 to 100, in milliseconds.
     pub(crate) fn percentile_ms(&self, percent: f64) -> f64 {
-        self.0.as_ref().map_or(0.0, |histogram| histogram.value_at_percentile(percent) as f64 / 1000.0)
+        self.0.value_at_percentile(percent) as f64 / 1000.0
     }
 
     /// Returns the highest latency, in milliseconds.
     pub(crate) fn max_ms(&self) -> f64 {
-        self.0.as_ref().map_or(0.0, |histogram| histogram.max() as f64 / 1000.0)
+        self.0.max() as f64 / 1000.0
     }
 
     /// Returns the mean latency, in milliseconds.
     pub(crate) fn mean_ms(&self) -> f64 {
-        self.0.as_ref().map_or(0.0, |histogram| histogram.mean() / 1000.0)
+        self.0.mean() / 1000.0
     }
 }
 
@@ -75,7 +67,9 @@ pub(crate) struct Timeline {
     pub(crate) in_time: u64,
     /// The longest time in which a transaction was due and no commit was seen. Latencies far above it were spent in a queue.
     pub(crate) pause: Duration,
-    window: Duration,
+    /// The length of the period in which transactions were scheduled.
+    pub(crate) window: Duration,
+    /// The latencies of the current second.
     current: Latencies,
     /// The times at which the last two blocks were seen, the earlier one first.
     blocks_seen: [Duration; 2],
@@ -109,18 +103,13 @@ impl Timeline {
         self.window = self.window.min(now);
     }
 
-    /// Returns the length of the period in which transactions were scheduled.
-    pub(crate) const fn window(&self) -> Duration {
-        self.window
-    }
-
     /// Finalises the statistics of all seconds that have ended by `now`.
     pub(crate) fn close_until(&mut self, now: Duration) {
         while (self.seconds.len() as u64) < now.as_secs() {
             let p50_ms = self.current.percentile_ms(50.0);
             let p99_ms = self.current.percentile_ms(99.0);
             self.seconds.push(Second { committed: self.current.count(), p50_ms, p99_ms });
-            self.current.clear();
+            self.current.0.clear();
         }
     }
 }
@@ -177,7 +166,7 @@ mod tests {
         assert_eq!(timeline.in_time, 3, "one came after the run's duration");
         timeline.cut(ms(2_200));
         timeline.record(ms(2_150), ms(2_300));
-        assert_eq!((timeline.in_time, timeline.window()), (3, ms(2_200)), "one came after the stop");
+        assert_eq!((timeline.in_time, timeline.window), (3, ms(2_200)), "one came after the stop");
     }
 
     #[test]

@@ -14,7 +14,6 @@
 
 mod accounts;
 mod assets;
-mod commit_watcher;
 mod erc20;
 mod error;
 mod fixed_rate;
@@ -46,6 +45,7 @@ use quorate_platform::interruption::stop_flag;
 use quorate_platform::output::Output;
 use quorate_types::instruction::{DATA_VALUE_BYTES_MAX, MEMO_BYTES_MAX};
 use target_network::Network;
+use workload::WorkloadSettings;
 
 /// The default number of connections per node.
 const CLIENTS_EACH: usize = 2;
@@ -68,10 +68,13 @@ pub fn run(options: &Options, output: Output) -> Result<(), BenchError> {
     }
     let stop = stop_flag()?;
     // Check the report's path now instead of failing after the run.
-    options.report.as_deref().map_or(Ok(()), |path| files::check_output_path(path, html_report::is_one))?;
+    options
+        .report
+        .as_deref()
+        .map_or(Ok(()), |path| files::check_output_path(path, html_report::is_report))?;
     let network = Network::open(options, output)?;
     let lanes = options.clients.map_or(network.nodes.len() * CLIENTS_EACH, |clients| clients as usize);
-    // Every lane has as many accounts as the others.
+    // Every connection (lane) gets the same number of accounts.
     let count = (options.accounts as usize).div_ceil(lanes) * lanes;
     let evm_chain_id =
         options.mix.contains(&Kind::Erc20).then(|| erc20::chain_id(options, &network)).transpose()?;
@@ -87,17 +90,26 @@ pub fn run(options: &Options, output: Output) -> Result<(), BenchError> {
     let assets = assets::issue(&options.mix, &network, &accounts, output, &stop)?;
     let hostile =
         hostile.iter().map(|account| HostileClient::new(account, network.chain)).collect::<Result<_, _>>()?;
+    let workload = WorkloadSettings {
+        chain: network.chain,
+        mix: &options.mix,
+        payload: options.payload,
+        token,
+        assets: &assets,
+        operation: options.operation.as_deref().unwrap_or_default(),
+        gas: options.gas,
+    };
     let mut bench =
-        Bench { options, network: &network, accounts, token, assets, hostile, lanes, output, stop: &stop };
+        Bench { options, network: &network, accounts, workload, hostile, lanes, output, stop: &stop };
     let (best, steps) =
         if options.find_peak { peak_search::find(&mut bench)? } else { (bench.run_once()?, Vec::new()) };
     if let Some(path) = &options.report {
         let page = html_report::page(options, &network, &best, &steps);
-        files::write_output(path, page.as_bytes(), html_report::is_one)?;
+        files::write_output(path, page.as_bytes(), html_report::is_report)?;
         output.progress(&format!("wrote the HTML report to {}", path.display()));
     }
     output.answer(&best.text(&steps), &best.json(&steps))?;
-    if best.account.committed == 0 {
+    if best.outcomes.committed == 0 {
         return Err(BenchError::Invalid(
             "none of the benchmark's transactions was committed. Run `quorate why --rpc URL` against the \
              nodes, and check their logs"

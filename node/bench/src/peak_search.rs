@@ -82,10 +82,11 @@ pub(crate) fn find(bench: &mut Bench<'_>) -> Result<(RunResults, Vec<TrialResult
     let mut current = None::<RunResults>;
     let mut next = Some(bench.options.rate);
     while let Some(rate) = next.filter(|_| steps.len() < STEPS_MAX * TRIALS) {
-        let tried = if steps.is_empty() { Ok(()) } else { bench.refresh() };
+        // The previous run may have left a gap in the nonces.
+        let tried = if steps.is_empty() { Ok(()) } else { bench.accounts.refresh(bench.network, bench.stop) };
         let figures = match tried.and_then(|()| bench.run(rate, OVERTIME)) {
             Ok(figures) => figures,
-            // Stopped between two runs: what was found so far stands.
+            // The user has stopped the search between two runs, so the results so far are reported.
             Err(_) if bench.stop.load(Ordering::Relaxed) && !steps.is_empty() => break,
             Err(error) => return Err(error),
         };

@@ -24,7 +24,7 @@ impl Verdict {
         let number = |name: &str| error.data.get(name).and_then(Value::as_u64);
         match error.reason() {
             "duplicate" | "already_committed" => Self::Taken,
-            // Too far ahead of the account's next nonce for the pool: those before it have to be committed first.
+            // The nonce is too far ahead for the mempool, so the account's earlier transactions must be committed first.
             "wrong_nonce" if number("found") > number("expected") => Self::Again(PAUSE),
             "internal" => Self::Again(PAUSE),
             _ => error.retry_after().map_or(Self::Final, Self::Again),

@@ -3,7 +3,7 @@
 use crate::hostile_clients::HostileCounts;
 use crate::latency::{Second, Timeline};
 use crate::resource_usage::Usage;
-use crate::tracker::Account;
+use crate::tracker::Outcomes;
 use quorate_platform::output::table;
 use serde_json::{Value, json};
 use std::time::Duration;
@@ -20,7 +20,7 @@ pub(crate) struct RunResults {
     /// Whether the run was stopped early.
     pub(crate) interrupted: bool,
     /// The number of transactions with each outcome.
-    pub(crate) account: Account,
+    pub(crate) outcomes: Outcomes,
     /// The commit latencies, in total and per second.
     pub(crate) timeline: Timeline,
     /// The number of blocks that held transactions of the run.
@@ -41,12 +41,12 @@ pub(crate) struct RunResults {
 impl RunResults {
     /// Returns the commits per second during the period in which transactions were scheduled.
     pub(crate) fn committed_per_s(&self) -> f64 {
-        self.timeline.in_time as f64 / self.timeline.window().as_secs_f64().max(0.001)
+        self.timeline.in_time as f64 / self.timeline.window.as_secs_f64().max(0.001)
     }
 
     /// Returns the commits per second over the whole seconds after the first one, or 0 if the run has none.
     pub(crate) fn steady_per_s(&self) -> f64 {
-        let whole = usize::try_from(self.timeline.window().as_secs()).unwrap_or(usize::MAX);
+        let whole = usize::try_from(self.timeline.window.as_secs()).unwrap_or(usize::MAX);
         let seconds: Vec<_> = self.timeline.seconds.iter().take(whole).skip(1).collect();
         seconds.iter().map(|second| second.committed as f64).sum::<f64>() / seconds.len().max(1) as f64
     }
@@ -63,12 +63,12 @@ impl RunResults {
             .iter()
             .find(|(name, _)| name == "bench")
             .map_or(Duration::ZERO, |(_, usage)| usage.cpu);
-        own.as_secs_f64() * 1e6 / self.account.submitted.max(1) as f64
+        own.as_secs_f64() * 1e6 / self.outcomes.submitted.max(1) as f64
     }
 
     /// Renders the results as human-readable text.
     pub(crate) fn text(&self, steps: &[TrialResult]) -> String {
-        let account = &self.account;
+        let outcomes = &self.outcomes;
         let all = &self.timeline.all;
         let ms = |percent| format!("{:.1} ms", all.percentile_ms(percent));
         let mut rows = vec![
@@ -94,15 +94,15 @@ impl RunResults {
                 "submitted",
                 format!(
                     "{} = {} committed + {} rejected + {} lost",
-                    account.submitted,
-                    account.committed,
-                    account.rejected(),
-                    account.lost
+                    outcomes.submitted,
+                    outcomes.committed,
+                    outcomes.rejected(),
+                    outcomes.lost
                 ),
             ),
         ];
         rows.extend(
-            account.rejected.iter().map(|(reason, count)| ("  rejected", format!("{count} {reason}"))),
+            outcomes.rejected.iter().map(|(reason, count)| ("  rejected", format!("{count} {reason}"))),
         );
         rows.extend(self.exception_rows());
         let HostileCounts { sent, taken, refused, turned_away } = self.hostile_counts;
@@ -126,7 +126,7 @@ impl RunResults {
 
     /// Returns a row for each kind of failure or retry that occurred.
     fn exception_rows(&self) -> Vec<(&'static str, String)> {
-        let Account { failed, retried, moved, unsent, lost, .. } = self.account;
+        let Outcomes { failed, retried, moved, unsent, lost, .. } = self.outcomes;
         let counts = [
             (
                 "  failed",
@@ -177,13 +177,13 @@ impl RunResults {
 
     /// Renders the results as JSON.
     pub(crate) fn json(&self, steps: &[TrialResult]) -> Value {
-        let account = &self.account;
+        let outcomes = &self.outcomes;
         let all = &self.timeline.all;
         let round = |value: f64| (value * 1000.0).round() / 1000.0;
         let process = |(name, usage): &(String, Usage)| {
             let cpu = round(usage.cpu_mean());
             let rss = round(usage.rss_max());
-            let each = round(usage.cpu.as_secs_f64() * 1e6 / account.committed.max(1) as f64);
+            let each = round(usage.cpu.as_secs_f64() * 1e6 / outcomes.committed.max(1) as f64);
             json!({
                 "name": name, "cpu_percent_mean": cpu, "cpu_us_per_committed": each, "rss_mib_max": rss,
             })
@@ -209,15 +209,15 @@ impl RunResults {
             "p999_ms": all.percentile_ms(99.9),
             "max_ms": all.max_ms(),
             "pause_ms": round(self.pause_ms()),
-            "submitted": account.submitted,
-            "committed": account.committed,
-            "failed": account.failed,
-            "rejected": account.rejected(),
-            "rejected_by_reason": account.rejected,
-            "lost": account.lost,
-            "unsent": account.unsent,
-            "retried": account.retried,
-            "moved": account.moved,
+            "submitted": outcomes.submitted,
+            "committed": outcomes.committed,
+            "failed": outcomes.failed,
+            "rejected": outcomes.rejected(),
+            "rejected_by_reason": outcomes.rejected,
+            "lost": outcomes.lost,
+            "unsent": outcomes.unsent,
+            "retried": outcomes.retried,
+            "moved": outcomes.moved,
             "blocks": self.blocks,
             "generator_cpu_us": round(self.own_cpu_us()),
             "processes": self.usages.iter().map(process).collect::<Vec<_>>(),
@@ -276,12 +276,12 @@ pub(crate) mod tests {
             duration: Duration::from_secs(2),
             elapsed: Duration::from_secs(3),
             interrupted: false,
-            account: Account {
+            outcomes: Outcomes {
                 submitted: 4,
                 committed: 2,
                 rejected: BTreeMap::from([("expired".to_owned(), 1)]),
                 lost: 1,
-                ..Account::default()
+                ..Outcomes::default()
             },
             timeline,
             blocks: 2,
@@ -359,12 +359,12 @@ pub(crate) struct TrialResult {
 /// Decides whether a run sustained its rate. It did if no transaction was lost or rejected, and commits kept
 /// up while the load was offered.
 pub(crate) fn evaluate(figures: &RunResults) -> TrialResult {
-    let account = &figures.account;
+    let outcomes = &figures.outcomes;
     let committed_per_s = figures.committed_per_s();
-    // In the first second commits lag behind by their latency, in a steady state too.
+    // The first second lacks the commits of one latency even if the network keeps up, so the rate without it also counts.
     let follows =
         committed_per_s.max(figures.steady_per_s()) >= f64::from(figures.rate) * FOLLOWS_PERCENT / 100.0;
-    let clean = account.lost == 0 && account.rejected() == 0 && !figures.interrupted;
+    let clean = outcomes.lost == 0 && outcomes.rejected() == 0 && !figures.interrupted;
     TrialResult {
         rate: figures.rate,
         committed_per_s,

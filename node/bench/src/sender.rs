@@ -4,6 +4,8 @@
 //! and that wait counts as latency. If a node does not respond, the lane sends its open (submitted but not
 //! yet committed or rejected) transactions to the next node.
 //!
+//! A *place* is a position in the lane's part of the schedule. It usually carries the signed transaction with the same index.
+//!
 //! With `--in-flight`, each lane has a sliding window that starts at its oldest open transaction.
 //!
 //! With `--no-retry`, a rejected transaction takes the lane's next place in the schedule and counts as a new one.
@@ -81,7 +83,7 @@ struct Progress {
     /// The reason for each transaction's last rejection, by transaction number.
     reasons: BTreeMap<usize, String>,
     /// The number of times that the connection has switched to another node.
-    turns: usize,
+    failovers: usize,
     /// For each place so far, the position of the signed transaction that it carries.
     carried: Vec<usize>,
     /// The signed transactions that were rejected with `--no-retry`, and have no new place yet.
@@ -137,7 +139,7 @@ impl Lane<'_> {
     }
 
     fn node(&self, progress: &Progress) -> Option<&Node> {
-        self.nodes.get((self.number + progress.turns) % self.nodes.len().max(1))
+        self.nodes.get((self.number + progress.failovers) % self.nodes.len().max(1))
     }
 
     fn due_at(&self, place: usize) -> Instant {
@@ -200,12 +202,12 @@ impl Lane<'_> {
             self.tally.send(self.schedule.number(self.number, *place));
         }
         match node.client.broadcast_many(&list) {
-            Ok(answer) => self.take(progress, places, &answer),
-            Err(error) => self.turn(progress, places, &error),
+            Ok(answer) => self.handle_response(progress, places, &answer),
+            Err(error) => self.handle_failure(progress, places, &error),
         }
     }
 
-    fn take(&self, progress: &mut Progress, places: &[usize], answer: &Many) {
+    fn handle_response(&self, progress: &mut Progress, places: &[usize], answer: &Many) {
         let now = Instant::now();
         for refused in &answer.refused {
             let Some(place) = places.get(refused.index).copied() else { continue };
@@ -226,7 +228,7 @@ impl Lane<'_> {
     /// Handles a request that failed as a whole. A busy node is retried later. After any other failure, the
     /// connection resends all its uncommitted transactions to the next node, because the failed node may have
     /// lost them.
-    fn turn(&self, progress: &mut Progress, places: &[usize], error: &ClientError) {
+    fn handle_failure(&self, progress: &mut Progress, places: &[usize], error: &ClientError) {
         let again = Instant::now() + PAUSE;
         let reason = error.reason().unwrap_or("unreachable").to_owned();
         let busy = reason == "busy";
@@ -239,8 +241,8 @@ impl Lane<'_> {
             progress.reasons.insert(self.schedule.number(self.number, place), reason.clone());
         }
         if !busy {
-            progress.turns += 1;
-            self.tally.turn();
+            progress.failovers += 1;
+            self.tally.fail_over();
         }
     }
 }
@@ -304,7 +306,7 @@ mod tests {
             first.iter().for_each(|place| lane.tally.send(*place));
             let error = serde_json::json!({ "code": 1007, "message": "", "data": { "reason": "busy", "retry_after": 1 } });
             let answer = serde_json::json!({ "taken": 2, "refused": [{ "index": 1, "error": error }] });
-            lane.take(&mut progress, &first, &serde_json::from_value(answer).unwrap());
+            lane.handle_response(&mut progress, &first, &serde_json::from_value(answer).unwrap());
 
             assert_eq!(lane.due(&mut progress, lane.due_at(4)), [3, 4]);
             assert_eq!(progress.carried, [0, 1, 2, 1, 3]);

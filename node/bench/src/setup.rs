@@ -1,7 +1,7 @@
 //! Commits the transactions that prepare a run.
 
 use crate::error::BenchError;
-use crate::target_network::{Network, Node};
+use crate::target_network::Network;
 use quorate_rpc_client::types::state::AccountView;
 use quorate_rpc_client::{Client, ClientError};
 use quorate_types::codec::DecodeError;
@@ -17,14 +17,18 @@ const PENDING_MAX: usize = 64;
 /// The time without progress after which the preparation fails.
 const STALL_TIMEOUT: Duration = Duration::from_secs(20);
 
-pub(crate) fn stopped() -> BenchError {
-    BenchError::Invalid("the benchmark was stopped before it sent any load".to_owned())
+/// Fails if the user has stopped the benchmark.
+pub(crate) fn check_running(stop: &AtomicBool) -> Result<(), BenchError> {
+    if stop.load(Ordering::Relaxed) {
+        return Err(BenchError::Invalid("the benchmark was stopped before it sent any load".to_owned()));
+    }
+    Ok(())
 }
 
 /// Returns the state of the funding account.
-pub(crate) fn funding_account(network: &Network, node: &Node) -> Result<AccountView, BenchError> {
+pub(crate) fn funding_account(network: &Network) -> Result<AccountView, BenchError> {
     let funder = network.funder_address();
-    node.client.account(funder).map_err(|error| match error.reason() {
+    network.first_node().client.account(funder).map_err(|error| match error.reason() {
         Some("not_found") => BenchError::Invalid(format!(
             "the funding account {funder} does not exist on this chain. Pass the key of an existing account \
              with --key"
@@ -39,7 +43,7 @@ pub(crate) fn commit_steps(
     steps: impl IntoIterator<Item = Instruction>,
     stop: &AtomicBool,
 ) -> Result<(), BenchError> {
-    let Some(node) = network.nodes.first() else { return Ok(()) };
+    let node = network.first_node();
     let sign = with_retries(stop, || node.client.signer(network.chain, &network.funder))?;
     let mut steps = steps.into_iter().peekable();
     let signed = std::iter::from_fn(|| {
@@ -55,7 +59,7 @@ pub(crate) fn commit(
     transactions: impl IntoIterator<Item = Result<Transaction, DecodeError>>,
     stop: &AtomicBool,
 ) -> Result<(), BenchError> {
-    let Some(node) = network.nodes.first() else { return Ok(()) };
+    let node = network.first_node();
     let mut transactions = transactions.into_iter().peekable();
     while transactions.peek().is_some() {
         let from = node.client.status()?.height.next();
@@ -112,9 +116,7 @@ fn wait_for(
             }
             from = block.height.next();
         }
-        if stop.load(Ordering::Relaxed) {
-            return Err(stopped());
-        }
+        check_running(stop)?;
         if Instant::now() >= deadline {
             return Err(BenchError::Invalid(format!(
                 "no transaction that funds the sending accounts was committed for {} s. Check the network \
@@ -148,9 +150,7 @@ fn wait_until_all_are_at(network: &Network, height: Height, stop: &AtomicBool) -
     let deadline = Instant::now() + STALL_TIMEOUT;
     for node in &network.nodes {
         while with_retries(stop, || node.client.status())?.height < height {
-            if stop.load(Ordering::Relaxed) {
-                return Err(stopped());
-            }
+            check_running(stop)?;
             if Instant::now() >= deadline {
                 return Err(BenchError::Invalid(format!(
                     "the node {} did not reach height {height} within {} s. Wait until it has caught up, or \

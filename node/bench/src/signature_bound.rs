@@ -8,7 +8,7 @@ use quorate_types::{ChainId, Signature};
 use std::time::{Duration, Instant};
 
 /// The duration of the signature throughput measurement.
-const FOR: Duration = Duration::from_millis(500);
+const MEASURE_FOR: Duration = Duration::from_millis(500);
 /// The number of signatures that are verified in one batch, as a busy node does.
 const BATCH_SIZE: usize = 256;
 
@@ -28,12 +28,12 @@ pub(crate) fn limit_per_s(validators: usize) -> f64 {
 fn count(validators: usize, start: Instant) -> usize {
     let chain = ChainId([1; 32]);
     let key = |number: usize| SecretKey::from_seed(&[number as u8; 32]);
-    // As many keys as a batch has signatures: accounts differ. They are remembered, as a node remembers those of the load.
+    // Each signature of a batch has its own key. The keys repeat between batches, as the sending accounts do in a real run.
     let keys: Vec<_> = (0..BATCH_SIZE).map(key).collect();
     let public: Vec<_> = keys.iter().map(SecretKey::public).collect();
     let mut counted = 0;
-    while start.elapsed() < FOR {
-        // As long as a transfer.
+    while start.elapsed() < MEASURE_FOR {
+        // Arbitrary distinct messages of 256 bytes, which stand for transfers.
         let body = |number: usize| [[counted as u64 + number as u64; 16], [7; 16]];
         let signatures: Vec<Signature> = keys
             .iter()

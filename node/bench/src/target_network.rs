@@ -33,7 +33,7 @@ pub(crate) struct Node {
 /// The network under test, with its nodes and its funding account.
 #[derive(Debug)]
 pub(crate) struct Network {
-    /// The nodes that answer.
+    /// The nodes that answer. There is at least one.
     pub(crate) nodes: Vec<Node>,
     /// The id of the chain that the nodes belong to.
     pub(crate) chain: ChainId,
@@ -85,6 +85,11 @@ impl Network {
             ))),
             (None, None) => Err(BenchError::Invalid("there are no nodes to send transactions to".to_owned())),
         }
+    }
+
+    /// Returns the node through which the runs are prepared.
+    pub(crate) fn first_node(&self) -> &Node {
+        &self.nodes[0]
     }
 
     /// Returns the address of the account that funds the sending accounts.

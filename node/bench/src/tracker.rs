@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU8, AtomicU64, AtomicUsize, Ordering};
 
+// The states of a transaction. A failed one is committed, but its execution has failed.
 const WAITING: u8 = 0;
 const SENT: u8 = 1;
 const REFUSED: u8 = 2;
@@ -10,10 +11,11 @@ const COMMITTED: u8 = 3;
 const FAILED: u8 = 4;
 
 /// The state of all transactions, by number.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(crate) struct Tally {
     states: Vec<AtomicU8>,
-    /// The number in the schedule of each signed transaction. Only `--no-retry` makes it differ from its own.
+    /// The number in the schedule of each signed transaction. It changes only with `--no-retry`, which sends a rejected
+    /// transaction again in place of a later one.
     scheduled_as: Vec<AtomicUsize>,
     submitted: AtomicU64,
     committed: AtomicU64,
@@ -25,7 +27,7 @@ pub(crate) struct Tally {
 /// The number of a run's transactions with each outcome. `submitted = committed + rejected + lost`, and
 /// `submitted + unsent` is the total.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Account {
+pub(crate) struct Outcomes {
     /// The number of transactions that were sent to a node at least once.
     pub(crate) submitted: u64,
     /// The number of transactions that were seen in a block.
@@ -45,7 +47,7 @@ pub(crate) struct Account {
     pub(crate) moved: u64,
 }
 
-impl Account {
+impl Outcomes {
     /// Returns the number of rejected transactions over all reasons.
     pub(crate) fn rejected(&self) -> u64 {
         self.rejected.values().sum()
@@ -58,11 +60,7 @@ impl Tally {
         Self {
             states: (0..count).map(|_| AtomicU8::new(WAITING)).collect(),
             scheduled_as: (0..count).map(AtomicUsize::new).collect(),
-            submitted: AtomicU64::new(0),
-            committed: AtomicU64::new(0),
-            pending: AtomicU64::new(0),
-            retried: AtomicU64::new(0),
-            moved: AtomicU64::new(0),
+            ..Self::default()
         }
     }
 
@@ -111,7 +109,7 @@ impl Tally {
     }
 
     /// Records that a connection has switched to another node.
-    pub(crate) fn turn(&self) {
+    pub(crate) fn fail_over(&self) {
         self.moved.fetch_add(1, Ordering::Relaxed);
     }
 
@@ -141,30 +139,30 @@ impl Tally {
     }
 
     /// Returns the final counts. `reasons` has the reason for each rejection, by transaction number.
-    pub(crate) fn close(&self, reasons: &BTreeMap<usize, String>) -> Account {
-        let mut account = Account {
+    pub(crate) fn close(&self, reasons: &BTreeMap<usize, String>) -> Outcomes {
+        let mut outcomes = Outcomes {
             retried: self.retried.load(Ordering::Relaxed),
             moved: self.moved.load(Ordering::Relaxed),
-            ..Account::default()
+            ..Outcomes::default()
         };
         for (number, state) in self.states.iter().enumerate() {
             let state = state.load(Ordering::Relaxed);
-            account.submitted += u64::from(state != WAITING);
+            outcomes.submitted += u64::from(state != WAITING);
             match state {
-                WAITING => account.unsent += 1,
-                COMMITTED => account.committed += 1,
+                WAITING => outcomes.unsent += 1,
+                COMMITTED => outcomes.committed += 1,
                 FAILED => {
-                    account.committed += 1;
-                    account.failed += 1;
+                    outcomes.committed += 1;
+                    outcomes.failed += 1;
                 }
                 REFUSED => {
                     let reason = reasons.get(&number).map_or("unknown", String::as_str);
-                    *account.rejected.entry(reason.to_owned()).or_default() += 1;
+                    *outcomes.rejected.entry(reason.to_owned()).or_default() += 1;
                 }
-                _ => account.lost += 1,
+                _ => outcomes.lost += 1,
             }
         }
-        account
+        outcomes
     }
 }
 
@@ -186,8 +184,8 @@ mod tests {
         assert!(tally.commit(3, true), "refused once, and committed all the same");
         assert_eq!(tally.pending(), 2);
         let reasons = BTreeMap::from([(2, "expired".to_owned()), (3, "busy".to_owned())]);
-        let account = tally.close(&reasons);
-        let expected = Account {
+        let outcomes = tally.close(&reasons);
+        let expected = Outcomes {
             submitted: 6,
             committed: 3,
             failed: 1,
@@ -197,8 +195,8 @@ mod tests {
             retried: 1,
             moved: 0,
         };
-        assert_eq!(account, expected);
-        assert_eq!(account.submitted, account.committed + account.rejected() + account.lost);
+        assert_eq!(outcomes, expected);
+        assert_eq!(outcomes.submitted, outcomes.committed + outcomes.rejected() + outcomes.lost);
         assert_eq!((tally.submitted(), tally.committed()), (6, 3));
         (4..6).for_each(|number| assert!(tally.commit(number, true)));
         assert_eq!(tally.pending(), 0);
@@ -209,7 +207,7 @@ mod tests {
     fn what_is_seen_in_a_block_counts_as_submitted() {
         let tally = Tally::new(1);
         assert!(tally.commit(0, true));
-        let account = tally.close(&BTreeMap::new());
-        assert_eq!((account.submitted, account.committed, account.unsent), (1, 1, 0));
+        let outcomes = tally.close(&BTreeMap::new());
+        assert_eq!((outcomes.submitted, outcomes.committed, outcomes.unsent), (1, 1, 0));
     }
 }

@@ -5,7 +5,7 @@ use crate::erc20::Token;
 use crate::error::BenchError;
 use crate::options::Kind;
 use crate::schedule::Schedule;
-use crate::setup::stopped;
+use crate::setup::check_running;
 use quorate_rpc_client::types::operations::Operation;
 use quorate_types::codec::{Bytes, DecodeError, List};
 use quorate_types::instruction::{Instruction, Step};
@@ -113,7 +113,7 @@ pub(crate) struct WorkloadSettings<'a> {
 /// # Errors
 /// Fails if there are too many transactions, or if the run is stopped.
 pub(crate) fn sign(
-    recipe: WorkloadSettings<'_>,
+    settings: WorkloadSettings<'_>,
     accounts: &Accounts,
     schedule: Schedule,
     stop: &AtomicBool,
@@ -127,16 +127,14 @@ pub(crate) fn sign(
         )));
     }
     let workers = std::thread::available_parallelism().map_or(1, usize::from).min(lanes);
-    let sign_lane = |lane| sign_lane(recipe, &accounts.0, schedule, lane, stop);
+    let sign_lane = |lane| sign_lane(settings, &accounts.0, schedule, lane, stop);
     let mut signed: Vec<_> = std::thread::scope(|scope| {
         let share =
             |worker| (worker..lanes).step_by(workers).map(|lane| (lane, sign_lane(lane))).collect::<Vec<_>>();
         let working: Vec<_> = (0..workers).map(|worker| scope.spawn(move || share(worker))).collect();
         working.into_iter().filter_map(|worker| worker.join().ok()).flatten().collect()
     });
-    if stop.load(Ordering::Relaxed) {
-        return Err(stopped());
-    }
+    check_running(stop)?;
     signed.sort_unstable_by_key(|(lane, _)| *lane);
     let mut work =
         Workload { lanes: Vec::with_capacity(lanes), numbers: Numbers(HashMap::with_capacity(count)) };
@@ -145,7 +143,7 @@ pub(crate) fn sign(
             BenchError::Invalid(format!("cannot build the benchmark's transactions: {}", error.0))
         })?;
         let numbered = ids.into_iter().enumerate();
-        // Bounded by the most that are signed.
+        // A number fits into 32 bits, because it is below `SIGNED_AHEAD_MAX`.
         work.numbers.0.extend(numbered.map(|(place, id)| (id, schedule.number(lane, place) as u32)));
         work.lanes.push(transactions);
     }
@@ -153,7 +151,7 @@ pub(crate) fn sign(
 }
 
 fn sign_lane(
-    recipe: WorkloadSettings<'_>,
+    settings: WorkloadSettings<'_>,
     accounts: &[Account],
     schedule: Schedule,
     lane: usize,
@@ -174,7 +172,7 @@ fn sign_lane(
             ids.reserve_exact(count - place);
         }
         let number = schedule.number(lane, place);
-        let transaction = make(recipe, accounts, schedule.lanes(), number)?;
+        let transaction = make(settings, accounts, schedule.lanes(), number)?;
         ids.push(short(&transaction.id()));
         work.push(transaction.bytes());
     }
@@ -197,7 +195,7 @@ fn random_value(account: AccountId, nonce: Nonce, bytes: usize) -> Vec<u8> {
 /// Builds transaction `number`. Its receiver is the next account that uses the same connection, so that each
 /// account receives funds as fast as it spends them.
 fn make(
-    recipe: WorkloadSettings<'_>,
+    settings: WorkloadSettings<'_>,
     accounts: &[Account],
     lanes: usize,
     number: usize,
@@ -207,33 +205,35 @@ fn make(
     let own = &accounts[at];
     let next = &accounts[(at + lanes) % accounts.len()];
     let nonce = Nonce(own.nonce.0 + round as u64);
-    let kind = recipe.mix.get((number + round) % recipe.mix.len().max(1)).copied().unwrap_or(Kind::Transfer);
-    let text = vec![b'x'; recipe.payload];
-    let asset = recipe.assets.iter().find(|(of, _)| *of == kind).map_or(AssetId::NATIVE, |(_, asset)| *asset);
+    let kind =
+        settings.mix.get((number + round) % settings.mix.len().max(1)).copied().unwrap_or(Kind::Transfer);
+    let text = vec![b'x'; settings.payload];
+    let asset =
+        settings.assets.iter().find(|(of, _)| *of == kind).map_or(AssetId::NATIVE, |(_, asset)| *asset);
     let pay = |to: AccountId, memo| Instruction::Transfer { to, asset, amount: Amount(1), memo };
     let (steps, keys): (Vec<Step>, Vec<_>) = match kind {
         Kind::Transfer | Kind::Asset | Kind::Controlled => {
             (vec![pay(next.address, Bytes::new(text)?).into()], vec![&own.key])
         }
         Kind::Erc20 => {
-            let token = recipe.token.ok_or_else(|| DecodeError("the token is not deployed".into()))?;
+            let token = settings.token.ok_or_else(|| DecodeError("the token is not deployed".into()))?;
             return token.transfer(own, nonce, next.address, 1);
         }
         Kind::Data => {
             let key = Bytes::new(format!("bench-{}", nonce.0 % DATA_KEYS).into_bytes())?;
-            let value = Bytes::new(random_value(own.address, nonce, recipe.payload))?;
+            let value = Bytes::new(random_value(own.address, nonce, settings.payload))?;
             let put = Instruction::PutData { namespace: own.address, key, value };
             (vec![put.into()], vec![&own.key])
         }
         Kind::Service => {
-            let operation = recipe.operation.replace("{account}", &at.to_string());
-            let operation = Bytes::new(format!("{operation:0$}", recipe.payload).into_bytes())?;
-            let call = Operation::CallService { operation }.instruction_with_gas(recipe.gas);
+            let operation = settings.operation.replace("{account}", &at.to_string());
+            let operation = Bytes::new(format!("{operation:0$}", settings.payload).into_bytes())?;
+            let call = Operation::CallService { operation }.instruction_with_gas(settings.gas);
             (vec![call.into()], vec![&own.key])
         }
         Kind::Atomic => {
             let there = pay(next.address, Bytes::new(text)?).into();
-            // An account that is alone pays itself.
+            // The only account of a connection pays itself.
             let back = pay(own.address, Bytes::default());
             let is_same_account = own.address == next.address;
             let keys = if is_same_account { vec![&own.key] } else { vec![&own.key, &next.key] };
@@ -241,14 +241,14 @@ fn make(
         }
     };
     let body = TransactionBody {
-        chain: ChainTag::from(recipe.chain),
+        chain: ChainTag::from(settings.chain),
         account: own.address,
         nonce,
         valid_until: Height::ZERO,
         sponsor: None,
         instructions: List::new(steps)?,
     };
-    Transaction::sign(body, recipe.chain, &keys)
+    Transaction::sign(body, settings.chain, &keys)
 }
 
 #[cfg(test)]
@@ -272,7 +272,7 @@ mod tests {
 
     fn work(rate: u32, lanes: usize, accounts: &Accounts, mix: &[Kind]) -> (Schedule, Workload) {
         let schedule = Schedule::new(rate, Duration::from_secs(1), lanes);
-        let recipe = WorkloadSettings {
+        let settings = WorkloadSettings {
             chain: CHAIN,
             mix,
             payload: 9,
@@ -281,7 +281,7 @@ mod tests {
             operation: "",
             gas: None,
         };
-        (schedule, sign(recipe, accounts, schedule, &AtomicBool::new(false)).unwrap())
+        (schedule, sign(settings, accounts, schedule, &AtomicBool::new(false)).unwrap())
     }
 
     #[test]
@@ -349,7 +349,7 @@ mod tests {
     fn so_many_are_signed_ahead_and_more_are_refused_with_what_to_do() {
         let schedule = Schedule::new(1, Duration::from_secs(SIGNED_AHEAD_MAX as u64), 1);
         assert_eq!(schedule.count(), SIGNED_AHEAD_MAX);
-        let recipe = WorkloadSettings {
+        let settings = WorkloadSettings {
             chain: CHAIN,
             mix: &[Kind::Data],
             payload: 0,
@@ -361,7 +361,7 @@ mod tests {
         let stop = AtomicBool::new(true);
         let told = |count: u64| {
             let schedule = Schedule::new(1, Duration::from_secs(count), 1);
-            sign(recipe, &accounts(1), schedule, &stop).unwrap_err().to_string()
+            sign(settings, &accounts(1), schedule, &stop).unwrap_err().to_string()
         };
         assert!(told(SIGNED_AHEAD_MAX as u64).contains("stopped"), "it had begun");
         assert!(told(SIGNED_AHEAD_MAX as u64 + 1).contains("Lower one"));

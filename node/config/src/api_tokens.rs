@@ -51,7 +51,7 @@ fn path(home: &Path) -> PathBuf {
 }
 
 /// Loads the API tokens of a node. Without the file, they leave public calls open, and
-/// [`NodeConfig::lockout`](crate::NodeConfig::closure) decides whether the node serves those. If the file has no token and lacks
+/// [`NodeConfig::lockout`](crate::NodeConfig::lockout) decides whether the node serves those. If the file has no token and lacks
 /// `open = true`, no client is served, so that removing the last token does not open the API.
 ///
 /// # Errors
@@ -195,7 +195,7 @@ fn write(home: &Path, file: &TokenFile) -> Result<(), ConfigError> {
 /// Fails if the file cannot be read, or if it must be created and cannot be written.
 pub(crate) fn admin(home: &Path) -> Result<String, ConfigError> {
     let path = home.join("admin.token");
-    // An empty one was left by a crash.
+    // An empty file was left by a crash.
     if let Some(secret) =
         files::read_optional(&path, FileKind::SECRET)?.filter(|secret| !secret.trim().is_empty())
     {

@@ -301,55 +301,18 @@ impl ConfigFile {
     /// Returns these settings, with those that `over` sets taking precedence.
     #[must_use]
     pub fn overridden_by(self, over: Self) -> Self {
-        Self {
-            name: over.name.or(self.name),
-            rpc_listen: over.rpc_listen.or(self.rpc_listen),
-            rpc_open: over.rpc_open.or(self.rpc_open),
-            p2p_listen: over.p2p_listen.or(self.p2p_listen),
-            admin_listen: over.admin_listen.or(self.admin_listen),
-            probe_listen: over.probe_listen.or(self.probe_listen),
-            ethereum_listen: over.ethereum_listen.or(self.ethereum_listen),
-            ethereum_call_gas: over.ethereum_call_gas.or(self.ethereum_call_gas),
-            rpc_hosts: over.rpc_hosts.or(self.rpc_hosts),
-            rpc_origins: over.rpc_origins.or(self.rpc_origins),
-            rpc_requests_per_second: over.rpc_requests_per_second.or(self.rpc_requests_per_second),
-            tls_certificate: over.tls_certificate.or(self.tls_certificate),
-            tls_key: over.tls_key.or(self.tls_key),
-            tls_client_ca: over.tls_client_ca.or(self.tls_client_ca),
-            tls_client_crl: over.tls_client_crl.or(self.tls_client_crl),
-            demo_accounts: over.demo_accounts.or(self.demo_accounts),
-            peers: over.peers.or(self.peers),
-            trust: over.trust.or(self.trust),
-            signer: over.signer.or(self.signer),
-            signer_identity: over.signer_identity.or(self.signer_identity),
-            signer_ca: over.signer_ca.or(self.signer_ca),
-            retain_states: over.retain_states.or(self.retain_states),
-            history: over.history.or(self.history),
-            retain_blocks: over.retain_blocks.or(self.retain_blocks),
-            retain_time: over.retain_time.or(self.retain_time),
-            state_transfer: over.state_transfer.or(self.state_transfer),
-            verify_all: over.verify_all.or(self.verify_all),
-            transfer_bytes_per_second: over.transfer_bytes_per_second.or(self.transfer_bytes_per_second),
-            base_distance_bytes: over.base_distance_bytes.or(self.base_distance_bytes),
-            workers: over.workers.or(self.workers),
-            memory_bytes: over.memory_bytes.or(self.memory_bytes),
-            cache_bytes: over.cache_bytes.or(self.cache_bytes),
-            index: over.index.or(self.index),
-            scrub_interval_s: over.scrub_interval_s.or(self.scrub_interval_s),
-            compact_journal: over.compact_journal.or(self.compact_journal),
-            journal_segment_bytes: over.journal_segment_bytes.or(self.journal_segment_bytes),
-            checkpoint_blocks: over.checkpoint_blocks.or(self.checkpoint_blocks),
-            disk_reserve_bytes: over.disk_reserve_bytes.or(self.disk_reserve_bytes),
-            keep_pool: over.keep_pool.or(self.keep_pool),
-            relaying: over.relaying.or(self.relaying),
-            mempool_wait_ms: over.mempool_wait_ms.or(self.mempool_wait_ms),
-            log: over.log.or(self.log),
-            log_json: over.log_json.or(self.log_json),
-            audit: over.audit.or(self.audit),
-            audit_bytes: over.audit_bytes.or(self.audit_bytes),
-            vault: over.vault.or(self.vault),
-            vault_relay: over.vault_relay.or(self.vault_relay),
-            sso: over.sso.or(self.sso),
+        // Builds the result from a list of all fields. The compiler rejects a list that lacks one.
+        macro_rules! merged {
+            ($($field:ident),*) => { Self { $($field: over.$field.or(self.$field)),* } };
+        }
+        merged! {
+            name, rpc_listen, rpc_open, p2p_listen, admin_listen, probe_listen, ethereum_listen, ethereum_call_gas,
+            rpc_hosts, rpc_origins, rpc_requests_per_second, tls_certificate, tls_key, tls_client_ca, tls_client_crl,
+            demo_accounts, peers, trust, signer, signer_identity, signer_ca, retain_states, history, retain_blocks,
+            retain_time, state_transfer, verify_all, transfer_bytes_per_second, base_distance_bytes, workers,
+            memory_bytes, cache_bytes, index, scrub_interval_s, compact_journal, journal_segment_bytes,
+            checkpoint_blocks, disk_reserve_bytes, keep_pool, relaying, mempool_wait_ms, log, log_json, audit,
+            audit_bytes, vault, vault_relay, sso
         }
     }
 

@@ -8,6 +8,7 @@ use quorate_platform::ErrorContext;
 use std::path::Path;
 
 /// Rejects a certificate, TLS key or admin token that is too long. Nothing is read, because a pipe can be read only once.
+/// `clean` is the directory with the supervisor's tamper-proof copies of the files, if the node is supervised.
 pub(crate) fn check(home: &Path, clean: Option<&Path>, settings: &ConfigFile) -> Result<(), ConfigError> {
     let ConfigFile { tls_certificate, tls_key, tls_client_ca, signer_identity, signer_ca, .. } = settings;
     let pem = [tls_certificate, tls_key, tls_client_ca, &settings.tls_client_crl, signer_identity, signer_ca];

@@ -2,7 +2,7 @@
 //!
 //! A file is loaded only when two consecutive polls find it unchanged. A file that is invalid, empty or
 //! missing is logged once. Its previous content stays in force, but that of `tokens.toml` only for a few seconds.
-//! A supervised node watches the supervisor's clean copies, so a change takes effect when the operator accepts it.
+//! A node under `quorate supervise` watches the supervisor's tamper-proof copies, so a change takes effect when the operator accepts it.
 
 use crate::api_tokens::{self, TokenEntry, TokenFile};
 use crate::config_file::ConfigFile;
@@ -73,7 +73,7 @@ impl WatchedFile {
                 (self.applied, self.problem) = (now, None);
                 Some(value)
             }
-            // The file is loaded again at the next look, because the cause may pass, such as a lack of file descriptors.
+            // The file is loaded again at the next poll, because the cause may pass, such as a lack of file descriptors.
             Err(problem) => {
                 if self.problem.as_ref() != Some(&problem) {
                     let file = self.path.display();
@@ -110,10 +110,6 @@ impl TokenSuspension {
     #[must_use]
     pub fn reason(&self) -> Option<&'static str> {
         *self.0.lock()
-    }
-
-    fn set(&self, reason: Option<&'static str>) {
-        *self.0.lock() = reason;
     }
 }
 
@@ -152,7 +148,7 @@ impl TokenWatcher {
         // An open node needs no file.
         let is_needed = !self.is_open || self.file.seen.is_some();
         let reason = if self.is_open { STILL_OPEN } else { SUSPENDED };
-        self.suspension.set((is_needed && self.failed_polls >= GRACE_POLLS).then_some(reason));
+        *self.suspension.0.lock() = (is_needed && self.failed_polls >= GRACE_POLLS).then_some(reason);
         match loaded {
             Some(file) => Some(self.apply(file)),
             None => (self.failed_polls == GRACE_POLLS).then(|| self.suspend()),

@@ -1,6 +1,7 @@
 //! Decides whether an API port must reject clients because it lacks credentials that it needs.
 //!
-//! A supervised node obeys the supervisor's copies of its records, because an intruder could otherwise lock the supervisor out.
+//! A node records each kind of credential that it has ever required in a file (`requirement.rs`). Under `quorate supervise`, it reads
+//! the supervisor's tamper-proof copies of those files in `clean`, because an intruder could otherwise lock the supervisor out.
 
 use crate::requirement::Requirement;
 use crate::resolved::NodeConfig;

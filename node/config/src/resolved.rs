@@ -155,9 +155,10 @@ impl NodeConfig {
     /// consensus key lacks its vote log.
     pub fn load(home: &Path, clean: Option<&Path>, settings: &ConfigFile) -> Result<Self, ConfigError> {
         crate::file_sizes::check(home, clean, settings)?;
-        let (genesis, json) = load_genesis(clean.unwrap_or(home))?;
-        let token_watcher = TokenWatcher::new(clean.unwrap_or(home));
-        let told = clean.map(Notice::read).transpose()?.and_then(|notice| notice.trust);
+        let config_directory = clean.unwrap_or(home);
+        let (genesis, json) = load_genesis(config_directory)?;
+        let token_watcher = TokenWatcher::new(config_directory);
+        let supervisor_trust = clean.map(Notice::read).transpose()?.and_then(|notice| notice.trust);
         let [identity, ca] = [&settings.signer_identity, &settings.signer_ca].map(|named| {
             named.as_ref().map(|named| clean_copy(clean, named).unwrap_or_else(|| named.clone()))
         });
@@ -168,14 +169,14 @@ impl NodeConfig {
             .transpose()?;
         let with_history = settings.with_existing_history(home);
         let own = member::load_card(&member::card_path(home)).ok();
-        let card = if signer.is_some() { own } else { check_keys(home, &genesis, own, settings)? };
-        let card_name = card.map(|card| card.validator.name.to_string());
-        let tokens = api_tokens::load(clean.unwrap_or(home))?;
+        let descriptor = if signer.is_some() { own } else { check_keys(home, &genesis, own, settings)? };
+        let validator_name = descriptor.map(|descriptor| descriptor.validator.name.to_string());
+        let tokens = api_tokens::load(config_directory)?;
         let rpc = ServerConfig { tokens, ..settings.rpc(home, clean)? };
         Ok(Self {
             home: home.to_owned(),
             clean: clean.map(Path::to_owned),
-            name: settings.name.clone().or(card_name).unwrap_or_else(|| "observer".to_owned()),
+            name: settings.name.clone().or(validator_name).unwrap_or_else(|| "observer".to_owned()),
             memory: with_history.memory()?,
             ledger: settings.ledger()?,
             retention: settings.retention()?,
@@ -187,17 +188,20 @@ impl NodeConfig {
             relaying: settings.relaying.unwrap_or(true),
             mempool_wait: Duration::from_millis(settings.mempool_wait_ms.unwrap_or(MEMPOOL_WAIT_MS).into()),
             configured: configured(settings.peers.as_deref())?,
-            peer_watcher: PeerWatcher::new(clean.unwrap_or(home), settings),
+            peer_watcher: PeerWatcher::new(config_directory, settings),
             token_watcher,
-            webhook_watcher: WebhookWatcher::new(clean.unwrap_or(home)),
-            webhooks: webhooks::load(clean.unwrap_or(home))?,
+            webhook_watcher: WebhookWatcher::new(config_directory),
+            webhooks: webhooks::load(config_directory)?,
             vault: settings.vault_config(home)?,
             vault_relay: settings.vault_relay.clone(),
-            vault_watcher: VaultWatcher::new(clean.unwrap_or(home)),
+            vault_watcher: VaultWatcher::new(config_directory),
             audit: settings.audit_log(home)?,
             genesis_json: json.into(),
             signer,
-            trust: told.into_iter().chain(settings.trust).max_by_key(|pin| pin.epoch),
+            trust: supervisor_trust
+                .into_iter()
+                .chain(settings.trust)
+                .max_by_key(|checkpoint| checkpoint.epoch),
             ethereum: settings.ethereum(&rpc),
             ethereum_call_gas: call_gas(settings.ethereum_call_gas)?,
             rpc,
@@ -232,7 +236,7 @@ impl ConfigFile {
     }
 }
 
-/// Checks the node's keys against the genesis document. Returns their validator descriptor (the signed name,
+/// Checks the node's keys against the genesis document. Returns their validator descriptor (a `Card` with the signed name,
 /// address and public keys) from that document, or else the node's own descriptor.
 fn check_keys(
     home: &Path,
@@ -241,20 +245,20 @@ fn check_keys(
     settings: &ConfigFile,
 ) -> Result<Option<Card>, ConfigError> {
     let keys = OwnKeys::load(home)?;
-    let seat = keys.seated(genesis.validator_set()).map(|(index, _)| usize::from(index.0));
-    if let Some(card) = seat.and_then(|seat| genesis.members().get(seat)) {
-        if keys.network().iter().all(|key| key.public() != card.validator.network) {
-            return Err(ConfigError::NetworkKey { seat: card.validator.name.to_string() });
+    let index = keys.seated(genesis.validator_set()).map(|(index, _)| usize::from(index.0));
+    if let Some(descriptor) = index.and_then(|index| genesis.members().get(index)) {
+        if keys.network().iter().all(|key| key.public() != descriptor.validator.network) {
+            return Err(ConfigError::NetworkKey { seat: descriptor.validator.name.to_string() });
         }
-        return Ok(Some(card.clone()));
+        return Ok(Some(descriptor.clone()));
     }
-    // A newcomer is not in the genesis document either, but a validator that an impostor has replaced must
-    // not silently become an observer.
+    // A validator that joins later is not in the genesis document either. But if the document gives this node's name to
+    // other keys, the node must not silently become an observer. The hot keys are the consensus keys.
     let is_first_start =
         !home.join("data/chain").exists() && !keys.hot().is_empty() && settings.trust.is_none();
     let has_namesake = |own: &Card| {
-        let mut seats = genesis.validator_set().validators().iter();
-        seats.any(|seat| seat.name == own.validator.name && seat.identity != own.validator.identity)
+        let mut validators = genesis.validator_set().validators().iter();
+        validators.any(|other| other.name == own.validator.name && other.identity != own.validator.identity)
     };
     match own {
         Some(own) if is_first_start && has_namesake(&own) => {

@@ -103,7 +103,7 @@ impl ConfigFile {
         upkeep.retain_time = self.retain_time.as_deref().map(time).transpose()?;
         upkeep.reserve_bytes = self.disk_reserve_bytes.unwrap_or(DISK_RESERVE_BYTES);
         upkeep.distance_bytes = self.base_distance_bytes.unwrap_or(upkeep.distance_bytes);
-        // Other programs take 0 for "all", and what is deleted by such a misunderstanding does not come back.
+        // In other programs 0 means "keep all". An operator who assumed that here would lose blocks for good.
         if upkeep.retain_blocks == Some(0) || upkeep.retain_time == Some(Duration::ZERO) {
             return usage(
                 "retain_blocks and retain_time cannot be 0. To keep all blocks, remove both settings. To \

@@ -106,7 +106,7 @@ fn check_host(host: &str) -> Result<(), ConfigError> {
 fn check_origin(origin: &str) -> Result<(), ConfigError> {
     let named = Url::parse(origin).ok().filter(|url| matches!(url.scheme(), "http" | "https"));
     let named = named.map(|url| url.origin().ascii_serialization());
-    // Other programs than browsers' pages have schemes of their own.
+    // Browser extensions and desktop applications send origins with their own URL schemes.
     let is_other = origin.contains("://") && !origin.starts_with("http") && !origin.ends_with('/');
     if origin.is_empty() || is_other || matches!(origin, "*" | "null") || named.as_deref() == Some(origin) {
         return Ok(());

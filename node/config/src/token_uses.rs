@@ -65,7 +65,7 @@ impl TokenUses {
     pub fn save(&self) -> Result<(), ConfigError> {
         let text = |time: &SystemTime| humantime::format_rfc3339_seconds(*time).to_string();
         let times: BTreeMap<_, _> = self.times.iter().map(|(hash, time)| (hash, text(time))).collect();
-        // A link outlasts a proactive recovery, and an intruder may have pointed it at a key file.
+        // An intruder may have left a link to a key file here, and the supervisor's periodic cleanup does not remove it.
         if self.path.is_symlink() {
             std::fs::remove_file(&self.path).map_err(ConfigError::file("remove", &self.path))?;
         }

@@ -21,6 +21,8 @@ pub const DIRECTORY: &str = "vault";
 /// The default port on which a private data vault accepts connections from other vaults.
 pub const PORT: u16 = 26700;
 
+const HOUR_MS: u64 = 3_600_000;
+const WEEK_MS: u64 = 7 * 24 * HOUR_MS;
 /// Maximum number of relays that a vault dials.
 const RELAYS_MAX: usize = 16;
 /// Maximum number of organisations that a relay serves. Each has up to four vaults.
@@ -145,14 +147,10 @@ impl VaultTable {
             key_file: self.key_path(home),
             directory: self.directory_path(home),
             home: home.to_owned(),
-            deadline_max: Duration::from_millis(positive(
-                "deadline_max_ms",
-                self.deadline_max_ms,
-                604_800_000,
-            )?),
+            deadline_max: Duration::from_millis(positive("deadline_max_ms", self.deadline_max_ms, WEEK_MS)?),
             writer_bytes_max: positive("writer_bytes_max", self.writer_bytes_max, 16 << 30)?,
             pending_bytes_max: positive("pending_bytes_max", self.pending_bytes_max, 1 << 30)?,
-            scrub_pause: Duration::from_millis(positive("scrub_pause_ms", self.scrub_pause_ms, 21_600_000)?),
+            scrub_pause: Duration::from_millis(positive("scrub_pause_ms", self.scrub_pause_ms, 6 * HOUR_MS)?),
             relays: relays(self.relays.as_deref().unwrap_or_default())?,
         })
     }

@@ -6,6 +6,7 @@ use crate::readiness;
 use crate::topology::Plan;
 use crate::validator_process::{has_exited, log_tail};
 use quorate_platform::ErrorContext;
+use quorate_platform::files::remove_if_present;
 use serde::{Deserialize, Serialize};
 use std::io::{BufRead, BufReader, ErrorKind, Read, Write};
 use std::os::unix::fs::PermissionsExt;
@@ -60,12 +61,7 @@ fn socket_path(dir: &Path) -> PathBuf {
 /// is replaced.
 pub(crate) fn listen(dir: &Path) -> Result<UnixListener, DevnetError> {
     let path = socket_path(dir);
-    match std::fs::remove_file(&path) {
-        Err(error) if error.kind() != ErrorKind::NotFound => {
-            return Err(DevnetError::file("delete", &path)(error));
-        }
-        _ => {}
-    }
+    remove_if_present(&path).map_err(DevnetError::file("delete", &path))?;
     let listener = UnixListener::bind(&path).map_err(DevnetError::file("listen on", &path))?;
     let private = std::fs::Permissions::from_mode(0o600);
     std::fs::set_permissions(&path, private).map_err(DevnetError::file("set the permissions of", &path))?;
@@ -74,7 +70,7 @@ pub(crate) fn listen(dir: &Path) -> Result<UnixListener, DevnetError> {
 
 /// Removes the control socket's file when the devnet stops.
 pub(crate) fn close(dir: &Path) {
-    // It is removed before the next devnet listens in any case.
+    // A failure is harmless, because the next devnet removes a stale file before it listens.
     let _ = std::fs::remove_file(socket_path(dir));
 }
 

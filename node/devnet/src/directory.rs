@@ -4,9 +4,8 @@ use crate::error::DevnetError;
 use crate::topology::Plan;
 use quorate_input::FileKind;
 use quorate_platform::ErrorContext;
-use quorate_platform::files::{read_json, replace};
+use quorate_platform::files::{read_json, remove_if_present, replace};
 use std::fs::{File, OpenOptions, TryLockError};
-use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 /// The name of the file that marks a directory as a devnet's, and is locked while the devnet runs.
@@ -17,8 +16,9 @@ const MARKER: &str = "generated.json";
 /// A devnet's directory, locked by this process.
 #[derive(Debug)]
 pub(crate) struct DevnetDirectory {
-    given: PathBuf,
-    absolute: PathBuf,
+    /// The path as it was given on the command line.
+    pub(crate) given: PathBuf,
+    pub(crate) absolute: PathBuf,
     _lock: File,
 }
 
@@ -56,26 +56,11 @@ impl DevnetDirectory {
         Ok(directory)
     }
 
-    /// Returns the directory's path as it was given on the command line.
-    pub(crate) fn given(&self) -> &Path {
-        &self.given
-    }
-
-    /// Returns the directory's absolute path.
-    pub(crate) fn absolute(&self) -> &Path {
-        &self.absolute
-    }
-
     /// Deletes the devnet's files. The completion marker goes first, so that a partly deleted directory
     /// counts as incomplete.
     fn clear(&self) -> Result<(), DevnetError> {
         let marker = self.absolute.join(MARKER);
-        match std::fs::remove_file(&marker) {
-            Err(error) if error.kind() != ErrorKind::NotFound => {
-                return Err(DevnetError::file("delete", &marker)(error));
-            }
-            _ => {}
-        }
+        remove_if_present(&marker).map_err(DevnetError::file("delete", &marker))?;
         for path in entries(&self.absolute)?.into_iter().filter(|path| !path.ends_with(LOCK)) {
             let kind = path.symlink_metadata().map_err(DevnetError::file("read the metadata of", &path))?;
             let deleted =

@@ -18,6 +18,8 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep, sleep_until};
 
+/// The bytes per second of one Mbit/s.
+const BYTES_PER_MEGABIT: f64 = 125e3;
 /// The lowest bandwidth in Mbit/s, which the votes of a few validators already fill.
 const LEAST_MEGABITS: f64 = 0.1;
 /// The largest number of validators in a devnet with emulated links. Each pair takes two ports and eight file
@@ -25,6 +27,7 @@ const LEAST_MEGABITS: f64 = 0.1;
 const VALIDATORS_MAX: u16 = 12;
 /// The number of bytes that a proxy forwards at once if the bandwidth is unlimited.
 const PIECE_BYTES: usize = 32 * 1024;
+/// The number of chunks that can be in transit in one direction of a connection.
 const PIECES: usize = 4_096;
 /// The transmission time of one forwarded chunk on a link with limited bandwidth.
 const PIECE_TIME: Duration = Duration::from_millis(4);
@@ -48,6 +51,7 @@ impl Line {
     }
 }
 
+/// One validator's emulated connection: its one-way delay, its uplink and its downlink.
 struct Site {
     delay: Duration,
     up: Line,
@@ -75,7 +79,7 @@ impl Links {
     /// Describes the emulated network, with one line for each validator.
     pub(crate) fn describe(&self) -> String {
         let line = |(index, site): (usize, &Arc<Site>)| {
-            let rate = site.up.bytes_per_second.map(|rate| format!("{} Mbit/s", rate / 125e3));
+            let rate = site.up.bytes_per_second.map(|rate| format!("{} Mbit/s", rate / BYTES_PER_MEGABIT));
             let rate = rate.as_deref().unwrap_or("unlimited bandwidth");
             format!("emulating validator {index}: {} ms one way, {rate}", site.delay.as_millis())
         };
@@ -106,7 +110,7 @@ impl Links {
         let rates = for_each("--bandwidth", &options.megabits_per_second, plan.validators)?;
         let site = |(delay_ms, megabits): (Option<u32>, Option<f64>)| {
             let line = || Line {
-                bytes_per_second: megabits.map(|rate| rate * 125e3),
+                bytes_per_second: megabits.map(|rate| rate * BYTES_PER_MEGABIT),
                 free_at: Mutex::new(Instant::now()),
             };
             Arc::new(Site {
@@ -175,7 +179,7 @@ async fn serve(listener: TcpListener, target: SocketAddr, [caller, called]: [Arc
 
 /// Forwards one direction of a connection.
 async fn carry(mut source: OwnedReadHalf, mut sink: OwnedWriteHalf, from: Arc<Site>, to: Arc<Site>) {
-    // A node does not pace a link with a round trip below a millisecond.
+    // The delay is at least 1 ms, because a node does not limit its send rate on a link with a shorter round trip.
     let delay = from.delay.max(to.delay).max(Duration::from_millis(1));
     let rates = [&from.up, &to.down].into_iter().filter_map(|line| line.bytes_per_second);
     let piece_bytes =

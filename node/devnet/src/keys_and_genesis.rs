@@ -34,7 +34,7 @@ pub(crate) fn generate(
     plan: Plan,
     settings: ChainSettings,
 ) -> Result<(), DevnetError> {
-    let dir = directory.absolute();
+    let dir = &directory.absolute;
     let mut descriptors = Vec::new();
     for index in plan.indices() {
         let name = Plan::name(index);
@@ -53,7 +53,8 @@ pub(crate) fn generate(
             wallets::all().map(|wallet| GenesisAccount::member(wallet.address.account(), wallets::BALANCE)),
         );
         if contracts.mode == ContractMode::Deployers {
-            // The first demo account and the first wallet can deploy. The others show what happens without the role.
+            // The first demo account and the first wallet can deploy. The others show what happens without the role. The
+            // wallets follow the demo accounts in the list, so a step of that length reaches the first wallet.
             for account in accounts.iter_mut().step_by(ACCOUNTS.len()).take(2) {
                 account.roles = account.roles | Roles::DEPLOYER;
             }

@@ -88,7 +88,7 @@ pub fn run(options: &Options, output: Output) -> Result<(), DevnetError> {
         output.progress(&text);
         keys_and_genesis::generate(&directory, plan, settings)?;
     }
-    plan.indices().try_for_each(|index| keys_and_genesis::keep_identity(directory.absolute(), index))?;
+    plan.indices().try_for_each(|index| keys_and_genesis::keep_identity(&directory.absolute, index))?;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     let runtime = runtime.map_err(DevnetError::system("cannot start the async runtime"))?;
     runtime.block_on(async {
@@ -96,7 +96,7 @@ pub fn run(options: &Options, output: Output) -> Result<(), DevnetError> {
             links.start().await?;
             links.describe().lines().for_each(|line| output.progress(line));
         }
-        let votes = settings_to_vote.map(|settings| Votes { dir: directory.absolute().to_owned(), settings });
+        let votes = settings_to_vote.map(|settings| Votes { dir: directory.absolute.to_owned(), settings });
         Box::pin(Monitor::start(&directory, plan, links, output)?.run(votes)).await
     })
 }

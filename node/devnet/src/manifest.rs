@@ -92,19 +92,19 @@ impl Manifest {
         validators: &[Validator],
     ) -> Self {
         let ethereum_url =
-            |validator: &Validator| validator.ethereum().map(|address| format!("http://{address}"));
+            |validator: &Validator| validator.ethereum.map(|address| format!("http://{address}"));
         let member = |validator: &Validator| DevnetValidator {
-            index: validator.index(),
-            name: Plan::name(validator.index()),
-            pid: validator.pid(),
-            rpc: plan.url(validator.index()),
-            p2p: plan.p2p(validator.index()).to_string(),
-            home: validator.home().to_owned(),
+            index: validator.index,
+            name: Plan::name(validator.index),
+            pid: validator.pid,
+            rpc: plan.url(validator.index),
+            p2p: plan.p2p(validator.index).to_string(),
+            home: validator.home.clone(),
             ethereum: ethereum_url(validator),
         };
         let accounts = genesis.accounts().iter().filter_map(|account| {
             let name = account.name.as_ref()?.to_string();
-            let key_file = account_path(directory.absolute(), &name);
+            let key_file = account_path(&directory.absolute, &name);
             Some(DemoAccount { name, address: account.address, key_file })
         });
         Self {
@@ -132,7 +132,7 @@ impl Manifest {
     pub(crate) fn write(&self, directory: &DevnetDirectory) -> Result<(), DevnetError> {
         let json =
             serde_json::to_string_pretty(self).map_err(|error| DevnetError::State(error.to_string()))?;
-        Ok(replace(&Self::path(directory.absolute()), (json + "\n").as_bytes())?)
+        Ok(replace(&Self::path(&directory.absolute), (json + "\n").as_bytes())?)
     }
 
     /// Reads `devnet.json` in a devnet's directory.
@@ -149,5 +149,5 @@ impl Manifest {
 
 /// Reads the devnet's genesis document.
 pub(crate) fn load_genesis(directory: &DevnetDirectory) -> Result<Genesis, DevnetError> {
-    Ok(Genesis::load(&genesis_path(directory.absolute()))?)
+    Ok(Genesis::load(&genesis_path(&directory.absolute))?)
 }

@@ -53,26 +53,23 @@ impl<'a> Monitor<'a> {
         output: Output,
     ) -> Result<Self, DevnetError> {
         let genesis = load_genesis(directory)?;
-        let private = PrivateSetup::load(directory.absolute(), plan)?;
+        let private = PrivateSetup::load(&directory.absolute, plan)?;
         let program = validator_process::program()?;
-        let control = control_socket::listen(directory.absolute())?;
+        let control = control_socket::listen(&directory.absolute)?;
         let mut validators = Vec::new();
         for index in plan.indices() {
-            let options = links
-                .as_ref()
-                .map(|links| links.node_options(directory.absolute(), index))
-                .unwrap_or_default();
+            let options = proxy_options(links.as_ref(), directory, index);
             let ethereum = free_ethereum_address(plan, index, output);
-            let validator = Validator::start(&program, directory.absolute(), index, ethereum, &options)?;
+            let validator = Validator::start(&program, &directory.absolute, index, ethereum, &options)?;
             output.progress(&format!(
                 "started {} (process {}), logging to {}",
                 Plan::name(index),
-                validator.pid(),
-                directory.given().join(Plan::name(index)).join("node.log").display()
+                validator.pid,
+                directory.given.join(Plan::name(index)).join("node.log").display()
             ));
             validators.push(validator);
         }
-        let supervisor = Self {
+        let monitor = Self {
             directory,
             plan,
             links,
@@ -84,8 +81,8 @@ impl<'a> Monitor<'a> {
             control,
             ready: false,
         };
-        supervisor.manifest().write(directory)?;
-        Ok(supervisor)
+        monitor.manifest().write(directory)?;
+        Ok(monitor)
     }
 
     fn manifest(&self) -> Manifest {
@@ -94,10 +91,10 @@ impl<'a> Monitor<'a> {
     }
 
     /// Monitors the validators until a stop signal arrives or too few of them start. All have exited when it
-    /// returns. If `votes` is set, the devnet is ready only after them.
+    /// returns. If `votes` is set, the validators first vote for that protocol upgrade and those settings.
     pub(crate) async fn run(mut self, votes: Option<Votes>) -> Result<(), DevnetError> {
         let watched = self.watch(votes).await;
-        control_socket::close(self.directory.absolute());
+        control_socket::close(&self.directory.absolute);
         self.stop().await;
         watched
     }
@@ -200,9 +197,9 @@ impl<'a> Monitor<'a> {
         let index = self.plan.validators;
         let plan = self.plan.with_added_validator()?;
         let ethereum = free_ethereum_address(plan, index, self.output);
-        let validator = Validator::start(&self.program, self.directory.absolute(), index, ethereum, options)?;
+        let validator = Validator::start(&self.program, &self.directory.absolute, index, ethereum, options)?;
         self.directory.mark_generated(plan)?;
-        let pid = validator.pid();
+        let pid = validator.pid;
         let rpc = plan.url(index);
         self.plan = plan;
         self.validators.push(validator);
@@ -221,21 +218,17 @@ impl<'a> Monitor<'a> {
         };
         // A user who has just killed the process may request the restart before its exit is noticed.
         if validator.is_running() && tokio::time::timeout(EXIT_TIMEOUT, validator.ended()).await.is_err() {
-            let pid = validator.pid();
+            let pid = validator.pid;
             return Ok(Answer::Refused(format!(
                 "{} is running (process {pid}), so it cannot be restarted. Stop that process first",
                 Plan::name(index)
             )));
         }
-        let peers = self
-            .links
-            .as_ref()
-            .map(|links| links.node_options(self.directory.absolute(), index))
-            .unwrap_or_default();
+        let peers = proxy_options(self.links.as_ref(), self.directory, index);
         if let Err(error) = validator.start_again(&self.program, &[options, &peers].concat()) {
             return Ok(Answer::Refused(error.to_string()));
         }
-        let pid = validator.pid();
+        let pid = validator.pid;
         self.manifest().write(self.directory)?;
         let text = format!("restarted {} (process {pid})", Plan::name(index));
         self.output.answer(&text, &json!({ "event": "restarted", "index": index, "pid": pid }))?;
@@ -244,7 +237,7 @@ impl<'a> Monitor<'a> {
 
     async fn stop(&mut self) {
         self.output.progress("stopping the validators");
-        // A primary that still sees the others would start a view change that nobody joins. After a restart,
+        // The primary stops last. One that still sees the others would start a view change that nobody joins. After a restart,
         // it could then not vote until the next view change.
         let plan = self.plan;
         let lookup = tokio::task::spawn_blocking(move || readiness::primary(plan));
@@ -255,7 +248,7 @@ impl<'a> Monitor<'a> {
 
     async fn stop_all_except(&mut self, spared: Option<u16>) {
         let must_stop =
-            |validator: &&mut Validator| validator.is_running() && Some(validator.index()) != spared;
+            |validator: &&mut Validator| validator.is_running() && Some(validator.index) != spared;
         let ended = join_all(self.validators.iter_mut().filter(must_stop).map(|validator| {
             validator.terminate();
             validator.ended()
@@ -264,12 +257,17 @@ impl<'a> Monitor<'a> {
             for validator in self.validators.iter_mut().filter(must_stop) {
                 self.output.progress(&format!(
                     "{} did not stop within 10 seconds, so it is being killed",
-                    Plan::name(validator.index())
+                    Plan::name(validator.index)
                 ));
                 validator.kill().await;
             }
         }
     }
+}
+
+/// Returns the options that make a validator dial its peers through the emulated links, if there are any.
+fn proxy_options(links: Option<&Links>, directory: &DevnetDirectory, index: u16) -> Vec<String> {
+    links.map(|links| links.node_options(&directory.absolute, index)).unwrap_or_default()
 }
 
 /// Returns the address for a validator's Ethereum API, unless it is in use. Other development tools use the same default port,

@@ -74,10 +74,10 @@ fn for_private_data(setup: &PrivateSetup, directory: &DevnetDirectory) -> Vec<St
     let vault =
         |one: &DemoOrganisation| format!("vault      {}  ({}, organisation {})", one.rpc, one.name, one.id);
     let command = |one: &DemoOrganisation, arguments: String| {
-        let token = quoted(&token_path(directory.given(), &one.name));
+        let token = quoted(&token_path(&directory.given, &one.name));
         format!("  QUORATE_VAULT_TOKEN=$(cat {token}) {} private {arguments} --rpc {}", program(), one.rpc)
     };
-    let key = quoted(&account_path(directory.given(), &seller.name));
+    let key = quoted(&account_path(&directory.given, &seller.name));
     let mut lines: Vec<_> = setup.organisations.iter().map(vault).collect();
     lines.extend([
         format!("collection {collection}  ({collection_name}, shared by the seller and the buyer)"),
@@ -97,7 +97,7 @@ fn for_private_data(setup: &PrivateSetup, directory: &DevnetDirectory) -> Vec<St
 /// the command line.
 fn transfer(manifest: &Manifest, directory: &DevnetDirectory) -> Option<String> {
     let [from, to] = manifest.accounts.first_chunk()?;
-    let key = account_path(directory.given(), &from.name);
+    let key = account_path(&directory.given, &from.name);
     let rpc = &manifest.validators.first()?.rpc;
     Some(format!(
         "{} tx transfer --key {} --to {} --amount 5 --rpc {rpc}",
@@ -109,7 +109,7 @@ fn transfer(manifest: &Manifest, directory: &DevnetDirectory) -> Option<String> 
 
 /// Returns the command that restarts a validator.
 pub(crate) fn restart(directory: &DevnetDirectory, index: u16) -> String {
-    format!("{} devnet --dir {} --restart {index}", program(), quoted(directory.given()))
+    format!("{} devnet --dir {} --restart {index}", program(), quoted(&directory.given))
 }
 
 #[cfg(test)]

@@ -1,5 +1,7 @@
-//! Votes a devnet to the latest protocol version if it has an older one, to the program's service and to further settings. It
-//! uses the commands that real members use.
+//! Makes a devnet's validators approve governance proposals, with the commands that the members of a real network use.
+//!
+//! The proposals upgrade an older chain to the latest protocol version, enable the replicated service that is compiled into this
+//! program, if there is one, and apply the settings from the command line.
 
 use crate::error::DevnetError;
 use crate::keys_and_genesis::ACCOUNTS;
@@ -29,7 +31,7 @@ pub(crate) struct Votes {
 }
 
 impl Votes {
-    /// Takes the chain to the version, its recommended settings and the program's service, and then to the further settings.
+    /// Votes for the latest protocol version, its recommended settings and the program's service, and then for `self.settings`.
     ///
     /// A devnet completes the first vote only once, so that a restart does not undo its user's later votes.
     pub(crate) fn cast(&self, plan: Plan, node: &Client) -> Result<(), DevnetError> {

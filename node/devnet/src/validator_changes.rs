@@ -119,8 +119,10 @@ pub fn join(dir: &Path, output: Output) -> Result<(), DevnetError> {
     operator.check_links()?;
     let status = operator.status()?;
     let plan = operator.plan;
-    let seats = status["seats"].as_array().map_or(&[][..], Vec::as_slice);
-    let is_validator = |index: &u16| seats.iter().any(|validator| validator["name"] == Plan::name(*index));
+    // The key `seats` lists the current validators.
+    let validators = status["seats"].as_array().map_or(&[][..], Vec::as_slice);
+    let is_validator =
+        |index: &u16| validators.iter().any(|validator| validator["name"] == Plan::name(*index));
     let approvals = |index| dir.join(Plan::name(index)).join("approvals");
     let interrupted = plan.indices().last().filter(|last| approvals(*last).exists() && !is_validator(last));
     let index = interrupted.map_or_else(|| plan.with_added_validator().map(|_| plan.validators), Ok)?;

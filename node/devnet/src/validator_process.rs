@@ -34,15 +34,17 @@ const HUGE_PAGES: &str = "MIMALLOC_ALLOW_THP";
 /// A devnet's validator, with its home directory and, while it runs, its process.
 #[derive(Debug)]
 pub(crate) struct Validator {
-    index: u16,
-    home: PathBuf,
-    ethereum: Option<SocketAddr>,
-    pid: u32,
+    pub(crate) index: u16,
+    pub(crate) home: PathBuf,
+    /// The address of the validator's Ethereum API, if it serves one.
+    pub(crate) ethereum: Option<SocketAddr>,
+    /// The id of the validator's current or most recent process.
+    pub(crate) pid: u32,
     running: Option<Running>,
 }
 
-/// A running validator process. Its standard input is held separately, because waiting for a child would
-/// close it.
+/// A running validator process. It exits when its standard input closes, so that it does not outlive the devnet. That
+/// input is held separately, because waiting for a child would close it.
 #[derive(Debug)]
 struct Running {
     child: Child,
@@ -90,26 +92,6 @@ impl Validator {
         Ok(())
     }
 
-    /// Returns the validator's index.
-    pub(crate) const fn index(&self) -> u16 {
-        self.index
-    }
-
-    /// Returns the validator's home directory.
-    pub(crate) fn home(&self) -> &Path {
-        &self.home
-    }
-
-    /// Returns the address of the validator's Ethereum API, if it serves one.
-    pub(crate) const fn ethereum(&self) -> Option<SocketAddr> {
-        self.ethereum
-    }
-
-    /// Returns the id of the validator's current or most recent process.
-    pub(crate) const fn pid(&self) -> u32 {
-        self.pid
-    }
-
     /// Checks whether the validator's process is running, as far as the devnet has noticed.
     pub(crate) const fn is_running(&self) -> bool {
         self.running.is_some()
@@ -133,7 +115,7 @@ impl Validator {
     pub(crate) fn terminate(&self) {
         let pid = i32::try_from(self.pid).ok().and_then(Pid::from_raw);
         if let Some(pid) = pid.filter(|_| self.is_running()) {
-            // It may have ended just now, which is what is wanted.
+            // This fails only if the process has just exited by itself.
             let _ = kill_process(pid, Signal::TERM);
         }
     }

@@ -21,7 +21,7 @@ const SYNONYMS: [(&str, &str); 10] = [
     ("all", "trace"),
 ];
 /// The prefixes of the log targets of this program and its libraries.
-const PARTS: [&str; 13] = [
+const TARGET_PREFIXES: [&str; 13] = [
     "quorate",
     "libp2p",
     "multistream",
@@ -60,7 +60,7 @@ fn directive(text: &str) -> Result<String, String> {
         let level = level(word.trim()).ok_or_else(|| unknown(word.trim()))?;
         return Ok(format!("{}={level}", part.trim()));
     }
-    let is_part = text.contains("::") || PARTS.iter().any(|part| text.starts_with(part));
+    let is_part = text.contains("::") || TARGET_PREFIXES.iter().any(|part| text.starts_with(part));
     match level(text) {
         Some(level) => Ok(level.to_owned()),
         None if is_part => Ok(text.to_owned()),
@@ -72,7 +72,7 @@ fn directive(text: &str) -> Result<String, String> {
 pub(super) fn parse(text: &str) -> Result<EnvFilter, LogError> {
     let refused =
         |error: &dyn std::fmt::Display| LogError::Setting(format!("invalid setting log = {text:?}: {error}"));
-    // With spans and fields it is the library's own language, in which commas may mean something else.
+    // A `[` starts the span and field syntax of `EnvFilter`, in which a comma need not separate directives.
     let filter = if text.contains('[') {
         text.to_owned()
     } else {

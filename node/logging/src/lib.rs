@@ -31,7 +31,7 @@ use tracing_subscriber::{EnvFilter, Layer, Registry, reload};
 /// The maximum number of log lines that wait to be written. Further lines are dropped.
 const LINES_WAITING_MAX: usize = 8_192;
 /// The interval at which the numbers of suppressed and dropped log lines are reported.
-const TELL_EVERY: Duration = Duration::from_secs(30);
+const REPORT_EVERY: Duration = Duration::from_secs(30);
 
 /// The time for which a process that ends waits for its last output.
 const LAST_OUTPUT_WITHIN: Duration = Duration::from_secs(2);
@@ -56,6 +56,7 @@ pub fn write_last(write: impl FnOnce() + Send + 'static) {
 
 /// Runs `work` on another thread, and waits for it at most for `limit`. If no thread can be started, it runs on this one.
 fn run_within<W: FnOnce() + Send + 'static>(limit: Duration, work: W) {
+    // The work goes through a channel, which hands it back if the thread could not be started.
     let (give, given) = mpsc::channel::<W>();
     let (running, ended) = mpsc::channel::<()>();
     let _ = std::thread::Builder::new().name("last output".to_owned()).spawn(move || {
@@ -125,7 +126,7 @@ impl Log {
         mut signals: Signal,
         read_filter: impl Fn() -> Result<Option<String>, E> + Clone + Send + 'static,
     ) {
-        let mut tell = tokio::time::interval(TELL_EVERY);
+        let mut report = tokio::time::interval(REPORT_EVERY);
         let mut lost = 0;
         loop {
             tokio::select! {
@@ -133,7 +134,7 @@ impl Log {
                     Some(()) => self.read_again(read_filter.clone()).await,
                     None => return,
                 },
-                _ = tell.tick() => {
+                _ = report.tick() => {
                     for Suppressed { lines, text } in self.budget.suppressed() {
                         tracing::warn!(lines, like = text, "suppressed repeated log lines");
                     }
@@ -153,19 +154,10 @@ impl Log {
         &self,
         read_filter: impl FnOnce() -> Result<Option<String>, E> + Send + 'static,
     ) {
-        let read = tokio::task::spawn_blocking(read_filter).await;
-        let Ok(read) = read else { return };
-        let text = read.map(|text| text.unwrap_or_else(|| self.first.clone()));
-        let text = text.map_err(|error| LogError::Setting(error.to_string()));
-        let changed = text.and_then(|text| Ok((parse(&text)?, text)));
-        match changed {
-            Ok((filter, text)) => match self.filter.reload(filter) {
-                Ok(()) => tracing::info!(log = text, "changed the log filter"),
-                Err(error) => tracing::error!(%error, "cannot apply the new log filter"),
-            },
-            Err(error) => {
-                tracing::error!(%error, "cannot reload the log filter, so it stays unchanged")
-            }
+        let Ok(read) = tokio::task::spawn_blocking(read_filter).await else { return };
+        let text = read.map_err(|error| error.to_string());
+        if let Err(error) = text.and_then(|text| self.setter()(text.as_deref().unwrap_or(&self.first))) {
+            tracing::error!(%error, "cannot reload the log filter, so it stays unchanged");
         }
     }
 }

@@ -4,8 +4,7 @@
 //! and leave no partial file if they fail. Only its owner can read a command's new output file, unless it is a
 //! genesis document.
 
-use crate::error::ErrorContext;
-use crate::error::PlatformError;
+use crate::error::{ErrorContext, PlatformError};
 use crate::{leftovers, ownership};
 use quorate_genesis::Genesis;
 use quorate_input::{FileKind, json};
@@ -71,6 +70,12 @@ pub fn read_json<T: DeserializeOwned + Serialize>(path: &Path, kind: FileKind) -
 /// Returns the directory that contains a file, which is `.` for a bare file name.
 pub fn parent_directory(path: &Path) -> &Path {
     path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."))
+}
+
+/// Removes a file. It is no error if the file does not exist.
+pub fn remove_if_present(path: &Path) -> std::io::Result<()> {
+    std::fs::remove_file(path)
+        .or_else(|error| if error.kind() == ErrorKind::NotFound { Ok(()) } else { Err(error) })
 }
 
 /// Makes the name of a new file durable, if its directory can be synced.

@@ -31,6 +31,7 @@ static WORKING: Mutex<()> = Mutex::new(());
 static TEMPORARY: Mutex<Vec<PathBuf>> = Mutex::new(Vec::new());
 
 thread_local! {
+    /// Whether this thread runs within [`without_signal_handlers`].
     static IS_PASSIVE: Cell<bool> = const { Cell::new(false) };
 }
 

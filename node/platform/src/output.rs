@@ -2,8 +2,7 @@
 //!
 //! Text from nodes, files and other members is untrusted, so control characters and invisible characters are escaped.
 
-use crate::error::ErrorContext;
-use crate::error::PlatformError;
+use crate::error::{ErrorContext, PlatformError};
 use quorate_types::text::{is_hidden, shown_lines};
 use rustix::event::{PollFd, PollFlags, poll};
 use serde_json::Value;

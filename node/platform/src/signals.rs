@@ -1,7 +1,6 @@
 //! Shutdown signals, and the deadline after which a process that hangs during shutdown exits anyway.
 
-use crate::error::ErrorContext;
-use crate::error::PlatformError;
+use crate::error::{ErrorContext, PlatformError};
 use std::io::{self, IsTerminal};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -54,6 +53,7 @@ pub struct StopSignals {
 fn ignores_hangup() -> bool {
     let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
     let ignored = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));
+    // The lowest bit of the mask stands for signal 1, which is SIGHUP.
     ignored.and_then(|mask| u64::from_str_radix(mask.trim(), 16).ok()).is_some_and(|mask| mask & 1 == 1)
 }
 

@@ -3,6 +3,7 @@
 mod plot;
 
 use crate::options::Options;
+use crate::resource_usage::Usage;
 use crate::results::{RunResults, TrialResult};
 use crate::target_network::Network;
 use maud::{DOCTYPE, Html, html};
@@ -28,7 +29,7 @@ pub(crate) fn page(options: &Options, network: &Network, best: &RunResults, step
 }
 
 /// Checks whether a text is an HTML report that this program has written.
-pub(crate) fn is_one(text: &str) -> bool {
+pub(crate) fn is_report(text: &str) -> bool {
     text.contains("<title>quorate bench</title>")
 }
 
@@ -48,7 +49,10 @@ fn render(about: &str, best: &RunResults, steps: &[TrialResult]) -> String {
                 pre { (best.text(steps)) }
                 @if !steps.is_empty() { (rates(steps).markup()) }
                 @for plot in plots { (plot.markup()) }
-                @if !best.usages.is_empty() { (processors(best).markup()) (memory(best).markup()) }
+                @if !best.usages.is_empty() {
+                    (usage(best, "CPU usage", "% of a core", |usage| &usage.cpu_percent).markup())
+                    (usage(best, "Resident memory", "MiB", |usage| &usage.rss_mib).markup())
+                }
             }
         }
     };
@@ -82,20 +86,17 @@ fn percentiles(figures: &RunResults) -> Plot {
     )
 }
 
-fn processors(figures: &RunResults) -> Plot {
-    let plot = Plot::new("CPU usage", "second", "% of a core");
-    figures
-        .usages
-        .iter()
-        .fold(plot, |plot, (name, usage)| plot.with(name, by_second(usage.cpu_percent.iter().copied())))
-}
-
-fn memory(figures: &RunResults) -> Plot {
-    let plot = Plot::new("Resident memory", "second", "MiB");
-    figures
-        .usages
-        .iter()
-        .fold(plot, |plot, (name, usage)| plot.with(name, by_second(usage.rss_mib.iter().copied())))
+/// Plots the use of one resource, with a line for each process.
+fn usage(
+    figures: &RunResults,
+    title: &'static str,
+    unit: &'static str,
+    samples: fn(&Usage) -> &[f64],
+) -> Plot {
+    let line = |plot: Plot, (name, usage): &(String, Usage)| {
+        plot.with(name, by_second(samples(usage).iter().copied()))
+    };
+    figures.usages.iter().fold(Plot::new(title, "second", unit), line)
 }
 
 fn rates(steps: &[TrialResult]) -> Plot {

@@ -2,6 +2,7 @@
 
 use maud::{Html, html};
 
+// The size of a plot and its four margins, in SVG units.
 const WIDTH: f64 = 900.0;
 const HEIGHT: f64 = 300.0;
 const LEFT: f64 = 70.0;

@@ -7,7 +7,7 @@ use crate::error::EngineError;
 use crate::messages::Incoming;
 use crate::network::wire_format::BATCH_TRANSACTIONS_MAX;
 use quorate_config::NodeConfig;
-use quorate_platform::files::replace;
+use quorate_platform::files::{remove_if_present, replace};
 use quorate_types::Transaction;
 use quorate_types::codec::{List, decode, encode};
 use std::fs::{self, File};
@@ -67,14 +67,7 @@ pub(crate) fn take(path: &Path) -> io::Result<Vec<Transaction>> {
 /// leftover file is deleted.
 pub(crate) fn read(config: &NodeConfig) -> Vec<Transaction> {
     let path = config.pool_file();
-    let read = if config.keep_pool {
-        take(&path)
-    } else {
-        match fs::remove_file(&path) {
-            Err(error) if error.kind() != ErrorKind::NotFound => Err(error),
-            _ => Ok(Vec::new()),
-        }
-    };
+    let read = if config.keep_pool { take(&path) } else { remove_if_present(&path).map(|()| Vec::new()) };
     read.unwrap_or_else(|error| {
         tracing::warn!(
             path = %path.display(),
