@@ -48,19 +48,6 @@ pub(crate) fn posts<T>(
     Ok(found.posts)
 }
 
-/// Posts `bytes` from `account` under the topic of another account, and deletes its own expired posts there. After an
-/// interruption, call it again.
-pub(crate) fn post(
-    session: &Session,
-    account: AccountId,
-    keys: &[OpenKey],
-    topic: AccountId,
-    bytes: &[u8],
-    expires_ms: TimestampMs,
-) -> Result<(), Error> {
-    Poster::new(session, account, keys, Topic::account(topic)).post(bytes, expires_ms, &|_| Ok(false))
-}
-
 /// Decides whether one of the poster's earlier posts can be deleted before it expires.
 type IsObsolete<'a> = &'a dyn Fn(&Listing) -> Result<bool, Error>;
 
@@ -70,14 +57,15 @@ pub struct Poster<'a> {
     /// Reads the account's own entries without proofs, which a chain without blocks does not have.
     own: Session,
     account: AccountId,
-    keys: &'a [OpenKey],
+    key: &'a OpenKey,
     topic: Topic,
 }
 
 impl<'a> Poster<'a> {
-    /// Prepares to post from `account`.
-    pub fn new(session: &'a Session, account: AccountId, keys: &'a [OpenKey], topic: Topic) -> Self {
-        Self { session, own: Session::new(session.node.clone(), None), account, keys, topic }
+    /// Prepares to post from the account of `key`.
+    pub fn new(session: &'a Session, key: &'a OpenKey, topic: Topic) -> Self {
+        let own = Session::new(session.node.clone(), None);
+        Self { session, own, account: key.public().into(), key, topic }
     }
 
     /// Reads one of the account's posts, unless it is incomplete.
@@ -187,7 +175,7 @@ impl<'a> Poster<'a> {
 
     /// Commits groups of steps in order, in as few transactions as possible. A group is never split.
     fn send(&self, groups: Vec<Vec<Instruction>>) -> Result<(), Error> {
-        let sender = Sender::new(self.session, self.account, self.keys, None)?;
+        let sender = Sender::new(self.session, self.account, std::slice::from_ref(self.key), None)?;
         let mut groups = groups.into_iter().peekable();
         while let Some(mut steps) = groups.next() {
             // The sender may add one step of its own.

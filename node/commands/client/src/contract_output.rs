@@ -24,6 +24,11 @@ pub(crate) fn logs_of(receipt: &ReceiptView) -> impl Iterator<Item = &Log> {
     receipt.events.iter().flat_map(Event::logs)
 }
 
+/// Checks whether an event records a transfer, mint or burn of a ledger asset.
+pub(crate) const fn is_movement(event: &Event) -> bool {
+    matches!(event, Event::Transferred { .. } | Event::Minted { .. } | Event::Burned { .. })
+}
+
 /// Decodes a log with the built-in ABI of its address, or else with the user's.
 pub(crate) fn event(log: &Log, abi: &Abi) -> Option<Decoded> {
     abi_at(log.address, abi).decode_log(&log.topics, &log.data)
@@ -51,12 +56,9 @@ pub(crate) fn log_json(log: &Log, abi: &Abi) -> Value {
 /// Returns a receipt's logs as a table, and as a JSON array.
 pub(crate) fn logs(receipt: &ReceiptView, abi: &Abi) -> (String, Value) {
     let rows: Vec<_> = logs_of(receipt).map(|log| ("log", log_text(log, Some(abi)))).collect();
-    let moves = |event: &Event| {
-        matches!(event, Event::Transferred { .. } | Event::Minted { .. } | Event::Burned { .. })
-    };
     let text = match receipt.error {
         Some(error) => format!("the transaction failed, so it has no logs: {error}\n"),
-        None if rows.is_empty() && receipt.events.iter().any(moves) => {
+        None if rows.is_empty() && receipt.events.iter().any(is_movement) => {
             "no contract emitted a log in this transaction. Its receipt has the native movements as the events \
              `transferred`, `minted` or `burned`, which `quorate query tx ID --json` shows\n".to_owned()
         }

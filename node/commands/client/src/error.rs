@@ -2,7 +2,7 @@
 
 use quorate_abi::AbiError;
 use quorate_genesis::GenesisError;
-use quorate_platform::PlatformError;
+use quorate_platform::{ErrorContext, PlatformError};
 use quorate_rpc_client::{ClientError, RpcError, Unproven};
 use quorate_types::TransactionId;
 use quorate_types::codec::DecodeError;
@@ -83,6 +83,12 @@ pub enum Error {
 impl From<AbiError> for Error {
     fn from(error: AbiError) -> Self {
         Self::Usage(error.to_string())
+    }
+}
+
+impl From<getrandom::Error> for Error {
+    fn from(error: getrandom::Error) -> Self {
+        Self::system("cannot get random numbers")(error.into())
     }
 }
 

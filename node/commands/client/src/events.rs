@@ -1,6 +1,7 @@
 //! `quorate events`.
 
 use crate::amounts::Units;
+use crate::contract_output::is_movement;
 use crate::error::Error;
 use crate::options::node::NodeAddress;
 use crate::query::lists::movement;
@@ -11,7 +12,6 @@ use quorate_platform::output::{Output, exit_when_stdout_closes};
 use quorate_rpc_client::Events;
 use quorate_rpc_client::types::block::{Outcome, ReceiptView};
 use quorate_rpc_client::types::search::{Cursor, Notice};
-use quorate_types::receipt::Event;
 use serde_json::json;
 
 #[derive(Debug, Subcommand)]
@@ -87,8 +87,4 @@ fn line(notice: &Notice, units: &Units) -> String {
             format!("{cursor}  {}  {done}", transaction.committed.id)
         }
     }
-}
-
-const fn is_movement(event: &Event) -> bool {
-    matches!(event, Event::Transferred { .. } | Event::Minted { .. } | Event::Burned { .. })
 }

@@ -4,6 +4,7 @@
 use crate::error::{Error, reject};
 use crate::options::keys::{absolute, secret_of, secret_source};
 use clap::{Args, Subcommand, ValueEnum};
+use quorate_genesis::{GenesisError, KeyFileError};
 use quorate_input::FileKind;
 use quorate_journal::FsDisk;
 use quorate_keys::{
@@ -210,8 +211,7 @@ impl NewKeyFile {
             return Ok(AccountKeyFile::new(key.public(), KeySource::Plain(key)));
         }
         let mut random = [0; ENCRYPTION_RANDOM_BYTES];
-        getrandom::fill(&mut random)
-            .map_err(|error| Error::system("cannot get random numbers")(error.into()))?;
+        getrandom::fill(&mut random)?;
         let passphrase = secret_source(self.passphrase_file.as_ref()).new_passphrase()?;
         let encrypted = EncryptedKey::new(&key, &passphrase, &random)?;
         Ok(AccountKeyFile::new(key.public(), KeySource::Encrypted(encrypted)))
@@ -290,12 +290,8 @@ fn external(public: PublicKey, mut command: Vec<String>) -> Result<AccountKeyFil
 }
 
 fn check_absent(path: &Path) -> Result<(), Error> {
-    let exists = quorate_genesis::KeyFileError::Exists { path: path.to_owned() };
-    if path.symlink_metadata().is_ok() {
-        Err(quorate_genesis::GenesisError::Key(exists).into())
-    } else {
-        Ok(())
-    }
+    let exists = GenesisError::Key(KeyFileError::Exists { path: path.to_owned() });
+    if path.symlink_metadata().is_ok() { Err(exists.into()) } else { Ok(()) }
 }
 
 /// Creates a key file that only its owner can read. An existing file is never overwritten.

@@ -10,10 +10,9 @@ use quorate_keys::KeyError;
 use quorate_ledger::LedgerError;
 use quorate_ledger::tools::ToolError;
 use quorate_platform::PlatformError;
-use quorate_rpc_client::{ClientError, Unproven};
+use quorate_rpc_client::ClientError;
 use quorate_signer::SignerError;
 use quorate_supervisor::SupervisorError;
-use quorate_types::codec::DecodeError;
 
 /// The reason why an operator's command failed. Its text gives the cause and the next step.
 #[derive(Debug, thiserror::Error)]
@@ -81,12 +80,6 @@ impl From<ToolError> for Error {
     }
 }
 
-impl From<Unproven> for Error {
-    fn from(error: Unproven) -> Self {
-        Self::Client(error.into())
-    }
-}
-
 impl From<ClientCommandError> for Error {
     fn from(error: ClientCommandError) -> Self {
         match error {
@@ -113,11 +106,6 @@ impl Error {
     pub(crate) fn other(error: impl std::error::Error + Send + Sync + 'static) -> Self {
         Self::Other(ClientCommandError::other(error))
     }
-}
-
-/// Returns a function for `map_err` that reports which argument was too long or had too many items.
-pub(crate) fn invalid_value(what: &'static str) -> impl FnOnce(DecodeError) -> Error {
-    move |error| quorate_client_commands::invalid_value(what)(error).into()
 }
 
 /// Fails with an [`Error::Usage`].

@@ -19,13 +19,6 @@ pub enum Command {
     Client(Box<PrivateCommand>),
 }
 
-pub(crate) fn run(command: &Command, output: Output) -> Result<(), Error> {
-    match command {
-        Command::Key(command) => run_key(command, output),
-        Command::Client(command) => Ok(command.run(output)?),
-    }
-}
-
 #[derive(Debug, Subcommand)]
 pub enum KeyCommand {
     /// Create the key file of a vault.
@@ -58,7 +51,11 @@ impl Location {
     }
 }
 
-fn run_key(command: &KeyCommand, output: Output) -> Result<(), Error> {
+pub(crate) fn run(command: &Command, output: Output) -> Result<(), Error> {
+    let command = match command {
+        Command::Key(command) => command,
+        Command::Client(command) => return Ok(command.run(output)?),
+    };
     let (KeyCommand::New(location) | KeyCommand::Show(location)) = command;
     let path = location.path()?;
     if let (None, Some(home)) = (&location.file, &location.home)

@@ -106,27 +106,19 @@ impl AssetArg {
         Ok(id)
     }
 
-    /// Returns the id of an asset for a transaction instruction that only the asset's issuer can send, such
-    /// as linking it to an ERC-20 address. A symbol selects one of the sender's own assets.
-    pub fn of_issuer(&self, sender: AccountId, verb: &str, units: &Units) -> Result<AssetId, Error> {
-        self.own(sender, units, &format!("only an asset's issuer can {verb} it"))
-    }
-
     /// Returns the id of an asset for a step of its issuer, its office or a delegate. A symbol selects only the sender's own
     /// asset, because a stranger can issue one with the same symbol and make the sender its delegate.
     pub fn managed_by(&self, sender: AccountId, units: &Units) -> Result<AssetId, Error> {
-        self.own(sender, units, "another issuer's asset must be named by its id")
+        self.find_own(sender, units, "another issuer's asset must be named by its id")
     }
 
     /// Returns the asset's id. `rule` starts the error about a symbol that the sender has not issued.
-    fn own(&self, sender: AccountId, units: &Units, rule: &str) -> Result<AssetId, Error> {
+    pub(crate) fn find_own(&self, sender: AccountId, units: &Units, rule: &str) -> Result<AssetId, Error> {
         let symbol = match self {
             Self::Id(id) => return Ok(*id),
             Self::Token(address) => {
-                return linked_asset(
-                    *address,
-                    units.ask(EthereumAddress::new(AnyAddress::Ethereum(*address)))?,
-                );
+                let found = units.ask(EthereumAddress::new(AnyAddress::Ethereum(*address)))?;
+                return linked_asset(*address, found);
             }
             Self::Symbol(symbol) => symbol,
         };

@@ -117,12 +117,11 @@ pub(super) fn read(args: &ReadArgs, output: Output) -> Result<(), Error> {
         [] => raw.clone(),
         [only] => only.text.clone(),
         all => {
-            let name =
-                |(at, name): (usize, &String)| if name.is_empty() { at.to_string() } else { name.clone() };
-            let names: Vec<_> = all.iter().map(|result| &result.name).enumerate().map(name).collect();
-            let rows: Vec<_> =
-                names.iter().zip(all).map(|(name, result)| (name.as_str(), result.text.clone())).collect();
-            table(&rows)
+            // An unnamed result is labelled with its position.
+            let label =
+                |at: usize| if all[at].name.is_empty() { at.to_string() } else { all[at].name.clone() };
+            let labels: Vec<_> = (0..all.len()).map(label).collect();
+            table(&Vec::from_iter(labels.iter().zip(all).map(|(label, one)| (&**label, one.text.clone()))))
         }
     };
     let json = json!({

@@ -85,8 +85,13 @@ impl FunctionCall {
                  '{function}(address,uint256)'"
             ));
         }
-        let call = abi_at(address, &given).encode_call(function, &values(arguments));
-        let call = call.map_err(|error| explain(error, node, address, arguments))?;
+        let encode = |arguments: &[String]| abi_at(address, &given).encode_call(function, &values(arguments));
+        let call = encode(arguments).map_err(|error| {
+            // If the call is valid without its fractions, the user has probably given an amount such as `12.50`.
+            let whole: Vec<_> =
+                arguments.iter().map(|text| if is_fraction(text) { "0" } else { text }.to_owned()).collect();
+            if encode(&whole).is_ok() { explain_unit(&error, node, address) } else { error.into() }
+        })?;
         check_asset_ids(node, arguments, &call.data)?;
         let mut abi = Abi::parse(&call.function.to_string())?;
         abi.extend(&given);
@@ -188,20 +193,15 @@ fn check_code(node: &Client, address: Address, height: At) -> Result<(), Error> 
     Ok(())
 }
 
-/// Adds the unit of amounts to the error about a number such as `12.50`.
-fn explain(error: AbiError, node: &Client, address: Address, arguments: &[String]) -> Error {
-    let message = error.to_string();
-    let is_rejected = |text: &String| {
-        text.contains('.')
-            && text.starts_with(|c: char| c.is_ascii_digit())
-            && message.contains(&format!("`{text}` is not a valid uint"))
-    };
-    if !arguments.iter().any(is_rejected) {
-        return error.into();
-    }
+fn is_fraction(text: &str) -> bool {
+    text.contains('.') && text.starts_with(|c: char| c.is_ascii_digit())
+}
+
+/// Adds the unit of the token's amounts to the error about a number with decimals.
+fn explain_unit(error: &AbiError, node: &Client, address: Address) -> Error {
     let decimals =
         decimals(node, address).map_or_else(String::new, |n| format!(", and this token has {n} decimals"));
-    Error::Usage(format!("{message}. Amounts are in the token's smallest unit{decimals}"))
+    Error::Usage(format!("{error}. Amounts are in the token's smallest unit{decimals}"))
 }
 
 fn decimals(node: &Client, address: Address) -> Option<String> {

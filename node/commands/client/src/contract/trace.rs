@@ -14,10 +14,9 @@ use quorate_rpc_client::types::block::{Tx, parse_id_or_hash};
 use quorate_rpc_client::types::call::Provable;
 use quorate_rpc_client::types::idempotency::{GUARD_STEPS, IdempotencyKey, is_unique_marker};
 use quorate_rpc_client::types::traces::{Frame, TraceView};
-use quorate_types::codec::List;
 use quorate_types::contracts::FrameKind;
 use quorate_types::text::shown;
-use quorate_types::{Address, ChainId, Height, TransactionBody, TransactionId, Word};
+use quorate_types::{Address, TransactionId, Word};
 use serde_json::{Value, json};
 
 /// The number of bytes of undecoded data that the text shows.
@@ -68,15 +67,9 @@ pub(super) fn trace(args: &TraceArgs, output: Output) -> Result<(), Error> {
 /// Returns the indexes of a transaction's steps (instructions) whose only purpose is to make it unique, which
 /// `tx sign` does not count either.
 fn unnumbered_steps(node: &Client, id: TransactionId) -> Option<Vec<usize>> {
-    let sent = node.ask(&Tx { id, prove: false }).ok()?.split().0.transaction;
-    let body = TransactionBody {
-        chain: ChainId::default().into(),
-        account: sent.account,
-        nonce: sent.nonce,
-        valid_until: Height::ZERO,
-        sponsor: None,
-        instructions: List::new(sent.instructions).ok()?,
-    };
+    let (answer, _proof) = node.ask(&Tx { id, prove: false }).ok()?.split();
+    let body = answer.transaction.body_without_chain()?;
+    // The first steps of a payment with an idempotency key check and record that key.
     let guards = IdempotencyKey::of(&body).map_or(0, |_| GUARD_STEPS);
     let steps = body.instructions.iter().enumerate();
     Some(steps.filter(|(at, step)| *at < guards || is_unique_marker(step)).map(|(at, _)| at).collect())

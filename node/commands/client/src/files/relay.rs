@@ -189,8 +189,14 @@ pub(super) fn serve(args: &ServeArgs, output: Output) -> Result<(), Error> {
             output.answer(&text, &json!({ "folder": args.relay.folder.folder, "url": format!("http://{address}/"), "nfs": args.nfs, "nfs_path": nfs_path }))?;
             let flush = async {
                 signals.received().await;
-                let _ = (stopped.send(()), nfs_server.shutdown().await);
-                tokio::task::spawn_blocking(move || (relay.flush(), exit_after_stop_timeout()).0).await
+                let _ = stopped.send(());
+                nfs_server.shutdown().await;
+                let save = move || {
+                    let flushed = relay.flush();
+                    exit_after_stop_timeout();
+                    flushed
+                };
+                tokio::task::spawn_blocking(save).await
             };
             let (served, flushed) = tokio::join!(webdav, flush);
             served.map_err(Error::system("the WebDAV server failed"))?;

@@ -9,6 +9,7 @@ use super::text;
 use super::text::print_request;
 use crate::error::{Error, reject};
 use crate::options::keys::UnlockArgs;
+use crate::sdk::signers;
 use crate::terminal::Terminal;
 use clap::Args;
 use quorate_platform::output::Output;
@@ -106,7 +107,8 @@ pub(super) fn approve(args: &ApproveArgs, governance: &dyn Proposals, output: Ou
                 inbox.warn_of_shared_references(&mut reviewed)?;
                 let question = "An approval cannot be taken back. Approve this request?";
                 session.user.confirm(&text::details(&reviewed.review), question)?;
-                submit_and_print(&inbox, inbox.approve(*reviewed, &keys)?, !args.no_submit, output)?;
+                let approved = inbox.approve(*reviewed, &signers(&keys), keys.first())?;
+                submit_and_print(&inbox, approved, !args.no_submit, output)?;
             }
             Item::Proposal(id) => {
                 governance.approve(&session, id, &args.member, &keys[0], !args.no_submit, output)?;

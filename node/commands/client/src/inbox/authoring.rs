@@ -165,7 +165,7 @@ impl Inbox<'_> {
         match approvers[..] {
             [] if is_new => self.save(reviewed, keys.first()),
             [] => Ok(reviewed),
-            _ => self.approve_with(reviewed, &approvers, keys.first()),
+            _ => self.approve(reviewed, &approvers, keys.first()),
         }
     }
 }

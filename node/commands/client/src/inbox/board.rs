@@ -2,12 +2,13 @@
 
 use super::reviewed::is_finished;
 use crate::account_keys::keys_of;
-use crate::chain_board;
+use crate::chain_board::{Poster, posts};
 use crate::error::{Error, reject};
 use crate::session::Session;
 use quorate_inbox::{BoardError, BoardSection, DirectoryBoard, Listed, PayerKeys, RemoteBoard};
 use quorate_keys::OpenKey;
 use quorate_rpc_client::Access;
+use quorate_rpc_client::types::board::Topic;
 use quorate_rpc_client::types::state::Account;
 use quorate_sdk::requests::{PaymentRequest, RequestReview};
 use quorate_types::{AccountId, Digest, PublicKey};
@@ -102,16 +103,10 @@ impl Board {
             (Self::Directory(board), _) => Ok(board.post(request, &*keys_source(session))?),
             (Self::Server(board), _) => Ok(board.post(request)?),
             (Self::Public, Some(key)) => {
-                let keys = std::slice::from_ref(key);
-                let json = request.to_json();
-                chain_board::post(
-                    session,
-                    key.public().into(),
-                    keys,
-                    request.payer(),
-                    json.as_bytes(),
-                    request.expires_ms(),
-                )
+                let topic = Topic::account(request.payer());
+                let poster = Poster::new(session, key, topic);
+                // Earlier posts are deleted only once they have expired.
+                poster.post(request.to_json().as_bytes(), request.expires_ms(), &|_| Ok(false))
             }
             (Self::Public, None) => {
                 reject("a post on the chain's board is a transaction. Pass its sender's key with --key")
@@ -169,7 +164,7 @@ fn read_public(
         ignored.set(ignored.get() + usize::from(copy.is_none()));
         copy
     };
-    for mut copy in chain_board::posts(session, payer, parse)? {
+    for mut copy in posts(session, payer, parse)? {
         copy.retain_signers(&keys);
         match requests.entry(copy.id()) {
             Entry::Vacant(entry) => {

@@ -25,12 +25,8 @@ impl Reviewed {
 }
 
 impl Inbox<'_> {
-    /// Adds the approvals of `keys` to the reviewed request and saves them. Nothing is submitted.
-    pub fn approve(&self, reviewed: Reviewed, keys: &Arc<[OpenKey]>) -> Result<Reviewed, Error> {
-        self.approve_with(reviewed, &signers(keys), keys.first())
-    }
-
-    pub(super) fn approve_with(
+    /// Adds the approvals of `signers` to the reviewed request, and passes it to [`Self::save`]. Nothing is submitted.
+    pub(super) fn approve(
         &self,
         mut reviewed: Reviewed,
         signers: &[Arc<dyn Signer>],

@@ -8,6 +8,9 @@ use quorate_types::AccountId;
 use quorate_types::crypto::SecretKey;
 use std::path::{Path, PathBuf};
 
+pub(crate) const NEEDS_ED25519: &str =
+    "this command needs an Ed25519 key. Create one with `quorate keys account`";
+
 /// The sources of the secrets that unlock keys.
 #[derive(Debug, Default, Args)]
 pub struct UnlockArgs {
@@ -40,10 +43,7 @@ impl UnlockArgs {
     pub(crate) fn secret(&self, path: &Path) -> Result<SecretKey, Error> {
         match secret_of(&self.open(path)?, path)? {
             AccountSecret::Ed25519(key) => Ok(*key),
-            _ => Err(Error::in_file(
-                path,
-                "this command needs an Ed25519 key. Create one with `quorate keys account`",
-            )),
+            _ => Err(Error::in_file(path, NEEDS_ED25519)),
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use super::vault::find_collection;
 use crate::error::{Error, reject};
-use crate::options::keys::{UnlockArgs, open_keys, sender};
+use crate::options::keys::{NEEDS_ED25519, UnlockArgs, open_keys, sender};
 use crate::options::node::NodeAddress;
 use crate::options::values::account_id;
 use crate::session::Session;
@@ -137,10 +137,7 @@ impl Sender {
 pub(super) fn identity_key(path: &Path, unlocking: &UnlockArgs) -> Result<OpenKey, Error> {
     let key = OpenKey::load_identity(path, &unlocking.passphrase(), &unlocking.pin())?;
     if KeyKind::of(key.public()) != KeyKind::Ed25519 {
-        return Err(Error::in_file(
-            path,
-            "this command needs an Ed25519 key. Create one with `quorate keys account`",
-        ));
+        return Err(Error::in_file(path, NEEDS_ED25519));
     }
     Ok(key)
 }

@@ -100,9 +100,16 @@ pub(super) struct Import<'a> {
 impl<'a> Import<'a> {
     /// Starts decrypting a file, or standard input for `-`. Without identity files, `age` asks for the passphrase.
     pub(super) fn open(vault: &'a Client, path: &'a Path, identities: &[PathBuf]) -> Result<Self, Error> {
-        let age = BufReader::new(decrypt(path, identities)?);
-        let (batch, collection, outcomes) = Default::default();
-        let mut import = Self { vault, path, age, number: 0, batch, batch_bytes: 0, collection, outcomes };
+        let mut import = Self {
+            vault,
+            path,
+            age: BufReader::new(decrypt(path, identities)?),
+            number: 0,
+            batch: Vec::new(),
+            batch_bytes: 0,
+            collection: CollectionId::default(),
+            outcomes: BTreeMap::new(),
+        };
         match import.next()? {
             Some((Line::QuoratePrivateExport { version: FORMAT_VERSION, collection }, _)) => {
                 Ok(Self { collection, ..import })

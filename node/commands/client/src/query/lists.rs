@@ -124,13 +124,8 @@ pub(super) fn run(
                 let frozen = if row.frozen { ", frozen" } else { "" };
                 format!("{:ADDRESS_COLUMNS$}  {:>24}{frozen}", name(row.address), shown(&amount))
             };
-            paging.print(
-                session,
-                &call,
-                &format!("{:ADDRESS_COLUMNS$}  {:>24}", "holder", "balance"),
-                line,
-                output,
-            )
+            let heading = format!("{:ADDRESS_COLUMNS$}  {:>24}", "holder", "balance");
+            paging.print(session, &call, &heading, line, output)
         }
         ListCommand::Organisations => {
             let line =

@@ -47,7 +47,8 @@ impl<'a> StepBuilder<'a> {
     /// Returns an operation's step, after the steps that it needs. It tells the user of the amounts and risks.
     pub(super) fn steps(&self, operation: Operation) -> Result<Vec<Step>, Error> {
         let step = Step::from(operation.instruction());
-        run(self.session.sdk()?.check_version(&self.draft(vec![step.clone()])?, Vec::new()))?;
+        let draft = unsigned_body(ChainId::default(), self.sender, vec![step.clone()])?;
+        run(self.session.sdk()?.check_version(&draft, Vec::new()))?;
         if let Some(asset) = controlled_asset(&operation)
             && controls(self.session, asset)?.is_none()
         {
@@ -108,18 +109,6 @@ impl<'a> StepBuilder<'a> {
             }
         }
         Ok(admins)
-    }
-
-    /// Returns a body for the SDK's checks of steps. It names no chain, and is never signed.
-    pub(super) fn draft(&self, steps: Vec<Step>) -> Result<TransactionBody, Error> {
-        Ok(TransactionBody {
-            chain: ChainId([0; 32]).into(),
-            account: self.sender,
-            nonce: Nonce::ZERO,
-            valid_until: Height::ZERO,
-            sponsor: None,
-            instructions: List::new(steps).map_err(invalid_value("the steps"))?,
-        })
     }
 
     /// Refuses an operation that cannot succeed, and returns the steps that must come before it.
@@ -271,6 +260,22 @@ impl<'a> StepBuilder<'a> {
         }
         Ok(())
     }
+}
+
+/// Returns a body with exactly these steps, and without a nonce. A body that is only checked, and never signed, needs no real `chain`.
+pub(super) fn unsigned_body(
+    chain: ChainId,
+    account: AccountId,
+    steps: Vec<Step>,
+) -> Result<TransactionBody, Error> {
+    Ok(TransactionBody {
+        chain: chain.into(),
+        account,
+        nonce: Nonce::ZERO,
+        valid_until: Height::ZERO,
+        sponsor: None,
+        instructions: List::new(steps).map_err(invalid_value("the steps"))?,
+    })
 }
 
 /// Returns the asset that must have controls for an operation. Any other token would revert without a reason.

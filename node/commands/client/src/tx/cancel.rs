@@ -104,14 +104,19 @@ pub(super) fn skip_nonces(args: &SkipArgs, output: Output) -> Result<(), Error> 
                 "the nonce {nonce} is used, so it is too late to cancel. Check the payment with `quorate tx status`"
             ));
         }
-        return file::create(path, sender.prepare_skip(Nonce(nonce))?, &session, output);
+        return file::create(
+            path,
+            sender.prepare(&sender.empty_body()?, Some(Nonce(nonce)))?,
+            &session,
+            output,
+        );
     }
     let view = session.node.ask(&PendingNonce { address })?;
     let nonces = args.nonce.map_or_else(|| view.stuck(), |nonce| vec![Nonce(nonce)]);
     let mut lines = Vec::new();
     let mut skipped = Vec::new();
     for nonce in nonces {
-        let id = sender.skip_nonce(nonce)?;
+        let id = sender.commit(&sender.empty_body()?, Some(nonce))?.id;
         lines.push(format!("used nonce {nonce} with the empty transaction {id}"));
         skipped.push(json!({ "nonce": nonce, "id": id }));
     }

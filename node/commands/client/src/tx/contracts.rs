@@ -115,7 +115,7 @@ impl ContractCommand {
                     .map_err(|error| Error::in_file(file, error))
             }
             Self::LinkAddress { asset: Some(asset), .. } => {
-                let asset = asset.of_issuer(sender, "link", units)?;
+                let asset = asset.find_own(sender, units, "only an asset's issuer can link it")?;
                 if let Some(label) = units.label(asset)?.filter(|label| label.issuer != sender) {
                     return reject(format!(
                         "only an asset's issuer can link it. The issuer is {}, but the sender is {}. Check --key",

@@ -1,6 +1,5 @@
 //! Checks a claim before its secret leaves this machine, and finds the holds in steps.
 
-use super::builder::StepBuilder;
 use super::control_failures::transfer_obstacle;
 use crate::error::Error;
 use crate::sdk::{explain_refusal, run};
@@ -29,13 +28,6 @@ pub(super) fn check_holds(session: &Session, body: &TransactionBody) -> Result<(
         session.user.confirm_risk(&warning, "Publish the preimage anyway?")?;
     }
     Ok(())
-}
-
-impl StepBuilder<'_> {
-    /// Refuses a hash-locked hold that the sender would refuse later.
-    pub(super) fn check_holds(&self, steps: &[Step]) -> Result<(), Error> {
-        check_holds(self.session, &self.draft(steps.to_vec())?)
-    }
 }
 
 /// Returns the id of the hold whose preimage is in a transaction.

@@ -1,7 +1,8 @@
 //! The subcommands of `quorate tx` that create, decide and pay holds.
 
 use super::arguments::{ClaimRisks, ShortDeadline};
-use super::builder::StepBuilder;
+use super::builder::{StepBuilder, unsigned_body};
+use super::hold_checks::check_holds;
 use crate::amounts::AssetArg;
 use crate::error::{Error, reject};
 use crate::options::values::{account_id, parse_salt, payee};
@@ -17,7 +18,7 @@ use quorate_rpc_client::types::operations::Operation;
 use quorate_rpc_client::types::payees::Payee;
 use quorate_rpc_client::types::system_state::deadline_time;
 use quorate_types::state::Hold;
-use quorate_types::{AccountId, Step, Word};
+use quorate_types::{AccountId, ChainId, Step, Word};
 use std::io;
 use std::io::Write;
 use std::path::{Path, PathBuf};
@@ -126,21 +127,22 @@ impl Terms {
             (_, Some(span)) => now().0.div_ceil(1_000).saturating_add(span.as_secs()),
             _ => return reject("give --deadline or --expires-in"),
         };
-        let secret = self.new_secret.is_some().then(Secret::generate).transpose()?;
+        let secret = self.new_secret.is_some().then(random_secret).transpose()?;
         let steps = builder.steps(Operation::CreateHold {
             asset,
             amount,
             beneficiary: builder.session.payee(self.to)?,
             deadline_ms: deadline_time(deadline_seconds),
-            digest: secret.as_ref().map(Secret::digest).or(self.digest),
+            digest: secret.map(Hold::digest_of).or(self.digest),
             arbiter: self.arbiter,
             salt: self.salt,
         })?;
         if let Some((secret, path)) = secret.zip(self.new_secret.as_ref()) {
             // A refused hold must not leave a file that blocks the next attempt.
-            builder.check_holds(&steps)?;
-            secret.save(path)?;
-            let note = format!("saved the secret in {}. Its digest is {}", path.display(), secret.digest());
+            check_holds(builder.session, &unsigned_body(ChainId::default(), builder.sender, steps.clone())?)?;
+            save_secret(secret, path)?;
+            let digest = Hold::digest_of(secret);
+            let note = format!("saved the secret in {}. Its digest is {digest}", path.display());
             builder.session.user.progress(&note);
         }
         Ok(steps)
@@ -157,67 +159,49 @@ impl HoldCommand {
     }
 
     pub(super) fn steps(&self, builder: &StepBuilder) -> Result<Vec<Step>, Error> {
-        match self {
-            Self::Create(terms) => terms.steps(builder),
+        builder.steps(match self {
+            Self::Create(terms) => return terms.steps(builder),
             Self::Claim { preimage_file, target, .. } => {
-                builder.steps(Secret::read(preimage_file)?.claim(target.hold))
+                Operation::ClaimHold { hold: target.hold, preimage: read_secret(preimage_file)? }
             }
-            Self::Release(target) => builder.steps(Operation::ReleaseHold { hold: target.hold }),
-            Self::Refund(target) => builder.steps(Operation::RefundHold { hold: target.hold }),
-            Self::Pay(target) => builder.steps(Operation::PayHold { hold: target.hold }),
-            Self::Forget(target) => builder.steps(Operation::ForgetHold { hold: target.hold }),
-        }
+            Self::Release(target) => Operation::ReleaseHold { hold: target.hold },
+            Self::Refund(target) => Operation::RefundHold { hold: target.hold },
+            Self::Pay(target) => Operation::PayHold { hold: target.hold },
+            Self::Forget(target) => Operation::ForgetHold { hold: target.hold },
+        })
     }
 }
 
-/// The 32 bytes that claim a hash-locked hold. Its file has them in hex.
-pub(super) struct Secret(Word);
+/// Creates the preimage that claims a hash-locked hold.
+fn random_secret() -> Result<Word, Error> {
+    let mut secret = Word::ZERO;
+    getrandom::fill(&mut secret.0)?;
+    Ok(secret)
+}
 
-impl Secret {
-    /// Creates a random secret.
-    pub(super) fn generate() -> Result<Self, Error> {
-        let mut bytes = [0; 32];
-        getrandom::fill(&mut bytes)
-            .map_err(|error| Error::system("cannot get random numbers")(error.into()))?;
-        Ok(Self(Word(bytes)))
-    }
+/// Reads a preimage from a file that has it in hex. No error quotes the file's content.
+fn read_secret(path: &Path) -> Result<Word, Error> {
+    let text = read_as(path, FileKind::SECRET)?;
+    parse_word(text.trim()).map_err(|cause| Error::in_file(path, format!("not a preimage: {cause}")))
+}
 
-    /// Reads a secret. No error quotes the file's content.
-    pub(super) fn read(path: &Path) -> Result<Self, Error> {
-        let text = read_as(path, FileKind::SECRET)?;
-        parse_word(text.trim())
-            .map(Self)
-            .map_err(|cause| Error::in_file(path, format!("not a preimage: {cause}")))
-    }
-
-    /// Returns the SHA-256 digest of the secret's bytes.
-    pub(super) fn digest(&self) -> Word {
-        Hold::digest_of(self.0)
-    }
-
-    /// Returns the operation that claims a hold with the secret.
-    pub(super) const fn claim(&self, hold: Word) -> Operation {
-        Operation::ClaimHold { hold, preimage: self.0 }
-    }
-
-    /// Writes the secret durably to a new file that only its owner can read.
-    pub(super) fn save(&self, path: &Path) -> Result<(), Error> {
-        let write = || -> io::Result<()> {
-            let mut file = temporary_file_in(parent_directory(path), 0o600)?;
-            writeln!(file, "{}", self.0)?;
-            file.as_file().sync_all()?;
-            file.persist_noclobber(path)?;
-            sync_parent_directory(path)
-        };
-        write().map_err(|error| match error.kind() {
-            io::ErrorKind::AlreadyExists => Error::in_file(
-                path,
-                "the file already exists, and may have the secret of an earlier hold. Look for that hold with `quorate \
-                 query holds ADDRESS`, and choose another file for a new one",
-            ),
-            _ => Error::file("write", path)(error),
-        })
-    }
+/// Writes a preimage durably to a new file that only its owner can read.
+fn save_secret(secret: Word, path: &Path) -> Result<(), Error> {
+    let write = || -> io::Result<()> {
+        let mut file = temporary_file_in(parent_directory(path), 0o600)?;
+        writeln!(file, "{secret}")?;
+        file.as_file().sync_all()?;
+        file.persist_noclobber(path)?;
+        sync_parent_directory(path)
+    };
+    write().map_err(|error| match error.kind() {
+        io::ErrorKind::AlreadyExists => Error::in_file(
+            path,
+            "the file already exists, and may have the secret of an earlier hold. Look for that hold with `quorate \
+             query holds ADDRESS`, and choose another file for a new one",
+        ),
+        _ => Error::file("write", path)(error),
+    })
 }
 
 /// Parses a digest or a preimage. `0x` is optional, because `sha256sum` and `openssl rand` omit it.

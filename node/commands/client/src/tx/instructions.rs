@@ -20,6 +20,7 @@ use quorate_types::crypto::check_registrable;
 use quorate_types::instruction::Instruction;
 use quorate_types::state::{AccountKey, AccountStatus, AssetRules, Roles};
 use quorate_types::{AccountId, Address, Digest, OrganisationId, PublicKey};
+use std::fmt::Display;
 use std::path::{Path, PathBuf};
 use std::str::FromStr;
 
@@ -265,16 +266,14 @@ impl FromStr for KeyArg {
 
     fn from_str(text: &str) -> Result<Self, String> {
         let (key, weight) = text.split_once('=').unwrap_or((text, "1"));
+        let invalid = |error: &dyn Display| format!("invalid public key: {error}");
         let key = if key.starts_with("0x") {
-            key.parse::<Address>()
-                .map(|address| PublicKey(address.account().0))
-                .map_err(|error| error.to_string())
+            PublicKey(key.parse::<Address>().map_err(|error| invalid(&error))?.account().0)
         } else if key.starts_with("quorate1") {
-            key.parse::<AccountId>().map(|account| PublicKey(account.0)).map_err(|error| error.to_string())
+            PublicKey(key.parse::<AccountId>().map_err(|error| invalid(&error))?.0)
         } else {
-            key.parse::<PublicKey>().map_err(|error| error.to_string())
+            key.parse::<PublicKey>().map_err(|error| invalid(&error))?
         };
-        let key = key.map_err(|error| format!("invalid public key: {error}"))?;
         let weight = weight.parse().map_err(|error| format!("invalid weight: {error}"))?;
         Ok(Self(AccountKey { key, weight }))
     }
@@ -365,12 +364,9 @@ impl InstructionCommand {
                 let rules = AssetRules { mint: mintable, burn: burnable, freeze: freezable };
                 let unit = Unit::new(symbol, decimals);
                 let symbol = Text::new(symbol.as_str()).map_err(invalid_value("--symbol"))?;
-                let supply = supply.read(Some(&unit)).map_err(Error::Usage)?;
-                let supply_max = supply_max
-                    .as_ref()
-                    .map(|most| most.read(Some(&unit)))
-                    .transpose()
-                    .map_err(Error::Usage)?;
+                let read = |amount: &WrittenAmount| amount.read(Some(&unit)).map_err(Error::Usage);
+                let supply = read(supply)?;
+                let supply_max = supply_max.as_ref().map(read).transpose()?;
                 Instruction::CreateAsset { symbol, decimals, rules, supply_max, supply }
             }
             Self::Mint { ref asset, to, ref amount } => {

@@ -103,6 +103,11 @@ impl StepCommand {
         }
     }
 
+    /// Returns an empty ABI if the steps call system contracts. With any ABI, the JSON output has their decoded logs.
+    fn abi(&self) -> Option<Abi> {
+        matches!(self, Self::Membership(_) | Self::Control(_) | Self::Hold(_)).then(Abi::default)
+    }
+
     fn steps(&self, builder: &StepBuilder) -> Result<Vec<Step>, Error> {
         match self {
             Self::Instruction(command) => Ok(vec![command.instruction(builder)?.into()]),
@@ -163,15 +168,8 @@ pub(crate) fn run(command: TxCommand, output: Output) -> Result<(), Error> {
     match command {
         TxCommand::New(new) => {
             let WithOptions { command, options } = *new;
-            // These call system contracts. With any ABI, even an empty one, the JSON output has their decoded logs.
-            let abi = matches!(
-                command,
-                StepCommand::Membership(_) | StepCommand::Control(_) | StepCommand::Hold(_)
-            )
-            .then(Abi::default);
-            sign_and_send(&options, command.accepted_risks(), abi.as_ref(), output, |builder| {
-                command.steps(builder)
-            })
+            let risks = command.accepted_risks();
+            sign_and_send(&options, risks, command.abi().as_ref(), output, |builder| command.steps(builder))
         }
         TxCommand::File(command) => sign::run(&command, output),
         TxCommand::Submit { file, risks, payees, keys, sending, abis } => {

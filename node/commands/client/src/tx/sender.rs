@@ -1,5 +1,6 @@
 //! Signs transactions with an account's keys, and sends them through the SDK.
 
+use super::builder::unsigned_body;
 use super::checks::{
     check_callee, check_closures, check_grants, check_transfers, failure_of, simulation_advice,
 };
@@ -7,7 +8,7 @@ use super::file::{add_signatures, to_transaction};
 use super::hold_checks::{check_holds, claimed_hold};
 use super::repetition::{check_pending, check_references};
 use super::report::receipt;
-use crate::error::{Error, invalid_value};
+use crate::error::{Error, reject};
 use crate::links::name;
 use crate::receipts::failure_with_advice;
 use crate::sdk::{explain_refusal, run};
@@ -19,10 +20,9 @@ use quorate_rpc_client::ClientError;
 use quorate_rpc_client::types::block::{CommittedView, Outcome, ReceiptView};
 use quorate_rpc_client::types::idempotency::{IdempotencyKey, protect, unique_marker};
 use quorate_sdk::{Account, Approvals, ErrorKind, Sending, Sent, TransactionFile, find_mistakes};
-use quorate_types::codec::List;
 use quorate_types::contracts::SERVICE;
 use quorate_types::{
-    AccountId, ChainId, Height, Instruction, Nonce, PublicKey, Step, TransactionBody, TransactionId,
+    AccountId, ChainId, Instruction, Nonce, PublicKey, Step, TransactionBody, TransactionId,
 };
 use std::future::ready;
 use std::sync::mpsc;
@@ -65,22 +65,15 @@ impl<'a> Sender<'a> {
         if !steps.is_empty() {
             // ECDSA keys and external signers are deterministic, so two commands with equal steps would create the same transaction.
             let is_deterministic = self.keys.is_empty() || self.keys.iter().any(|key| key.secret().is_none());
-            steps = protect(self.account.address(), steps, key, is_deterministic.then(random).transpose()?)
-                .map_err(|error| Error::Usage(error.to_owned()))?;
+            let random = is_deterministic.then(getrandom::u64).transpose()?;
+            steps = protect(self.account.address(), steps, key, random).or_else(reject)?;
         }
-        self.exact_body(steps)
+        unsigned_body(self.chain, self.account.address(), steps)
     }
 
-    /// Returns a body for the chain that was checked, without any added step.
-    fn exact_body(&self, steps: Vec<Step>) -> Result<TransactionBody, Error> {
-        Ok(TransactionBody {
-            chain: self.chain.into(),
-            account: self.account.address(),
-            nonce: Nonce::ZERO,
-            valid_until: Height::ZERO,
-            sponsor: None,
-            instructions: List::new(steps).map_err(invalid_value("the steps"))?,
-        })
+    /// Returns a body that does nothing but use up a nonce.
+    pub(super) fn empty_body(&self) -> Result<TransactionBody, Error> {
+        unsigned_body(self.chain, self.account.address(), vec![unique_marker(getrandom::u64()?)])
     }
 
     /// Completes and signs a body for other signers, with `nonce` or else the account's next one. Nothing is sent.
@@ -136,17 +129,12 @@ impl<'a> Sender<'a> {
         verdict.map_err(|error| with_approvals(self.session, &file, error, |_| vec![COLLECT.to_owned()]))
     }
 
-    /// Uses up a nonce with an empty transaction, and returns its id once it is committed.
-    pub(crate) fn skip_nonce(&self, nonce: Nonce) -> Result<TransactionId, Error> {
-        Ok(self.commit(&self.exact_body(vec![unique_marker(random()?)])?, Some(nonce))?.id)
-    }
-
-    /// Signs an empty transaction that uses up a nonce, for other signers. Nothing is sent.
-    pub(crate) fn prepare_skip(&self, nonce: Nonce) -> Result<TransactionFile, Error> {
-        self.prepare(&self.exact_body(vec![unique_marker(random()?)])?, Some(nonce))
-    }
-
-    fn commit(&self, body: &TransactionBody, nonce: Option<Nonce>) -> Result<CommittedView, Error> {
+    /// Sends a body, and returns its place in the chain once it has succeeded.
+    pub(super) fn commit(
+        &self,
+        body: &TransactionBody,
+        nonce: Option<Nonce>,
+    ) -> Result<CommittedView, Error> {
         let committed = receipt(self.send(body, nonce, true))?.committed;
         if committed.receipt.status == Outcome::Success {
             return Ok(committed);
@@ -218,7 +206,7 @@ pub fn commit(
     instruction: Instruction,
 ) -> Result<CommittedView, Error> {
     let sender = Sender::new(session, account, keys, None)?;
-    sender.commit(&sender.exact_body(vec![instruction.into()])?, None)
+    sender.commit(&unsigned_body(sender.chain, account, vec![instruction.into()])?, None)
 }
 
 /// Sends a transaction file that has its signatures. Sending it again is safe.
@@ -275,10 +263,6 @@ fn with_approvals(
         rejection.message = format!("{}. {}", rejection.message, findings.join(" "));
     }
     error
-}
-
-fn random() -> Result<u64, Error> {
-    getrandom::u64().map_err(|error| Error::system("cannot get random numbers")(error.into()))
 }
 
 fn sending(nonce: Option<Nonce>, wait: bool) -> Sending {

@@ -90,10 +90,15 @@ pub enum FileCommand {
 
 pub(super) fn run(command: &FileCommand, output: Output) -> Result<(), Error> {
     let user = Terminal::new(output);
+    let (FileCommand::Sign { file: path, .. }
+    | FileCommand::Message { file: path }
+    | FileCommand::Attach { file: path, .. }
+    | FileCommand::Merge { file: path, .. }
+    | FileCommand::Unsign { file: path, .. }) = command;
+    let mut file = read(path)?;
     let mut reviewed = None;
-    let (path, file) = match command {
-        FileCommand::Sign { file: path, keys, unlocking, online, abis, node } => {
-            let mut file = read(path)?;
+    match command {
+        FileCommand::Sign { keys, unlocking, online, abis, node, .. } => {
             let abi = abis.is_given().then(|| abis.read()).transpose()?;
             for call in contract_steps(&file.body.instructions, abi.as_ref(), &abis.artifacts()) {
                 output.progress(&call);
@@ -103,25 +108,22 @@ pub(super) fn run(command: &FileCommand, output: Output) -> Result<(), Error> {
             if !keys.is_empty() {
                 update(path, &file)?;
             }
-            (path, file)
         }
-        FileCommand::Message { file } => return attach::print_message(&read(file)?, output),
-        FileCommand::Attach { file: path, signer, signature, assertion } => {
-            let mut file = read(path)?;
-            attach::attach(
-                &mut file,
-                *signer,
-                signature.as_deref().unwrap_or_default(),
-                assertion.as_deref(),
-            )?;
+        FileCommand::Message { .. } => return attach::print_message(&file, output),
+        FileCommand::Attach { signer, signature, assertion, .. } => {
+            let signature = signature.as_deref().unwrap_or_default();
+            attach::attach(&mut file, *signer, signature, assertion.as_deref())?;
             update(path, &file)?;
-            (path, file)
         }
-        FileCommand::Merge { file, copies } => (file, merge(file, copies)?),
-        FileCommand::Unsign { file, signer } => {
-            (file, unsign(file, signer.iter().map(|id| PublicKey(id.0)))?)
+        FileCommand::Merge { copies, .. } => {
+            file.check_signatures().map_err(|cause| Error::in_file(path, cause))?;
+            for copy in copies {
+                merge_files(&mut file, &read(copy)?).map_err(|error| Error::in_file(copy, error))?;
+            }
+            update(path, &file)?;
         }
-    };
+        FileCommand::Unsign { signer, .. } => unsign(path, &mut file, signer)?,
+    }
     print(path, &file, &reviewed.map_or_else(|| review(&file, None), Ok)?, output)?;
     file.check_signatures().map_err(Error::Usage)
 }
@@ -153,31 +155,17 @@ fn sign(
     Ok(review)
 }
 
-/// Adds the signatures of copies that were signed in parallel to the transaction file at `path`.
-fn merge(path: &Path, copies: &[PathBuf]) -> Result<TransactionFile, Error> {
-    let mut file = read(path)?;
-    file.check_signatures().map_err(|cause| Error::in_file(path, cause))?;
-    for copy in copies {
-        merge_files(&mut file, &read(copy)?).map_err(|error| Error::in_file(copy, error))?;
-    }
-    update(path, &file).map(|()| file)
-}
-
-/// Removes the signatures of `keys`, valid or not, from the transaction file at `path`.
-fn unsign(path: &Path, keys: impl IntoIterator<Item = PublicKey>) -> Result<TransactionFile, Error> {
-    let mut file = read(path)?;
-    let signers = file.keys();
-    for key in keys {
-        if !signers.contains(&key) {
-            return Err(Error::in_file(
-                path,
-                format!("{key} has not signed. `quorate tx sign FILE` lists the signers"),
-            ));
+/// Removes the signatures of `signers`, valid or not, and saves the file at `path`.
+fn unsign(path: &Path, file: &mut TransactionFile, signers: &[AccountId]) -> Result<(), Error> {
+    let present = file.keys();
+    for key in signers.iter().map(|id| PublicKey(id.0)) {
+        if !present.contains(&key) {
+            let cause = format!("{key} has not signed. `quorate tx sign FILE` lists the signers");
+            return Err(Error::in_file(path, cause));
         }
         file.remove(key);
     }
-    replace(path, file.to_json().as_bytes())?;
-    Ok(file)
+    Ok(replace(path, file.to_json().as_bytes())?)
 }
 
 /// Replaces the transaction file, unless its signatures are invalid or too many.

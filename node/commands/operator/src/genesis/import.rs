@@ -231,10 +231,9 @@ impl ImportArgs {
             return reject("an imported chain must start with contracts. Use --contracts open or deployers");
         }
         // The order of the admins is part of the state, and so of the chain id.
-        let cards = cards.to_vec();
         let mut roles = self.roles.clone();
         roles.sort_by_key(|account| account.address);
-        let plain = match Genesis::merge(cards, roles, parameters, &self.name, time) {
+        let plain = match Genesis::merge(cards.to_vec(), roles, parameters, &self.name, time) {
             Err(GenesisError::NoAdmin) => {
                 return reject(
                     "a permissioned chain needs an admin to admit new keys. Add --role ADDRESS=admin",

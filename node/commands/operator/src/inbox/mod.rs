@@ -62,7 +62,7 @@ impl Proposals for BoardProposals {
         let mut signed = member.approve(&chain, &proposal, None, &*session.user, |rows| {
             confirm(&*session.user, &member.seat, rows)
         })?;
-        Posting::new(session, &chain, key, &[]).signed(&mut signed)?;
+        Posting { session, chain: &chain, key, without: &[] }.post_own(&mut signed)?;
         Ok(report_posted(session, &chain, &signed, submit.then_some(key), output)?)
     }
 }

@@ -163,8 +163,7 @@ fn announce(args: &ServeArgs, address: SocketAddr, token: &str, output: Output) 
 fn server_token(path: &Path) -> Result<String, Error> {
     let Some(text) = read_optional(path, FileKind::SECRET)? else {
         let mut random = [0; 32];
-        getrandom::fill(&mut random)
-            .map_err(|error| Error::system("cannot get random numbers")(error.into()))?;
+        getrandom::fill(&mut random).map_err(quorate_client_commands::Error::from)?;
         let token = hex::encode(random);
         // The server handles signals itself, so that it can finish the calls in progress.
         without_signal_handlers(|| {

@@ -1,7 +1,9 @@
 //! `quorate validator apply`.
 
+use super::approval::read_all;
 use super::collected::CollectedApprovals;
-use super::posted::pending_by_id;
+use super::posted::{as_file, pending_by_id};
+use super::review::why_obsolete;
 use super::submission::how_to_submit;
 use crate::error::Error;
 use clap::Args;
@@ -34,13 +36,13 @@ pub struct ApplyArgs {
 pub(super) fn apply(args: &ApplyArgs, output: Output) -> Result<(), Error> {
     let session = args.node.checked_session()?.reporting(Terminal::new(output));
     let chain = ChainState::ask(&session.node)?;
-    let decided = match &args.proposal {
-        Some(id) => CollectedApprovals::posted(&chain, pending_by_id(&session, id)?, &args.approvals)?,
-        None => CollectedApprovals::read(&chain, &args.approvals)?,
-    };
+    let posted = args.proposal.as_ref().map(|id| pending_by_id(&session, id)).transpose()?;
+    let mut files = Vec::from_iter(posted.map(|proposal| as_file(&chain, proposal)));
+    files.extend(read_all(&args.approvals, &chain)?);
+    let decided = CollectedApprovals::of(&chain, &files)?;
     let mut shown = table(&decided.rows(&chain)?);
     let next = match (decided.complete(), &args.key) {
-        (Err(_), _) if let Some(why) = decided.why_obsolete(&chain)? => {
+        (Err(_), _) if let Some(why) = why_obsolete(&decided.instruction, &chain)? => {
             shown = table(&chain.changes(&decided.instruction)?);
             why
         }

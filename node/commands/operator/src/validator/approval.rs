@@ -2,8 +2,8 @@
 
 use super::review::review_online;
 use super::setting_approval::approve_setting;
-use crate::error::{Error, invalid_value, reject};
-use quorate_client_commands::User;
+use crate::error::{Error, reject};
+use quorate_client_commands::{User, invalid_value};
 use quorate_config::newcomers_folder;
 use quorate_genesis::{HotKeyFiles, KeyKind, StoredKey, member};
 use quorate_governance::{ChainState, Rows};
@@ -66,7 +66,7 @@ pub(super) fn is_approval_file(text: &str) -> bool {
 
 /// Returns the instruction of a governance proposal that nobody has signed yet.
 pub(super) fn proposal<'a>(subject: impl Into<Subject<'a>>) -> Result<Instruction, Error> {
-    subject.into().with(vec![Approval::default()]).map_err(invalid_value("the approvals"))
+    Ok(subject.into().with(vec![Approval::default()]).map_err(invalid_value("the approvals"))?)
 }
 
 /// Reads the proposal in another member's approval file, or proposes to add the validator in a descriptor. `leaves` is the
@@ -188,16 +188,6 @@ pub(crate) struct SignedApproval {
 impl SignedApproval {
     pub(super) const fn new(approved: ApprovalFile, warnings: Vec<String>) -> Self {
         Self { approved, file: None, warnings, rows: Vec::new(), start_with: Vec::new() }
-    }
-
-    /// Returns the proposal with the member's approval.
-    pub(crate) const fn proposal(&self) -> &Instruction {
-        &self.approved.instruction
-    }
-
-    /// Returns the name of the member's validator.
-    pub(crate) fn validator(&self) -> &str {
-        &self.approved.validator
     }
 
     /// Lets the node in `home` accept the new validator's connections, if the proposal has one.

@@ -50,24 +50,24 @@ pub(super) fn approve(args: &ApproveArgs, output: Output) -> Result<(), Error> {
     let chain = chain_state(&session)?;
     let pin = SecretSource::default();
     let member = Member::load(&chain, args.identity.as_deref(), args.home.as_deref(), &pin)?;
-    let proposed_instruction = proposed_instruction(&args.proposed, &session, &chain)?;
+    let proposal = proposed_instruction(&args.proposed, &session, &chain)?;
     if args.proposed.proposal.is_some() {
-        verify_effect(&session, &chain, &proposed_instruction, args.home.as_deref())?;
+        verify_effect(&session, &chain, &proposal, args.home.as_deref())?;
     }
     let key = args.key.as_ref().map(|path| UnlockArgs::default().open(path)).transpose()?;
     let out = args.out.clone().or_else(|| key.is_none().then(|| default_file(&member.seat)));
     // An id does not tell the user what it stands for.
-    let mut signed = member.approve(&chain, &proposed_instruction, out, &*session.user, |rows| {
+    let mut signed = member.approve(&chain, &proposal, out, &*session.user, |rows| {
         args.proposed.proposal.as_ref().map_or(Ok(()), |_| confirm(&*session.user, &member.seat, rows))
     })?;
     let Some(key) = key else { return report_file(&chain, &signed, output) };
-    Posting::new(&session, &chain, &key, &args.without).signed(&mut signed)?;
+    Posting { session: &session, chain: &chain, key: &key, without: &args.without }.post_own(&mut signed)?;
     report_posted(&session, &chain, &signed, None, output)
 }
 
 /// Prints an approval that is only in a file, and the next steps.
 fn report_file(chain: &ChainState, signed: &SignedApproval, output: Output) -> Result<(), Error> {
-    let proposed_instruction = signed.proposal();
+    let proposal = &signed.approved.instruction;
     let out = signed.file.clone().unwrap_or_default();
     let needed = chain.set.quorum().q();
     let mut next = Vec::new();
@@ -78,7 +78,7 @@ fn report_file(chain: &ChainState, signed: &SignedApproval, output: Output) -> R
          quorate validator approve {0} --home DIR [--identity FILE]",
         quoted(&out)
     ));
-    if let Instruction::ChangeSeat { card: Some(card), .. } = proposed_instruction {
+    if let Instruction::ChangeSeat { card: Some(card), .. } = proposal {
         let name = &*card.validator.name;
         let options = command_line(&signed.start_with);
         next.push(format!(
@@ -90,17 +90,12 @@ fn report_file(chain: &ChainState, signed: &SignedApproval, output: Output) -> R
         next.push(format!("With {needed} approval files, any account can submit the proposal with:"));
     }
     let mut rows = signed.rows.clone();
-    rows.extend([("approved by", signed.validator().to_owned()), ("file", out.display().to_string())]);
+    rows.extend([("approved by", signed.approved.validator.clone()), ("file", out.display().to_string())]);
     let json = json!({
-        "file": out, "validator": signed.validator(), "needed": needed, "decision": decision_json(proposed_instruction),
+        "file": out, "validator": signed.approved.validator, "needed": needed, "decision": decision_json(proposal),
         "warnings": signed.warnings,
     });
-    let text = format!(
-        "{}\n{}\n  {}",
-        table(&rows),
-        next.join("\n"),
-        submit_command(chain, proposed_instruction, true)
-    );
+    let text = format!("{}\n{}\n  {}", table(&rows), next.join("\n"), submit_command(chain, proposal, true));
     Ok(output.answer(&text, &json)?)
 }
 

@@ -2,13 +2,12 @@
 
 use super::approval::{ApprovalFile, SignedApproval, read_all, seat_change};
 use super::posted::{as_file, pending};
-use super::review::why_obsolete;
-use crate::error::{Error, invalid_value, reject};
-use quorate_client_commands::{Session, User};
+use crate::error::{Error, reject};
+use quorate_client_commands::{Session, User, invalid_value};
 use quorate_governance::{ChainState, Reachability, Rows};
 use quorate_platform::clock::now;
 use quorate_platform::output::{quoted, table};
-use quorate_rpc_client::types::proposals::{PendingProposal, Subject};
+use quorate_rpc_client::types::proposals::Subject;
 use quorate_types::decision::Approval;
 use quorate_types::validator::ValidatorSetChange;
 use quorate_types::{Instruction, PublicKey, ValidatorIndex};
@@ -40,22 +39,6 @@ pub(super) struct CollectedApprovals {
 }
 
 impl CollectedApprovals {
-    /// Reads the approval files of one governance proposal.
-    pub(super) fn read(chain: &ChainState, paths: &[PathBuf]) -> Result<Self, Error> {
-        Self::of(chain, &read_all(paths, chain)?)
-    }
-
-    /// Combines a pending proposal's approvals with those in files.
-    pub(super) fn posted(
-        chain: &ChainState,
-        proposal: PendingProposal,
-        paths: &[PathBuf],
-    ) -> Result<Self, Error> {
-        let mut files = vec![as_file(chain, proposal)];
-        files.extend(read_all(paths, chain)?);
-        Self::of(chain, &files)
-    }
-
     /// Collects the approvals of `proposal` from the user's `own` one, from files, and from the board if those are too few. It
     /// skips the files of other proposals. Returns `None` if there is no approval.
     pub(super) fn collect(
@@ -162,7 +145,7 @@ impl CollectedApprovals {
     pub(super) fn complete(&self) -> Result<Instruction, Error> {
         match (self.missing(), Subject::of(&self.instruction)) {
             (0, Some(subject)) => {
-                subject.with(self.approvals.clone()).map_err(invalid_value("the approvals"))
+                Ok(subject.with(self.approvals.clone()).map_err(invalid_value("the approvals"))?)
             }
             (missing, _) => reject(format!(
                 "{missing} more must approve before the proposal can be submitted. Each of these members \
@@ -170,11 +153,6 @@ impl CollectedApprovals {
                 self.approve_with
             )),
         }
-    }
-
-    /// Explains why further approvals are of no use, if that is so.
-    pub(super) fn why_obsolete(&self, chain: &ChainState) -> Result<Option<String>, Error> {
-        Subject::of(&self.instruction).map_or(Ok(None), |subject| why_obsolete(subject, chain))
     }
 
     /// Fails if the proposal would stop a validator that `without` does not name, or would wait in the mempool and take

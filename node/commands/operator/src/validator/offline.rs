@@ -22,7 +22,7 @@ use quorate_platform::output::{Output, quoted, table};
 use quorate_rpc_client::types::board::Source;
 use quorate_rpc_client::types::proposals::{Governance, Subject};
 use quorate_rpc_client::types::state::{Rules, StateCall};
-use quorate_rpc_client::{Client, SavedProof, Verified};
+use quorate_rpc_client::{Client, ClientError, SavedProof, Verified};
 use quorate_signer::MemberKey;
 use quorate_types::decision::{APPROVAL_AHEAD_MS, APPROVAL_MS};
 use quorate_types::{ChainId, Height, Instruction, TimestampMs};
@@ -149,11 +149,11 @@ pub(super) fn sign(args: &SignArgs, output: Output) -> Result<(), Error> {
     let text = format!(
         "The approval of {0} is in {1}. On a machine that reaches a node, run:\n  \
          quorate validator post {1} --key ACCOUNT.json",
-        signed.validator(),
+        signed.approved.validator,
         quoted(&signed.file.clone().unwrap_or_default())
     );
     let json = json!({
-        "file": signed.file, "validator": signed.validator(), "decision": decision_json(signed.proposal()),
+        "file": signed.file, "validator": signed.approved.validator, "decision": decision_json(&signed.approved.instruction),
         "warnings": signed.warnings,
     });
     Ok(output.answer(&text, &json)?)
@@ -230,7 +230,7 @@ impl Source for Recorder<'_> {
             saved["light"] = json!([]);
         }
         let saved: SavedProof = serde_json::from_value(saved).map_err(Error::other)?;
-        let value = call.replay(&saved.proof()?).map_err(Error::other)?;
+        let value = call.replay(&saved.proof().map_err(ClientError::from)?).map_err(Error::other)?;
         if !proofs.iter().any(|other| (&other.method, &other.params) == (&saved.method, &saved.params)) {
             proofs.push(saved);
         }

@@ -45,7 +45,8 @@ pub(super) fn post(args: &PostArgs, output: Output) -> Result<(), Error> {
         Error::Usage(format!("`post` needs an approval file (NAME.yes) from `approve` or `sign`: {error}"))
     })?;
     let approved = ApprovalFile { is_posted: true, ..file };
-    Posting::new(&session, &chain, &key, &args.without).post_all(&args.file, &approved)?;
+    let posting = Posting { session: &session, chain: &chain, key: &key, without: &args.without };
+    posting.post_all(&args.file, &approved)?;
     let mut signed = SignedApproval::new(approved, Vec::new());
     signed.admit(&chain, args.home.as_deref())?;
     report_posted(&session, &chain, &signed, None, output)
@@ -59,7 +60,7 @@ pub(crate) fn report_posted(
     submitter: Option<&OpenKey>,
     output: Output,
 ) -> Result<(), Error> {
-    let proposal = signed.proposal();
+    let proposal = &signed.approved.instruction;
     let decided = CollectedApprovals::collect(session, chain, proposal, &[], Some(signed))?;
     let (Some(subject), Some(decided)) = (Subject::of(proposal), decided) else {
         return reject("this is not an approval of a governance proposal");
@@ -70,7 +71,7 @@ pub(crate) fn report_posted(
     let mut json = decided.json();
     json["id"] = json!(subject.id(chain.id));
     json["file"] = json!(signed.file);
-    json["validator"] = json!(signed.validator());
+    json["validator"] = json!(signed.approved.validator);
     json["warnings"] = json!(signed.warnings);
     json["applied"] = json!(false);
 
@@ -100,25 +101,17 @@ pub(crate) fn report_posted(
 
 /// An account that posts approvals.
 pub(crate) struct Posting<'a> {
-    session: &'a Session,
-    chain: &'a ChainState,
-    key: &'a OpenKey,
-    without: &'a [String],
+    pub session: &'a Session,
+    pub chain: &'a ChainState,
+    /// The key of the account that sends the posts.
+    pub key: &'a OpenKey,
+    /// The names of the validators that may be outdated or not connected.
+    pub without: &'a [String],
 }
 
-impl<'a> Posting<'a> {
-    /// Prepares to post from the account of `key`. The validators named in `without` may be outdated or not connected.
-    pub(crate) const fn new(
-        session: &'a Session,
-        chain: &'a ChainState,
-        key: &'a OpenKey,
-        without: &'a [String],
-    ) -> Self {
-        Self { session, chain, key, without }
-    }
-
+impl Posting<'_> {
     /// Posts an approval that has just been signed.
-    pub(crate) fn signed(&self, signed: &mut SignedApproval) -> Result<(), Error> {
+    pub(crate) fn post_own(&self, signed: &mut SignedApproval) -> Result<(), Error> {
         self.post_all(Path::new("your approval"), &signed.approved)?;
         signed.approved.is_posted = true;
         Ok(())
@@ -172,8 +165,7 @@ impl<'a> Posting<'a> {
                 &*validator.name
             ));
         }
-        let keys = std::slice::from_ref(self.key);
-        let poster = Poster::new(self.session, self.key.public().into(), keys, Topic::governance());
+        let poster = Poster::new(self.session, self.key, Topic::governance());
         let is_obsolete = |listing: &Listing| match poster.read(listing)? {
             Some(post) => Ok(!governance.is_valid_post(&post, now()).map_err(Error::from)?),
             None => Ok(true),

@@ -10,7 +10,6 @@ use quorate_platform::output::quoted;
 use quorate_rpc_client::types::board::Source;
 use quorate_rpc_client::types::proposals::{Governance, Subject};
 use quorate_rpc_client::types::state::Account;
-use quorate_types::AccountId;
 use quorate_types::contracts::{ContractMode, ContractSettings};
 use quorate_types::decision::GovernanceProposal;
 use quorate_types::parameters::Parameters;
@@ -18,6 +17,9 @@ use quorate_types::registry::Setting;
 use quorate_types::rules::{ProtocolVersion, check_parameters};
 use quorate_types::state::{AccountStatus, Roles};
 use quorate_types::validator::ValidatorSetChange;
+use quorate_types::{AccountId, Instruction};
+
+const NO_CHANGE: &str = "nothing would change, because the chain already has these settings";
 
 /// Returns all warnings about a governance proposal, and fails as [`review`] and [`review_nodes`] do.
 pub(super) fn review_online(subject: Subject<'_>, chain: &ChainState) -> Result<Vec<String>, Error> {
@@ -65,7 +67,8 @@ pub(super) fn review_nodes(subject: Subject<'_>, chain: &ChainState) -> Result<V
 
 /// Explains why new approvals are of no use for a governance proposal, if that is so. It skips validator set changes, whose
 /// own commands check them.
-pub(super) fn why_obsolete(subject: Subject<'_>, chain: &ChainState) -> Result<Option<String>, Error> {
+pub(super) fn why_obsolete(proposal: &Instruction, chain: &ChainState) -> Result<Option<String>, Error> {
+    let Some(subject) = Subject::of(proposal) else { return Ok(None) };
     let is_in_effect = match subject {
         Subject::Decision(GovernanceProposal::Seat(_)) => return Ok(None),
         Subject::Setting(setting) => {
@@ -129,7 +132,7 @@ fn check_contracts<S: Source<Error: Into<Error>>>(
     settings.check().or_else(|error| reject(error.to_string()))?;
     let current = chain.contracts().map_err(Into::into)?;
     if settings == current {
-        return reject("nothing would change, because the chain already has these settings");
+        return reject(NO_CHANGE);
     }
     Ok(())
 }
@@ -142,7 +145,7 @@ fn check_setting<S: Source<Error: Into<Error>>>(
         return reject("this setting needs protocol version 4. Run `quorate validator upgrade`");
     };
     if current.has(setting) {
-        return reject("nothing would change, because the chain already has these settings");
+        return reject(NO_CHANGE);
     }
     match setting {
         Setting::CodeBytesMax(bytes) if bytes < current.code_bytes_max => reject(format!(
@@ -161,7 +164,7 @@ fn check_new_parameters<S>(
     let current = &chain.parameters;
     let version = chain.rules.version;
     if (parameters, rules) == (current, version) {
-        return reject("nothing would change, because the chain already has these settings");
+        return reject(NO_CHANGE);
     }
     if rules < version {
         return reject(format!(

@@ -1,6 +1,7 @@
 //! Approves a registry setting with an identity key that may be in a PKCS#11 token or behind a command.
 
-use crate::error::{Error, invalid_value};
+use crate::error::Error;
+use quorate_client_commands::invalid_value;
 use quorate_signer::MemberKey;
 use quorate_types::codec::{List, encode};
 use quorate_types::decision::Approval;

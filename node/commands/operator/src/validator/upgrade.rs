@@ -61,7 +61,7 @@ pub(super) fn run(args: &UpgradeArgs, output: Output) -> Result<(), Error> {
         let Some(next) = remaining.first() else { return report_end(&chain, output) };
         let mut own = sign(args, &session, &chain, next)?;
         if let (Some(own), Some(key), None) = (&mut own, &key, &args.out) {
-            Posting::new(&session, &chain, key, &args.without).signed(own)?;
+            Posting { session: &session, chain: &chain, key, without: &args.without }.post_own(own)?;
         }
         let decided = CollectedApprovals::collect(&session, &chain, next, &args.approvals, own.as_ref())?;
         match (&decided, &key) {

@@ -8,8 +8,7 @@ use quorate_rpc_client::types::search::Cursor;
 use quorate_rpc_client::types::sync::SyncOf;
 use quorate_types::{ChainId, Height};
 use quorate_webhooks::{SavedProgress, Stop, Target, TargetSettings};
-use std::path::Path;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 /// How long the check of `--since` waits for the node, which may be stopped.

@@ -3,7 +3,7 @@
 //! A proof shows only what the validators have agreed on. Whatever an identity key may sign again must therefore be checked
 //! against the identity signatures that it already has.
 
-use super::terms_file::{TermsFile, is_signed_by_all};
+use super::terms_file::{TermsFile, is_signed_by_all, unusable};
 use crate::error::Error;
 use crate::reads::{Read, bad_response, read};
 use crate::session::Session;
@@ -72,8 +72,5 @@ pub(super) fn check_against_chain(file: &TermsFile, path: &Path, session: &Sessi
     } else {
         return Ok(());
     };
-    Err(Error::in_file(
-        path,
-        format!("{problem}. Create a new file with `quorate private collection propose`"),
-    ))
+    Err(unusable(path, &problem))
 }

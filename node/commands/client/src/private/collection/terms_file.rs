@@ -48,6 +48,11 @@ pub(super) fn is_signed_by_all(
     })
 }
 
+/// Returns the error for a terms file that must be replaced.
+pub(super) fn unusable(path: &Path, problem: &str) -> Error {
+    Error::in_file(path, format!("{problem}. Create a new file with `quorate private collection propose`"))
+}
+
 impl TermsFile {
     /// Returns the private data collection's previous terms (its members and rules) if all their members have
     /// signed them, and if `signer` is `None` or one of those members. Anybody could have invented other
@@ -84,12 +89,7 @@ impl TermsFile {
 
     fn read_one(path: &Path) -> Result<Self, Error> {
         let mut file: Self = read_json(path, FileKind::TERMS)?;
-        file.check().map_err(|problem| {
-            Error::in_file(
-                path,
-                format!("{problem}. Create a new file with `quorate private collection propose`"),
-            )
-        })?;
+        file.check().map_err(|problem| unusable(path, &problem))?;
         std::mem::take(&mut file.signatures).into_iter().for_each(|signed| file.add(signed));
         Ok(file)
     }
