@@ -34,7 +34,7 @@ const READING_BYTES_PER_SECOND: usize = 256 * 1024;
 /// The connection slots and the response memory budget of one server.
 #[derive(Debug)]
 pub(crate) struct Connections {
-    places: Arc<Semaphore>,
+    slots: Arc<Semaphore>,
     answers_bytes_max: usize,
     table: Mutex<Table>,
 }
@@ -54,10 +54,10 @@ struct Entry {
     /// The number of requests in progress on this connection.
     requests: usize,
     /// The time since which the connection has been idle. It is meaningful only if `requests` is 0.
-    idle: Instant,
-    /// The size of this connection's unsent responses. `reading` is the time since which it has had any.
+    idle_since: Instant,
+    /// The size of this connection's unsent responses. `unsent_since` is the time since which it has had any.
     bytes: usize,
-    reading: Instant,
+    unsent_since: Instant,
     end: Arc<Notify>,
 }
 
@@ -65,7 +65,7 @@ impl Entry {
     /// Returns whether the client has exceeded its time for reading its responses.
     fn is_slow(&self, now: Instant) -> bool {
         let more = Duration::from_secs((self.bytes / READING_BYTES_PER_SECOND) as u64);
-        self.bytes > 0 && now.saturating_duration_since(self.reading) > READING_MIN + more
+        self.bytes > 0 && now.saturating_duration_since(self.unsent_since) > READING_MIN + more
     }
 }
 
@@ -77,13 +77,15 @@ impl Table {
     /// Closes one idle connection. It prefers the address with the most connections, and then the longest
     /// idle time.
     fn make_room(&mut self, now: Instant) {
-        let is_idle =
-            |entry: &&Entry| entry.requests == 0 && now.saturating_duration_since(entry.idle) >= IDLE_MIN;
-        let mut many = BTreeMap::<IpAddr, usize>::new();
+        let is_idle = |entry: &&Entry| {
+            entry.requests == 0 && now.saturating_duration_since(entry.idle_since) >= IDLE_MIN
+        };
+        let mut counts = BTreeMap::<IpAddr, usize>::new();
         for entry in self.connections.values() {
-            *many.entry(entry.address).or_default() += 1;
+            *counts.entry(entry.address).or_default() += 1;
         }
-        let order = |entry: &&Entry| (many.get(&entry.address).copied(), std::cmp::Reverse(entry.idle));
+        let order =
+            |entry: &&Entry| (counts.get(&entry.address).copied(), std::cmp::Reverse(entry.idle_since));
         if let Some(entry) = self.connections.values().filter(is_idle).max_by_key(order) {
             entry.end.notify_one();
         }
@@ -91,9 +93,9 @@ impl Table {
 }
 
 impl Connections {
-    pub(crate) fn new(places: usize, response_bytes_max: usize) -> Arc<Self> {
+    pub(crate) fn new(slots: usize, response_bytes_max: usize) -> Arc<Self> {
         Arc::new(Self {
-            places: Arc::new(Semaphore::new(places)),
+            slots: Arc::new(Semaphore::new(slots)),
             answers_bytes_max: ANSWERS_BYTES_MAX.max(response_bytes_max.saturating_mul(2)),
             table: Mutex::default(),
         })
@@ -101,9 +103,9 @@ impl Connections {
 
     /// Waits for a slot for a new connection, and closes idle connections if none is free.
     pub(crate) async fn enter(self: &Arc<Self>, address: IpAddr) -> Option<Arc<Connection>> {
-        let place = loop {
-            match timeout(LOOK_EVERY, Arc::clone(&self.places).acquire_owned()).await {
-                Ok(place) => break place.ok()?,
+        let slot = loop {
+            match timeout(LOOK_EVERY, Arc::clone(&self.slots).acquire_owned()).await {
+                Ok(slot) => break slot.ok()?,
                 Err(_) => self.table.lock().make_room(Instant::now()),
             }
         };
@@ -113,10 +115,17 @@ impl Connections {
         let number = table.next;
         table.next += 1;
         let address = client_network(address);
-        let entry = Entry { address, requests: 0, idle: now, bytes: 0, reading: now, end: Arc::clone(&end) };
+        let entry = Entry {
+            address,
+            requests: 0,
+            idle_since: now,
+            bytes: 0,
+            unsent_since: now,
+            end: Arc::clone(&end),
+        };
         table.connections.insert(number, entry);
         let all = Arc::clone(self);
-        Some(Arc::new(Connection { number, address, all, end, counted: OnceLock::new(), _place: place }))
+        Some(Arc::new(Connection { number, address, all, end, counted: OnceLock::new(), _slot: slot }))
     }
 }
 
@@ -129,7 +138,7 @@ pub(crate) struct Connection {
     all: Arc<Connections>,
     end: Arc<Notify>,
     counted: OnceLock<OpenConnection>,
-    _place: OwnedSemaphorePermit,
+    _slot: OwnedSemaphorePermit,
 }
 
 impl Connection {
@@ -178,7 +187,7 @@ impl Drop for ActiveRequest {
     fn drop(&mut self) {
         self.0.change(|entry| {
             entry.requests -= 1;
-            entry.idle = Instant::now();
+            entry.idle_since = Instant::now();
         });
     }
 }
@@ -200,22 +209,20 @@ impl ResponseReservation {
         let number = self.connection.number;
         let now = Instant::now();
         let mut table = all.table.lock();
-        let Some(address) = table.connections.get(&number).map(|entry| entry.address) else {
-            return Err(ApiError::Stopping);
-        };
-        let of_all = table.bytes + bytes > all.answers_bytes_max;
+        let address = self.connection.address;
+        let exceeds_total = table.bytes + bytes > all.answers_bytes_max;
         // Summing per address scans all connections, so it is done only when half of the budget is in use.
-        let of_address = table.bytes + bytes > all.answers_bytes_max / 2
+        let exceeds_share = table.bytes + bytes > all.answers_bytes_max / 2
             && table.of_address(address).map(|entry| entry.bytes).sum::<usize>() + bytes
                 > all.answers_bytes_max / 2;
-        if of_all || of_address {
+        if exceeds_total || exceeds_share {
             let slow = table.connections.values().filter(|entry| entry.is_slow(now));
             slow.for_each(|entry| entry.end.notify_one());
             return Err(Rejection::Busy.into());
         }
         table.bytes += bytes;
         if let Some(entry) = table.connections.get_mut(&number) {
-            entry.reading = if entry.bytes == 0 { now } else { entry.reading };
+            entry.unsent_since = if entry.bytes == 0 { now } else { entry.unsent_since };
             entry.bytes += bytes;
         }
         self.bytes += bytes;
@@ -262,8 +269,8 @@ mod tests {
 
     fn later(connection: &Connection, by: Duration) {
         connection.change(|entry| {
-            entry.idle -= by;
-            entry.reading -= by;
+            entry.idle_since -= by;
+            entry.unsent_since -= by;
         });
     }
 

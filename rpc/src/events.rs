@@ -12,7 +12,7 @@ use crate::narrow::excerpts::check_query;
 use axum::Extension;
 use axum::extract::rejection::QueryRejection;
 use axum::extract::{Query, State};
-use axum::http::{HeaderMap, HeaderName};
+use axum::http::HeaderMap;
 use axum::response::sse::{Event, Sse};
 use axum::response::{IntoResponse, Response};
 use futures::stream::{self, Stream};
@@ -48,15 +48,15 @@ pub(crate) struct Follower {
     pub(crate) at: Cursor,
     committed: watch::Receiver<Height>,
     stopping: watch::Receiver<bool>,
-    _place: Arc<OwnedSemaphorePermit>,
+    /// Counts this subscriber towards the server's limit on subscriptions.
+    _permit: OwnedSemaphorePermit,
 }
 
 impl Follower {
     /// Starts following the chain after the cursor `since`, or after the latest block if there is no cursor.
     pub(crate) fn new(api: Api, filter: Filter, since: Option<Cursor>) -> Result<Self, ApiError> {
         api.check_limit(|viewer| check_query(viewer, &filter))?;
-        let place = Arc::clone(&api.subscriptions).try_acquire_owned();
-        let place = Arc::new(place.map_err(|_| ApiError::from(Rejection::Busy))?);
+        let permit = Arc::clone(&api.subscriptions).try_acquire_owned().map_err(|_| Rejection::Busy)?;
         let at = since.unwrap_or(Cursor { height: api.height(), index: None });
         let first = api.view.reader.first_block();
         let next = if at.index.is_some() { at.height } else { at.height.next() };
@@ -65,7 +65,7 @@ impl Follower {
         }
         let committed = api.view.committed.clone();
         let stopping = api.stopping.clone();
-        Ok(Self { api, filter, at, committed, stopping, _place: place })
+        Ok(Self { api, filter, at, committed, stopping, _permit: permit })
     }
 
     /// Waits for the next notifications, and returns `None` if the node stops. The list is empty if nothing
@@ -102,22 +102,20 @@ impl Follower {
             Some(limit) if !self.filter.blocks => {
                 let filter = self.filter.clone();
                 let seen = self.at.index;
-                self.api
-                    .reads
-                    .run(move |reader| narrow_notices(reader, &limit, &filter, &block, seen))
-                    .await?
+                let read = move |reader: &Reader| narrow_notices(reader, &limit, &filter, &block, seen);
+                self.api.reads.run(read).await?
             }
             _ => self.filter.notices(&block.block, &block.receipts, self.at).collect(),
         };
         if notices.iter().any(Notice::lacks_ids) {
-            notices = self.api.reads.run(move |reader| identified(reader, notices)).await?;
+            notices = self.api.reads.run(move |reader| with_ids(reader, notices)).await?;
         }
         self.at = Cursor { height, index: None };
         Ok(Some(notices))
     }
 }
 
-fn identified(reader: &Reader, mut notices: Vec<Notice>) -> Result<Vec<Notice>, ApiError> {
+fn with_ids(reader: &Reader, mut notices: Vec<Notice>) -> Result<Vec<Notice>, ApiError> {
     for notice in &mut notices {
         notice.identify(reader)?;
     }
@@ -203,12 +201,8 @@ pub(crate) async fn stream(
     let last = headers.get("last-event-id").and_then(|id| id.to_str().ok()).filter(|id| !id.is_empty());
     let last = last.map(str::parse).transpose().map_err(ApiError::BadParameters)?;
     let follower = Follower::new(api, query.query.parse()?, last.or(query.since))?;
-    Ok(unbuffered(Sse::new(events(follower))))
-}
-
-/// Adds the header that stops nginx from buffering a stream, so that each event is forwarded at once.
-pub(crate) fn unbuffered(stream: impl IntoResponse) -> Response {
-    ([(HeaderName::from_static("x-accel-buffering"), "no")], stream).into_response()
+    // The header stops nginx from buffering the stream, so that each event is forwarded at once.
+    Ok(([("x-accel-buffering", "no")], Sse::new(events(follower))).into_response())
 }
 
 fn events(follower: Follower) -> impl Stream<Item = Result<Event, Infallible>> {

@@ -72,7 +72,7 @@ impl Text {
     }
 
     /// Writes a gauge with one sample for each validator for which `value` returns one.
-    fn of_each<T: Display>(
+    fn per_validator<T: Display>(
         &mut self,
         name: &str,
         help: &str,
@@ -98,10 +98,8 @@ fn of_build(text: &mut Text, view: &NodeView) {
     let version = escaped(view.version);
     let build = escaped(view.build);
     let latest = (1..u16::MAX).take_while(|version| ProtocolVersion::of(*version).is_some()).count();
-    text.head(
-        "build_info",
-        "Always 1. The labels give the program's version and its latest protocol version.",
-    );
+    let help = "Always 1. The labels give the program's version and its latest protocol version.";
+    text.head("build_info", help);
     let labels = format!("version=\"{version}\",build=\"{build}\",latest_protocol_version=\"{latest}\"");
     let _ = writeln!(text.0, "quorate_build_info{{{labels}}} 1");
 }
@@ -110,50 +108,27 @@ fn of_node(text: &mut Text, node: &NodeStatus, tip: &Tip) {
     let stalled_ms = node.stalled_since.map_or(0, |since| now().0.saturating_sub(since.0));
     let present = node.validators.iter().filter(|presence| presence.present).count() as u64;
     text.gauge("height", "Height of the node's latest committed block.", tip.height.0);
-    text.gauge(
-        "highest_height",
-        "Highest committed height known to the node, including its peers' heights.",
-        node.highest.0,
-    );
+    let help = "Highest committed height known to the node, including its peers' heights.";
+    text.gauge("highest_height", help, node.highest.0);
     text.gauge("epoch", "Epoch of the next block.", node.epoch.0);
     text.gauge("view", "Current consensus view of the node.", node.view.0);
     text.gauge("voting", "1 if the node votes in consensus.", node.voting.into());
-    text.gauge(
-        "catching_up",
-        "1 if the node knows of committed blocks that it does not have yet.",
-        node.catching_up.into(),
-    );
-    text.gauge(
-        "halted",
-        "1 if the node has stopped participating in consensus.",
-        node.halted.is_some().into(),
-    );
-    text.gauge(
-        "record_lost",
-        "1 if the node's vote log is incomplete, so that the validator must rotate its keys.",
-        node.record_lost.is_some().into(),
-    );
+    let help = "1 if the node knows of committed blocks that it does not have yet.";
+    text.gauge("catching_up", help, node.catching_up.into());
+    let help = "1 if the node has stopped participating in consensus.";
+    text.gauge("halted", help, node.halted.is_some().into());
+    let help = "1 if the node's vote log is incomplete, so that the validator must rotate its keys.";
+    text.gauge("record_lost", help, node.record_lost.is_some().into());
     text.gauge("peers", "Number of connected peers.", node.peers.len() as u64);
-    text.gauge(
-        "mempool_transactions",
-        "Number of transactions in the mempool.",
-        node.mempool_transactions as u64,
-    );
-    text.gauge(
-        "stalled_seconds",
-        "Time for which transactions have been waiting in the mempool without any block being committed.",
-        stalled_ms / 1_000,
-    );
-    text.gauge(
-        "validators_present",
-        "Number of validators that are reachable and vote, including this node.",
-        present,
-    );
-    text.gauge(
-        "validators_needed",
-        "Number of validators that must vote to commit a block.",
-        tip.validators.quorum().q() as u64,
-    );
+    let help = "Number of transactions in the mempool.";
+    text.gauge("mempool_transactions", help, node.mempool_transactions as u64);
+    let help =
+        "Time for which transactions have been waiting in the mempool without any block being committed.";
+    text.gauge("stalled_seconds", help, stalled_ms / 1_000);
+    let help = "Number of validators that are reachable and vote, including this node.";
+    text.gauge("validators_present", help, present);
+    let help = "Number of validators that must vote to commit a block.";
+    text.gauge("validators_needed", help, tip.validators.quorum().q() as u64);
 }
 
 fn of_journal(text: &mut Text, size: &journal::Size) {
@@ -166,45 +141,30 @@ fn of_journal(text: &mut Text, size: &journal::Size) {
 fn of_snapshots(text: &mut Text, sync: &SyncView) {
     let (good, damaged): (Vec<_>, Vec<_>) = sync.bases.iter().partition(|base| !base.damaged);
     text.gauge("first_block", "Height of the oldest stored block.", sync.first_block.0);
-    text.gauge(
-        "base_height",
-        "Height of the newest intact state snapshot.",
-        good.last().map_or(0, |base| base.height.0),
-    );
-    text.gauge(
-        "base_bytes",
-        "Total size of the stored state snapshots.",
-        sync.bases.iter().map(|base| base.bytes).sum(),
-    );
+    let help = "Height of the newest intact state snapshot.";
+    text.gauge("base_height", help, good.last().map_or(0, |base| base.height.0));
+    let help = "Total size of the stored state snapshots.";
+    text.gauge("base_bytes", help, sync.bases.iter().map(|base| base.bytes).sum());
     text.gauge("bases_damaged", "Number of damaged state snapshots awaiting repair.", damaged.len() as u64);
-    text.gauge(
-        "base_waiting",
-        "1 if a state snapshot is due but can be neither created nor downloaded.",
-        sync.waits.is_some().into(),
-    );
+    let help = "1 if a state snapshot is due but can be neither created nor downloaded.";
+    text.gauge("base_waiting", help, sync.waits.is_some().into());
     let (done, total) = sync.work.as_ref().map_or((0, 0), |work| (work.done_bytes, work.total_bytes));
-    text.gauge(
-        "base_work_done_bytes",
-        "Bytes processed so far for the state snapshot that is being created, downloaded or verified.",
-        done,
-    );
-    text.gauge(
-        "base_work_bytes",
-        "Total bytes to process for the state snapshot that is being created, downloaded or verified.",
-        total,
-    );
+    let help = "Bytes processed so far for the state snapshot that is being created, downloaded or verified.";
+    text.gauge("base_work_done_bytes", help, done);
+    let help = "Total bytes to process for the state snapshot that is being created, downloaded or verified.";
+    text.gauge("base_work_bytes", help, total);
 }
 
 fn of_validators(text: &mut Text, node: &NodeStatus, tip: &Tip, blocks: &[BlockSigners]) {
-    text.of_each("validator_present", "1 if the validator is reachable and votes.", tip, |index| {
+    text.per_validator("validator_present", "1 if the validator is reachable and votes.", tip, |index| {
         node.validators.get(usize::from(index.0)).map(|presence| u8::from(presence.present))
     });
     let help = "Number of the epoch's last 100 commit certificates that the validator has signed.";
-    text.of_each("validator_signed_blocks", help, tip, |index| {
+    text.per_validator("validator_signed_blocks", help, tip, |index| {
         (!blocks.is_empty()).then(|| blocks.iter().filter(|block| block.has(index)).count())
     });
     let help = "Offset of the validator's clock from this node's, positive if the validator is ahead.";
-    text.of_each("validator_clock_ahead_seconds", help, tip, |index| {
+    text.per_validator("validator_clock_ahead_seconds", help, tip, |index| {
         let peer = node.peers.iter().find(|peer| peer.validator == Some(index))?;
         peer.said.as_ref().map(|status| status.clock_ahead_ms as f64 / 1_000.0)
     });
@@ -212,37 +172,28 @@ fn of_validators(text: &mut Text, node: &NodeStatus, tip: &Tip, blocks: &[BlockS
 
 fn of_diagnosis(text: &mut Text, diagnosis: &Diagnosis, tip: &Tip) {
     let help = "1 if the validator is reachable but does not vote.";
-    text.of_each("validator_not_voting", help, tip, |index| {
+    text.per_validator("validator_not_voting", help, tip, |index| {
         Some(u8::from(diagnosis.not_voting.contains_key(&index)))
     });
     let help = "1 if two copies of the validator are running.";
-    text.of_each("validator_duplicated", help, tip, |index| {
+    text.per_validator("validator_duplicated", help, tip, |index| {
         Some(u8::from(diagnosis.duplicated.contains(&index)))
     });
     let help = "1 if the validator is connected, but its address cannot be dialled.";
-    text.of_each("validator_undialable", help, tip, |index| {
+    text.per_validator("validator_undialable", help, tip, |index| {
         Some(u8::from(diagnosis.undialable.contains_key(&index)))
     });
-    text.head(
-        "certificate_expiry_timestamp_seconds",
-        "Unix time at which the TLS certificate configured in the labelled setting expires.",
-    );
+    let name = "certificate_expiry_timestamp_seconds";
+    text.head(name, "Unix time at which the TLS certificate configured in the labelled setting expires.");
     for (setting, expires) in &diagnosis.certificates {
-        let seconds = expires.0 / 1_000;
-        let _ = writeln!(
-            text.0,
-            "quorate_certificate_expiry_timestamp_seconds{{setting=\"{setting}\"}} {seconds}"
-        );
+        let _ = writeln!(text.0, "quorate_{name}{{setting=\"{setting}\"}} {}", expires.0 / 1_000);
     }
     let help = "1 if the trusted checkpoint names an epoch that no reachable validator has reached.";
     text.gauge("trust_unreached", help, diagnosis.unreached_trust.is_some().into());
     let help = "Number of proofs of double signing that the operator has not acknowledged.";
     text.gauge("evidence_unacknowledged", help, diagnosis.double_signing.len() as u64);
-    text.gauge(
-        "peers_stale",
-        "Number of configured peers whose key or address is out of date.",
-        diagnosis.stale_peers.len() as u64,
-    );
+    let help = "Number of configured peers whose key or address is out of date.";
+    text.gauge("peers_stale", help, diagnosis.stale_peers.len() as u64);
 }
 
 fn of_tolerance(text: &mut Text, diagnosis: &Diagnosis, node: &NodeStatus, tip: &Tip) {
@@ -257,7 +208,7 @@ fn of_tolerance(text: &mut Text, diagnosis: &Diagnosis, node: &NodeStatus, tip: 
 
 fn of_links(text: &mut Text, links: &[LinkView], tip: &Tip) {
     let mut gauge = |name, help, value: fn(&LinkView) -> f64| {
-        text.of_each(name, help, tip, |index| {
+        text.per_validator(name, help, tip, |index| {
             links.iter().find(|link| link.validator == Some(index)).map(value)
         });
     };
@@ -284,41 +235,28 @@ fn of_links(text: &mut Text, links: &[LinkView], tip: &Tip) {
 fn of_recovery(text: &mut Text, view: &RecoveryView, tip: &Tip) {
     let seat = |index: ValidatorIndex| view.seats.get(usize::from(index.0));
     let last = |index| seat(index)?.supervised.as_ref()?.last.as_ref();
-    text.gauge(
-        "window_seconds",
-        "Window of vulnerability: the period within which at most f validators may be compromised.",
-        view.window_ms / 1_000,
-    );
+    let help = "Window of vulnerability: the period within which at most f validators may be compromised.";
+    text.gauge("window_seconds", help, view.window_ms / 1_000);
     let help = "Upper bound of the window of vulnerability if all validators use this node's proactive \
                 recovery period, or 0 without a supervisor.";
     text.gauge("window_bound_seconds", help, view.bound_ms.unwrap_or(0) / 1_000);
-    text.of_each(
-        "validator_key_age_seconds",
-        "Age of the validator's consensus and network keys.",
-        tip,
-        |index| Some(view.time_ms.0.saturating_sub(seat(index)?.keys_made_ms.0) / 1_000),
-    );
-    text.of_each(
-        "validator_recovered_timestamp_seconds",
-        "Unix time at which the validator's last proactive recovery ended.",
-        tip,
-        |index| Some(last(index)?.ended_ms.0 / 1_000),
-    );
-    text.of_each(
-        "validator_recovery_seconds",
-        "Duration of the validator's last proactive recovery.",
-        tip,
-        |index| Some(last(index)?.total_ms() as f64 / 1_000.0),
-    );
-    text.of_each(
-        "validator_recovery_findings",
-        "Number of problems that the validator's last proactive recovery found and repaired.",
-        tip,
-        |index| Some(last(index)?.mended.len()),
-    );
+    let help = "Age of the validator's consensus and network keys.";
+    text.per_validator("validator_key_age_seconds", help, tip, |index| {
+        Some(view.time_ms.0.saturating_sub(seat(index)?.keys_made_ms.0) / 1_000)
+    });
+    let help = "Unix time at which the validator's last proactive recovery ended.";
+    text.per_validator("validator_recovered_timestamp_seconds", help, tip, |index| {
+        Some(last(index)?.ended_ms.0 / 1_000)
+    });
+    let help = "Duration of the validator's last proactive recovery.";
+    text.per_validator("validator_recovery_seconds", help, tip, |index| {
+        Some(last(index)?.total_ms() as f64 / 1_000.0)
+    });
+    let help = "Number of problems that the validator's last proactive recovery found and repaired.";
+    text.per_validator("validator_recovery_findings", help, tip, |index| Some(last(index)?.mended.len()));
     let help = "1 if the validator's supervisor is set up so that proactive recovery gives no protection \
                 against an intruder.";
-    text.of_each("validator_recovery_unprotected", help, tip, |index| {
+    text.per_validator("validator_recovery_unprotected", help, tip, |index| {
         Some(u8::from(seat(index)?.supervised.as_ref()?.unprotected.is_some()))
     });
 }

@@ -160,28 +160,19 @@ fn operation(entry: &CallEntry, schemas: &mut Map<String, Value>) -> Value {
 
 /// Describes the routes that are not in the table of calls, which are those with binary bodies and the event
 /// stream.
-fn add_other_routes(paths: &mut Map<String, Value>) {
+fn add_other_routes(paths: &mut Value) {
     let query = |name: &str, required: bool, schema: Value, what: &str| json!({ "name": name, "in": "query", "required": required, "schema": schema, "description": what });
     let bytes = json!({ "application/octet-stream": { "schema": { "type": "string", "format": "binary" } } });
     let height = json!({ "type": "integer", "format": "int64", "minimum": 1 });
-    let mut many = responses(&json!({ "application/json": { "schema": reference("BatchView") } }));
-    if let Some(many) = many.as_object_mut()
-        && let Some(done) = many.remove("200")
-    {
-        many.insert("202".to_owned(), done);
-    }
-    paths.insert(
-        "/v1/transactions/batch".to_owned(),
-        json!({ "post": {
+    let usual = responses(&json!({ "application/json": { "schema": reference("BatchView") } }));
+    let many = json!({ "default": usual["default"], "202": usual["200"] });
+    paths["/v1/transactions/batch"] = json!({ "post": {
         "operationId": "broadcast_many", "tags": ["submit"],
         "summary": "Submits up to 1,000 transactions as a Borsh list of their binary encodings, and \
                     reports which were rejected.",
         "requestBody": { "required": true, "content": bytes }, "responses": many
-    } }),
-    );
-    paths.insert(
-        "/v1/outcomes".to_owned(),
-        json!({ "get": {
+    } });
+    paths["/v1/outcomes"] = json!({ "get": {
         "operationId": "outcomes", "tags": ["read"],
         "summary": "Returns the id and outcome of each transaction in consecutive blocks, as a Borsh list \
                     of blocks.",
@@ -192,11 +183,8 @@ fn add_other_routes(paths: &mut Map<String, Value>) {
                  empty if it does not arrive in time."),
         ],
         "responses": responses(&bytes)
-    } }),
-    );
-    paths.insert(
-        "/v1/events".to_owned(),
-        json!({ "get": {
+    } });
+    paths["/v1/events"] = json!({ "get": {
         "operationId": "events", "tags": ["read"],
         "summary": "Streams committed transactions or blocks as server-sent events. Each event's id is a \
                     cursor from which you can resume.",
@@ -209,15 +197,14 @@ fn add_other_routes(paths: &mut Map<String, Value>) {
                  default, the stream starts with the next commit."),
         ],
         "responses": responses(&json!({ "text/event-stream": { "schema": { "type": "string" } } }))
-    } }),
-    );
+    } });
 }
 
 /// Describes the routes that download a whole account statement. They take the period and account of the
 /// method `statement`.
-fn statement_downloads(paths: &mut Map<String, Value>) {
-    let paged = paths.get("/v1/accounts/{address}/statement").map(|path| &path["get"]["parameters"]);
-    let mut parameters = paged.and_then(Value::as_array).cloned().unwrap_or_default();
+fn add_statement_downloads(paths: &mut Value) {
+    let paged = &paths["/v1/accounts/{address}/statement"]["get"]["parameters"];
+    let mut parameters = paged.as_array().cloned().unwrap_or_default();
     parameters.retain(|one| ["address", "asset", "from", "to"].iter().any(|name| one["name"] == *name));
     let json = json!({ "get": {
         "operationId": "statement_json", "tags": ["read"],
@@ -235,19 +222,19 @@ fn statement_downloads(paths: &mut Map<String, Value>) {
         "parameters": parameters,
         "responses": responses(&json!({ "text/csv": { "schema": { "type": "string" } } }))
     } });
-    paths.insert("/v1/accounts/{address}/statement.csv".to_owned(), csv);
-    paths.insert("/v1/accounts/{address}/statement.json".to_owned(), json);
+    paths["/v1/accounts/{address}/statement.csv"] = csv;
+    paths["/v1/accounts/{address}/statement.json"] = json;
 }
 
 fn open_api(calls: &Calls, version: &str) -> Value {
-    let mut paths = Map::new();
+    let mut paths = json!({});
     let mut schemas = named_schemas();
     for entry in calls.entries.values() {
-        let path = paths.entry(format!("/v1{}", entry.path)).or_insert_with(|| json!({}));
-        path[if entry.posted { "post" } else { "get" }] = operation(entry, &mut schemas);
+        let verb = if entry.posted { "post" } else { "get" };
+        paths[format!("/v1{}", entry.path)][verb] = operation(entry, &mut schemas);
     }
     add_other_routes(&mut paths);
-    statement_downloads(&mut paths);
+    add_statement_downloads(&mut paths);
     schemas.extend(other_schemas().as_object().cloned().unwrap_or_default());
     let schemas = for_generators(schemas);
     let required = "An API token. Private calls always need one, and other calls only if the node's operator has enabled tokens.";

@@ -98,7 +98,7 @@ async fn answer(
         let body = request.body.map_err(|rejection| read_error(&rejection, request.body_bytes_max))?;
         (entry.run(api, posted(entry, &request.headers, &body)?).await?, None)
     } else {
-        let path = path(request.path)?;
+        let path = request.path.map_err(|error| ApiError::BadParameters(error.body_text()))?;
         let of_path = path.iter().map(|(name, value)| (name.to_owned(), value.to_owned()));
         let is_unnamed = entry.path.ends_with(NAMED_BY_KEY) && !path.iter().any(|(name, _)| name == "key");
         let of_path = of_path.chain(is_unnamed.then(|| ("key".to_owned(), String::new())));
@@ -121,11 +121,6 @@ async fn answer(
         Some(keep) => cacheable_response(&answer, keep, known.as_ref()),
         None => json(answer.get().to_owned()),
     })
-}
-
-/// Converts the rejection of a URL path, such as one that is not UTF-8, into the API's error format.
-fn path(path: Result<RawPathParams, RawPathParamsRejection>) -> Result<RawPathParams, ApiError> {
-    path.map_err(|error| ApiError::BadParameters(error.body_text()))
 }
 
 /// Extracts the parameters of a POST request. The body is either JSON, or the raw bytes of the call's first

@@ -30,7 +30,8 @@ where
     let parse = move |text: &str| -> serde_json::Result<Box<dyn Request>> {
         Ok(Box::new(TypedRequest { params: serde_json::from_str(text)?, narrow, run }))
     };
-    Handler { method: C::METHOD, closed: narrow.closed(), parse: Box::new(parse) }
+    let closed = if let Narrow::Closed(reason) = narrow { Some(reason) } else { None };
+    Handler { method: C::METHOD, closed, parse: Box::new(parse) }
 }
 
 /// Runs a request. For a narrow credential, it first checks the parameters, and afterwards filters the result.

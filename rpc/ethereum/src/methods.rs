@@ -187,7 +187,8 @@ async fn read<T: Serialize>(
 
 async fn call_method(request: Request<'_>, params: &Params<'_>) -> Result<Json> {
     let Request { context, limit, client, method, .. } = request;
-    let call = CallRequest::parse(params)?.limited_to(limit);
+    let mut call = CallRequest::parse(params)?;
+    call.limit = limit.cloned();
     match method {
         "eth_call" => simulate(context, client, call, calls::output).await,
         "eth_estimateGas" => {
@@ -236,47 +237,41 @@ async fn state_method(context: &Arc<Context>, method: &str, params: &Params<'_>)
 }
 
 async fn block_method(context: &Arc<Context>, method: &str, params: &Params<'_>) -> Result<Json> {
-    let block = || -> Result<BlockId> {
-        if method.contains("Hash") { params.required(0).map(BlockId::Hash) } else { params.required(0) }
-    };
     let form = if method.contains("Raw") { Form::Raw } else { Form::Object };
     match method {
         "eth_getTransactionByHash" | "eth_getRawTransactionByHash" | "debug_getRawTransaction" => {
-            json(&lookups::transaction(context, params.required(0)?, form).await?)
+            return json(&lookups::transaction(context, params.required(0)?, form).await?);
         }
-        "eth_getTransactionReceipt" => json(&lookups::receipt(context, params.required(0)?).await?),
+        "eth_getTransactionReceipt" => return json(&lookups::receipt(context, params.required(0)?).await?),
+        _ => {}
+    }
+    let block =
+        if method.contains("Hash") { BlockId::Hash(params.required(0)?) } else { params.required(0)? };
+    match method {
         "eth_getBlockByHash" | "eth_getBlockByNumber" => {
-            let block = block()?;
             let is_full: bool = params.or_default(1)?;
             let detail = if is_full { Detail::Full } else { Detail::Hashes };
             read(context, move |chain| lookups::block(chain, block, detail)).await
         }
         "eth_getHeaderByHash" | "eth_getHeaderByNumber" => {
-            let block = block()?;
             read(context, move |chain| lookups::block(chain, block, Detail::Header)).await
         }
-        "eth_getBlockReceipts" => {
-            let block = block()?;
-            read(context, move |chain| lookups::block_receipts(chain, block)).await
-        }
+        "eth_getBlockReceipts" => read(context, move |chain| lookups::block_receipts(chain, block)).await,
         "eth_getBlockTransactionCountByHash" | "eth_getBlockTransactionCountByNumber" => {
-            let block = block()?;
             read(context, move |chain| lookups::transaction_count(chain, block)).await
         }
         "eth_getTransactionByBlockHashAndIndex"
         | "eth_getTransactionByBlockNumberAndIndex"
         | "eth_getRawTransactionByBlockHashAndIndex"
         | "eth_getRawTransactionByBlockNumberAndIndex" => {
-            let block = block()?;
             let index = params.required(1)?;
             read(context, move |chain| lookups::transaction_by_index(chain, block, index, form)).await
         }
         "eth_getUncleCountByBlockHash" | "eth_getUncleCountByBlockNumber" => {
-            let block = block()?;
             read(context, move |chain| lookups::uncle_count(chain, block)).await
         }
         "eth_getUncleByBlockHashAndIndex" | "eth_getUncleByBlockNumberAndIndex" => {
-            block().and_then(|_| params.required::<Quantity>(1)).and_then(|_| json(&()))
+            params.required::<Quantity>(1).and_then(|_| json(&()))
         }
         _ => Err(unsupported(method)),
     }

@@ -88,12 +88,8 @@ impl Cursor {
                 committed(context, start.height).await?;
                 let read = move |chain: &Chain| {
                     let deadline = Deadline::after(BATCH_TIME);
-                    new_logs(
-                        chain,
-                        &criteria,
-                        start,
-                        Budget { logs: BATCH_ITEMS, bytes: BATCH_BYTES, deadline },
-                    )
+                    let budget = Budget { logs: BATCH_ITEMS, bytes: BATCH_BYTES, deadline };
+                    new_logs(chain, &criteria, start, budget)
                 };
                 let (logs, end) = context.read(read).await?;
                 *position = end;
@@ -120,14 +116,12 @@ fn headers(chain: &Chain, first: Height) -> Result<Vec<Json>> {
 async fn pending(context: &Arc<Context>, next: &mut u64, is_full: bool) -> Result<Vec<Json>> {
     let mut count = context.submissions.count();
     count.wait_for(|count| *count > *next).await.map(drop).map_err(|_| Error::stopping())?;
-    match context.submissions.since(next, if is_full { 1 } else { BATCH_ITEMS }) {
-        (_, true) => Err(Error::limit("the subscriber has missed pending transactions")),
-        (hashes, false) if is_full => match hashes.first() {
-            Some(hash) => {
-                Ok(lookups::transaction(context, *hash, lookups::Form::Object).await?.into_iter().collect())
-            }
-            None => Ok(Vec::new()),
-        },
-        (hashes, false) => hashes.iter().map(json).collect(),
+    let (hashes, has_gap) = context.submissions.since(next, if is_full { 1 } else { BATCH_ITEMS });
+    if has_gap {
+        return Err(Error::limit("the subscriber has missed pending transactions"));
+    }
+    match hashes.first().filter(|_| is_full) {
+        Some(hash) => Ok(Vec::from_iter(lookups::transaction(context, *hash, lookups::Form::Object).await?)),
+        None => hashes.iter().map(json).collect(),
     }
 }

@@ -5,7 +5,7 @@
 
 use crate::Options;
 use crate::old_index::{self, is_directory};
-use crate::store::{Coverage, Store, has_runs};
+use crate::store::{self, Coverage, has_runs};
 use quorate_ledger::Reader;
 use quorate_types::Height;
 use std::fs::{self, File};
@@ -28,7 +28,7 @@ pub(crate) fn keep(options: &Options, reader: &Reader, floor: Height) -> io::Res
     if !options.history
         || floor <= first_block
         || old_index::must_stay(&old, options, reader)
-        || !Store::recorded_coverage(&old).map_or_else(|| has_runs(&old), has_more)
+        || !store::recorded_coverage(&old).map_or_else(|| has_runs(&old), has_more)
     {
         return Ok(());
     }

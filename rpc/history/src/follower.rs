@@ -8,7 +8,7 @@ use crate::error::{HistoryError, Result};
 use crate::keys::damaged;
 use crate::memory::MemoryLimit;
 use crate::old_index::{self, OldIndex};
-use crate::store::{Coverage, Scrub, Store};
+use crate::store::{self, Coverage, Scrub, Store};
 use crate::{Flags, History, Indexed, Options, damaged_index};
 use pass::Pass;
 use quorate_ledger::Reader;
@@ -157,9 +157,9 @@ impl Worker {
 
     /// Opens the index if it fits the ledger and the settings.
     fn open(&self) -> Result<Store> {
-        let recorded = Store::recorded_coverage(&self.options.directory);
+        let recorded = store::recorded_coverage(&self.options.directory);
         let Options { directory, reserve_bytes, .. } = &self.options;
-        let format = Store::check_format(directory);
+        let format = store::check_format(directory);
         if let Err(outdated @ HistoryError::Unusable(_)) = format {
             return Err(outdated);
         }

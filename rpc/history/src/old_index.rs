@@ -12,7 +12,7 @@ use crate::error::{HistoryError, Result};
 use crate::keys::{Table, damaged};
 use crate::memory::MemoryLimit;
 use crate::past_tree;
-use crate::store::{MANIFEST_FILES, Store, is_run};
+use crate::store::{self, MANIFEST_FILES, Store, is_run};
 use quorate_ledger::{Reader, ResourceShortage};
 use quorate_types::state::tree::Prefix;
 use quorate_types::state::{StateKey, StateValue};
@@ -36,7 +36,7 @@ pub(crate) fn is_directory(path: &Path) -> bool {
 #[must_use]
 pub fn has_history(directory: &Path) -> bool {
     let places = [directory.to_owned(), directory.join(NAME), directory.join(UNFINISHED)];
-    places.iter().any(|place| Store::has_history(place) == Some(true))
+    places.iter().any(|place| store::has_history(place) == Some(true))
 }
 
 /// Moves the index in `directory` out of use, so that the next [`Follower`](crate::Follower) rebuilds it from the ledger and
@@ -106,11 +106,11 @@ pub(crate) fn exists(directory: &Path) -> bool {
 /// Returns whether the index in `directory` may have history that the next index would neither replace nor be told to delete.
 pub(crate) fn must_stay(directory: &Path, options: &Options, reader: &Reader) -> bool {
     if !options.history {
-        return !options.deletes_history && Store::has_history(directory) != Some(false);
+        return !options.deletes_history && store::has_history(directory) != Some(false);
     }
     // After the loss of a ledger, the index has blocks that the ledger lacks.
     let is_backfilling = reader.snapshot_catalog().status().missing_blocks.is_some();
-    Store::recorded_coverage(directory).is_some_and(|coverage| {
+    store::recorded_coverage(directory).is_some_and(|coverage| {
         let is_ahead = coverage.durable > Some(reader.tip().height);
         let starts_earlier = coverage.floor.next() < reader.first_block();
         coverage.history && coverage.chain == reader.chain() && (is_ahead || is_backfilling && starts_earlier)

@@ -9,10 +9,11 @@ use quorate_ledger::{LedgerError, ParentState, Reader, StateAt};
 use quorate_rpc_types::submit::{CheckTx, CheckedView, SimulateTx, SimulatedView};
 use quorate_types::block::{Block, transactions_root};
 use quorate_types::codec::{List, decode};
+use quorate_types::contracts::ContractRejection;
 use quorate_types::execution::InvalidTransaction;
 use quorate_types::rejection::Rejection;
 use quorate_types::rules::{ProtocolVersion, check_form};
-use quorate_types::state::StateReader;
+use quorate_types::state::{ContractReader, StateReader};
 use quorate_types::{Header, PublicKey, Signature, TimestampMs, Transaction, TransactionBody};
 use std::sync::Arc;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
@@ -67,8 +68,8 @@ impl Api {
         self.check_size_for_chain(call.tx.len() / 2)?;
         let transaction = signed_or_unsigned(&hex_bytes("tx", &call.tx)?)?;
         self.check_limit(|viewer| check_simulation(viewer, transaction.body()))?;
-        let permit =
-            if calls_contracts(&transaction) { Some(self.simulations.permit().await?) } else { None };
+        let calls_contracts = transaction.gas_limit() > 0;
+        let permit = if calls_contracts { Some(self.simulations.permit().await?) } else { None };
         let read = move |reader: &Reader| {
             // The turn lasts until the simulation ends, even if the client has disconnected.
             let _permit = permit;
@@ -91,15 +92,9 @@ fn signed_or_unsigned(bytes: &[u8]) -> Result<Transaction, Rejection> {
     Ok(Transaction::with_signatures(body, vec![placeholder])?)
 }
 
-fn calls_contracts(transaction: &Transaction) -> bool {
-    transaction.gas_limit() > 0
-}
-
 /// Rejects a transaction that no block could contain because of the protocol version or the contract mode
 /// (whether contracts run, and who may create them). Its simulated receipt would be misleading.
 fn check_runnable(state: &StateAt, transaction: &Transaction) -> Result<(), ApiError> {
-    use quorate_types::contracts::ContractRejection;
-    use quorate_types::state::ContractReader;
     let rules = ProtocolVersion::after(state)?;
     if transaction.protocol_version() > rules.version.max(2) {
         return Err(Rejection::NotYet { rules: rules.version }.into());

@@ -166,46 +166,30 @@ impl Api {
     ) -> TxStatusView {
         let nonce = transaction.body().nonce;
         let view = nonces(queue, next, height);
-        let health = self.health();
+        let health = self.health().status;
         let head = if nonce == next {
             "it".to_owned()
         } else {
             format!("the account's transaction with nonce {next}")
         };
-        let (reason, stuck_nonce, cause) = match (&view.blocked, view.missing.first(), &queue.obstacle) {
-            (Some(why), ..) => {
-                let advice = "`quorate tx skip-nonce` replaces that transaction";
-                (
-                    StatusReason::Blocked,
-                    Some(next),
-                    format!("{head} is not valid in the current state: {why}. {advice}"),
-                )
-            }
-            (_, Some(missing), _) if *missing < nonce => {
-                let advice =
-                    "Submit a transaction with that nonce, or fill the gap with `quorate tx skip-nonce`";
-                (
-                    StatusReason::MissingNonce,
-                    Some(*missing),
-                    format!("the account's nonce {missing} is missing. {advice}"),
-                )
-            }
-            (.., Some(Rejection::QuotaSpent { retry_ms: Some(ms), .. })) => {
-                (StatusReason::Quota, None, format!("{head} must wait another {ms} ms for its work quota"))
-            }
-            _ if matches!(
-                health.status,
-                HealthStatus::NoQuorum | HealthStatus::CatchingUp | HealthStatus::Halted
-            ) =>
-            {
-                let state = health.status.name();
-                (
-                    StatusReason::NoProgress,
-                    None,
-                    format!("this node's health is {state}. `quorate why` shows the cause"),
-                )
-            }
-            _ => (StatusReason::Queued, None, "it waits for a block".to_owned()),
+        let has_no_progress =
+            matches!(health, HealthStatus::NoQuorum | HealthStatus::CatchingUp | HealthStatus::Halted);
+        let mut stuck_nonce = None;
+        let (reason, cause) = if let Some(why) = &view.blocked {
+            stuck_nonce = Some(next);
+            let advice = "`quorate tx skip-nonce` replaces that transaction";
+            (StatusReason::Blocked, format!("{head} is not valid in the current state: {why}. {advice}"))
+        } else if let Some(&missing) = view.missing.first().filter(|missing| **missing < nonce) {
+            stuck_nonce = Some(missing);
+            let advice = "Submit a transaction with that nonce, or fill the gap with `quorate tx skip-nonce`";
+            (StatusReason::MissingNonce, format!("the account's nonce {missing} is missing. {advice}"))
+        } else if let Some(Rejection::QuotaSpent { retry_ms: Some(ms), .. }) = &queue.obstacle {
+            (StatusReason::Quota, format!("{head} must wait another {ms} ms for its work quota"))
+        } else if has_no_progress {
+            let cause = format!("this node's health is {}. `quorate why` shows the cause", health.name());
+            (StatusReason::NoProgress, cause)
+        } else {
+            (StatusReason::Queued, "it waits for a block".to_owned())
         };
         let message = format!(
             "The transaction is pending in the mempool, because {cause}. It can still be committed, so do not make the \
@@ -231,7 +215,8 @@ fn has_key(body: &TransactionBody, payer: AccountId, key: &IdempotencyKey) -> bo
 fn committed(reader: &Reader, found: &TransactionRecord, prove: bool) -> Result<TxStatusView, ApiError> {
     let answer = show_transaction(reader, found, prove)?;
     let mut status = TxStatusView::committed(answer.value);
-    (status.height, status.proof) = (reader.tip().height, answer.proof);
+    status.height = reader.tip().height;
+    status.proof = answer.proof;
     Ok(status)
 }
 
@@ -243,8 +228,8 @@ fn final_status(reader: &Reader, transaction: &Transaction, prove: bool) -> Resu
         Some(found) if is_same_payment(&found.transaction, transaction) => committed(reader, &found, prove)?,
         Some(found) => {
             let mut status = TxStatusView::nonce_used(transaction, &found.transaction, found.height);
-            (status.height, status.proof) =
-                (reader.tip().height, show_transaction(reader, &found, prove)?.proof);
+            status.height = reader.tip().height;
+            status.proof = show_transaction(reader, &found, prove)?.proof;
             status
         }
         None => {
@@ -309,12 +294,8 @@ fn recorded_payment(
             "The idempotency key was recorded at height {written}, but this node does not have the transaction. An archive \
              node has its receipt."
         );
-        return Ok(Some(TxStatusView::new(
-            TxState::Committed,
-            StatusReason::Success,
-            message,
-            reader.tip().height,
-        )));
+        let height = reader.tip().height;
+        return Ok(Some(TxStatusView::new(TxState::Committed, StatusReason::Success, message, height)));
     };
     committed(reader, &found, prove).map(Some)
 }

@@ -66,11 +66,6 @@ impl<C: Call> Clone for Narrow<C> {
 impl<C: Call> Copy for Narrow<C> {}
 
 impl<C: Call> Narrow<C> {
-    /// Returns the reason why the call is refused whatever its parameters are.
-    pub(crate) const fn closed(&self) -> Option<&'static str> {
-        if let Self::Closed(reason) = self { Some(*reason) } else { None }
-    }
-
     /// Checks the parameters before the call runs.
     pub(crate) fn check(&self, viewer: &Viewer<'_>, call: &C) -> Result<(), ApiError> {
         match self {

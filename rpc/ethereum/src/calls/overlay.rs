@@ -20,7 +20,7 @@ pub(crate) struct Overlay<'a> {
     cleared: BTreeSet<Address>,
     /// The ledger whose latest state supplies the address links that `base` lacks. A link maps an Ethereum
     /// address to the Quorate account or asset that owns it.
-    links: Option<&'a Reader>,
+    pub(super) links: Option<&'a Reader>,
     /// The limit of a narrow credential, and the ledger whose latest state decides which accounts it covers.
     limit: Option<(&'a AccountLimit, &'a Reader)>,
     /// The time after which state reads fail, which is the only way to stop a running call.
@@ -36,10 +36,6 @@ impl<'a> Overlay<'a> {
     pub(super) fn record_block(&mut self, number: u64, hash: BlockHash) {
         let key = StateKey::RecentBlock(number.to_le_bytes()[0]);
         self.entries.insert(key, Some(StateValue::RecentBlock(number, hash)));
-    }
-
-    pub(super) const fn add_links_of(&mut self, reader: &'a Reader) {
-        self.links = Some(reader);
     }
 
     /// Makes the asset balances of the accounts that `limit` does not cover read as zero. A transfer to a new holder costs more
@@ -82,10 +78,8 @@ impl<'a> Overlay<'a> {
     /// to the ERC-20 address `address` (C21).
     fn apply_to_asset(&mut self, address: Address, changes: &AccountOverride) -> Result<()> {
         let invalid = |cause: &str| cannot_override(address, cause);
-        let asset = self
-            .base
-            .linked_asset(address)?
-            .ok_or_else(|| invalid("no asset is linked to it at that block"))?;
+        let asset = self.base.linked_asset(address)?;
+        let asset = asset.ok_or_else(|| invalid("no asset is linked to it at that block"))?;
         let AccountOverride { balance: None, nonce: None, code: None, state: None, state_diff } = changes
         else {
             return Err(invalid(
@@ -97,11 +91,8 @@ impl<'a> Overlay<'a> {
                 None => self.set_slot(address, *slot, *value, address.account()),
                 Some(AssetSlot::Balance(holder)) => {
                     let unlinked = || invalid(&format!("the holder {holder} is not linked to an account"));
-                    self.set_balance(
-                        self.base.address_owner(holder)?.ok_or_else(unlinked)?,
-                        asset,
-                        capped(*value),
-                    )?;
+                    let owner = self.base.address_owner(holder)?.ok_or_else(unlinked)?;
+                    self.set_balance(owner, asset, capped(*value))?;
                 }
                 Some(_) => return Err(invalid(&format!("the slot {slot} of a native asset is read-only"))),
             }

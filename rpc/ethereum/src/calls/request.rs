@@ -107,8 +107,8 @@ pub(crate) struct CallRequest {
     pub(super) block_overrides: BlockOverrides,
     /// Whether the result is meant for a transaction, so that the call must not have more gas than one.
     pub(super) is_for_transaction: bool,
-    /// The accounts to which the client's credential is limited.
-    pub(super) limit: Option<AccountLimit>,
+    /// The accounts to which the client's credential is limited. The call sees no asset balances of other accounts.
+    pub(crate) limit: Option<AccountLimit>,
 }
 
 impl CallRequest {
@@ -124,11 +124,8 @@ impl CallRequest {
                 "txIndex is not supported. A call runs after all transactions of its block",
             ));
         }
-        Self::with_overrides(
-            params,
-            options.state_overrides.unwrap_or_default(),
-            options.block_overrides.unwrap_or_default(),
-        )
+        let state_overrides = options.state_overrides.unwrap_or_default();
+        Self::with_overrides(params, state_overrides, options.block_overrides.unwrap_or_default())
     }
 
     fn with_overrides(
@@ -154,11 +151,6 @@ impl CallRequest {
             is_for_transaction: false,
             limit: None,
         })
-    }
-
-    /// Hides the asset balances that a credential with this limit may not read from the call.
-    pub(crate) fn limited_to(self, limit: Option<&AccountLimit>) -> Self {
-        Self { limit: limit.cloned(), ..self }
     }
 
     /// Returns the call without its gas, or `None` if the request overrides the state.

@@ -92,7 +92,7 @@ impl<'a> Simulation<'a> {
     /// its address too (C34), and indexers call `balanceOf` at the block of each log.
     pub(super) fn show_later_links(&mut self) {
         if self.call.to.is_some_and(|to| to.is_asset()) {
-            self.state.add_links_of(self.reader);
+            self.state.links = Some(self.reader);
         }
     }
 
@@ -265,13 +265,8 @@ fn environment(
         let time = quorate_system::now().max(view.timestamp_ms);
         Environment::new(&entry, parameters, view.height.next(), time, parent.tip().result.hash())
     } else {
-        Environment::new(
-            &entry,
-            parameters,
-            view.height,
-            view.timestamp_ms,
-            context.chain.parent_result(view)?,
-        )
+        let parent_result = context.chain.parent_result(view)?;
+        Environment::new(&entry, parameters, view.height, view.timestamp_ms, parent_result)
     };
     // Libraries run temporary contracts in calls without a sender, for example to verify signatures (ERC-6492).
     // Some of them send the zero address instead.

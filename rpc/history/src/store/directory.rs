@@ -67,11 +67,6 @@ pub(super) struct Directory {
     cache: Arc<SectionCache>,
 }
 
-/// Encodes a page's item in the page directory, which is its last key and its end offset.
-pub(super) fn item(last_key: &[u8], end: u64) -> io::Result<Vec<u8>> {
-    borsh::to_vec(&(last_key, end))
-}
-
 /// The unread rest of a range of a file.
 struct FileRange<'a>(&'a dyn DiskFile, Range<u64>);
 

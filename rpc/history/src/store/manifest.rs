@@ -4,8 +4,9 @@
 use super::checksum::{seal, unseal};
 use super::run::{RunId, unopened};
 use crate::error::{HistoryError, Result};
+use crate::keys::damaged;
 use borsh::{BorshDeserialize, BorshSerialize};
-use quorate_ledger::journal::{Disk, read_exact_at, write_all_at};
+use quorate_ledger::journal::{Disk, FsDisk, read_exact_at, write_all_at};
 use quorate_ledger::sorted_runs::remove_unlisted;
 use quorate_types::{BlockHash, ChainId, Height};
 use std::io::ErrorKind;
@@ -54,17 +55,23 @@ pub(super) fn read(disk: &dyn Disk, directory: &Path) -> Result<(Coverage, Vec<R
     decode(&read_content(disk, directory)?).map(|(_, coverage, runs)| (coverage, runs))
 }
 
-/// Returns whether the index has transactions in the format of an earlier release.
-pub(super) fn is_outdated(disk: &dyn Disk, directory: &Path) -> Result<bool> {
-    decode(&read_content(disk, directory)?).map(|(format, coverage, _)| format != FORMAT && coverage.history)
+/// Returns the coverage that the manifest in `directory` records, if this release can read it.
+pub(crate) fn recorded_coverage(directory: &Path) -> Option<Coverage> {
+    read(&FsDisk, directory).ok().map(|(coverage, _)| coverage)
+}
+
+/// Fails if the index in `directory` has transactions in the format of an earlier release.
+pub(crate) fn check_format(directory: &Path) -> Result<()> {
+    let (format, coverage, _) = decode(&read_content(&FsDisk, directory)?)?;
+    if format != FORMAT && coverage.history { Err(damaged("it is from an earlier release")) } else { Ok(()) }
 }
 
 /// Returns whether the index has history, or `None` if that is unknown because the manifest cannot be read or is from a later
 /// release.
-pub(super) fn has_history(disk: &dyn Disk, directory: &Path) -> Option<bool> {
+pub(crate) fn has_history(directory: &Path) -> Option<bool> {
     let is_later =
         |content: &[u8]| content.first_chunk().is_some_and(|format| u32::from_le_bytes(*format) > FORMAT);
-    match read_content(disk, directory) {
+    match read_content(&FsDisk, directory) {
         Ok(content) if is_later(&content) => None,
         Ok(content) => Some(decode(&content).is_ok_and(|(_, coverage, _)| coverage.history)),
         Err(HistoryError::Io(error)) if error.kind() != ErrorKind::NotADirectory => None,
@@ -102,9 +109,7 @@ pub(super) fn needs_repair(disk: &dyn Disk, directory: &Path) -> bool {
 
 fn read_file(disk: &dyn Disk, path: &Path) -> Result<Vec<u8>> {
     let file = match disk.open(path) {
-        Err(error) if error.kind() == ErrorKind::NotFound => {
-            return Err(HistoryError::Unusable("it does not exist yet".to_owned()));
-        }
+        Err(error) if error.kind() == ErrorKind::NotFound => return Err(damaged("it does not exist yet")),
         file => file?,
     };
     let mut bytes = vec![0; file.len()? as usize];

@@ -18,7 +18,9 @@ mod scrub;
 mod tests;
 mod values;
 
-pub(crate) use manifest::{Coverage, NAMES as MANIFEST_FILES, has_runs, is_run};
+pub(crate) use manifest::{
+    Coverage, NAMES as MANIFEST_FILES, check_format, has_history, has_runs, is_run, recorded_coverage,
+};
 pub(crate) use memtable::Batch;
 pub(crate) use scrub::Scrub;
 
@@ -27,12 +29,12 @@ use crate::memory::MemoryLimit;
 use directory::SectionCache;
 use memtable::Memtable;
 use parking_lot::{Mutex, RwLock};
-use quorate_ledger::journal::{Disk, FsDisk};
+use quorate_ledger::journal::Disk;
 use quorate_ledger::sorted_runs::{Cursor, ForwardCursor, Merged, ReverseCursor};
 use quorate_types::{BlockHash, Height};
 use run::Run;
 use run_writer::RunWriter;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, OnceLock};
 
@@ -71,24 +73,6 @@ fn free_bytes_needed(reserve: u64, size: u64, bytes: u64) -> u64 {
 }
 
 impl Store {
-    /// Returns the coverage that the manifest in `directory` records, if this release can read it.
-    pub(crate) fn recorded_coverage(directory: &Path) -> Option<Coverage> {
-        manifest::read(&FsDisk, directory).ok().map(|(coverage, _)| coverage)
-    }
-
-    /// Returns whether the index in `directory` has history, or `None` if its manifest cannot be read or is from a later release.
-    pub(crate) fn has_history(directory: &Path) -> Option<bool> {
-        manifest::has_history(&FsDisk, directory)
-    }
-
-    /// Fails if the index in `directory` has transactions in the format of an earlier release.
-    pub(crate) fn check_format(directory: &Path) -> Result<()> {
-        if manifest::is_outdated(&FsDisk, directory)? {
-            return Err(HistoryError::Unusable("it is from an earlier release".to_owned()));
-        }
-        Ok(())
-    }
-
     pub(crate) fn coverage(&self) -> Coverage {
         self.committed.read().0
     }

@@ -2,7 +2,7 @@
 
 use super::Store;
 use super::checksum::seal;
-use super::directory::{item, read_range};
+use super::directory::read_range;
 use super::run::{Run, RunId};
 use crate::error::Result;
 use quorate_ledger::sorted_runs::{Encoding, NewFile};
@@ -54,7 +54,7 @@ impl<'a> RunWriter<'a> {
         seal(&mut self.page);
         self.output.append(&self.page)?;
         self.bytes += self.page.len() as u64;
-        self.items.append(&item(&self.previous, self.bytes)?)?;
+        self.items.append(&borsh::to_vec(&(&self.previous, self.bytes))?)?;
         self.pages += 1;
         self.page.clear();
         Ok(())
