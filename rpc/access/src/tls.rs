@@ -11,7 +11,7 @@ use rustls::crypto::aws_lc_rs;
 use rustls::pki_types::CertificateDer;
 use rustls::server::danger::ClientCertVerifier;
 use rustls::sign::{CertifiedKey, SingleCertAndKey};
-use rustls::{RootCertStore, ServerConfig};
+use rustls::{CertificateError, RootCertStore, ServerConfig};
 use std::fs::File;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
@@ -61,6 +61,17 @@ fn read(path: &Path) -> Result<Vec<u8>, TlsError> {
 fn certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>, TlsError> {
     let all = pem::certificates(&read(path)?).map_err(in_file(path))?;
     Ok(all.into_iter().map(CertificateDer::from).collect())
+}
+
+/// Explains why rustls refuses the server's own certificate or key.
+fn explain_own_certificate(error: &rustls::Error) -> String {
+    if let rustls::Error::InvalidCertificate(CertificateError::Other(cause)) = error
+        && matches!(cause.0.downcast_ref(), Some(webpki::Error::UnsupportedCertVersion))
+    {
+        return "the certificate has X.509 version 1 or 2, but the node needs version 3. Issue it again with a \
+                subjectAltName extension for the node's host name, for example with `openssl x509 -req -extfile FILE`".to_owned();
+    }
+    error.to_string()
 }
 
 /// The authorities of client certificates.
@@ -189,7 +200,7 @@ impl TlsFiles {
         let Self { certificate, key: key_file, .. } = self;
         let key = pem::private_key(&read(key_file)?).map_err(in_file(key_file))?;
         let own = CertifiedKey::from_der(certificates(certificate)?, key, &aws_lc_rs::default_provider());
-        own.map(Arc::new).map_err(in_file(certificate))
+        own.map(Arc::new).map_err(|error| in_file(certificate)(explain_own_certificate(&error)))
     }
 
     fn authorities(&self) -> Result<Option<Authorities>, TlsError> {
@@ -450,6 +461,30 @@ mod tests {
             assert!(warning_with(&[first]).unwrap().contains("has lost a revocation list"));
         }
         assert_eq!(warning_with(&[first, second]), None);
+    }
+
+    #[test]
+    fn an_own_certificate_of_version_1_is_refused_with_the_cause_and_the_remedy() {
+        use base64::prelude::{BASE64_STANDARD, Engine};
+        use x509_cert::der::{Decode, Encode};
+        let folder = tempfile::tempdir().unwrap();
+        let (files, authority) = with_authority(folder.path());
+        let files = TlsFiles { certificate: folder.path().join("own.pem"), client_crl: None, ..files };
+        let check = |certificate: &x509_cert::Certificate| {
+            let text = BASE64_STANDARD.encode(certificate.to_der().unwrap());
+            let pem = format!("-----BEGIN CERTIFICATE-----\n{text}\n-----END CERTIFICATE-----\n");
+            std::fs::write(&files.certificate, pem).unwrap();
+            files.check().map_err(|error| error.to_string())
+        };
+        let mut certificate = x509_cert::Certificate::from_der(authority.der()).unwrap();
+        assert_eq!(check(&certificate), Ok(None));
+
+        certificate.tbs_certificate.version = x509_cert::Version::V1;
+        certificate.tbs_certificate.extensions = None;
+        let message = check(&certificate).unwrap_err();
+        for part in ["own.pem", "X.509 version 1", "needs version 3", "Issue it again", "subjectAltName"] {
+            assert!(message.contains(part), "{message}");
+        }
     }
 
     #[test]
