@@ -106,7 +106,7 @@ impl ApiMonitor {
     }
 }
 
-/// One port's handle to the node's [`ApiMonitor`]. It does nothing until it is attached.
+/// One port's handle to the node's [`ApiMonitor`], with the port's name. It does nothing until it is attached.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct PortMonitor(Arc<OnceLock<(ApiMonitor, &'static str)>>);
 
@@ -187,7 +187,7 @@ impl PortMonitor {
         actor: Option<&Actor>,
     ) {
         let Some((monitor, port)) = self.0.get() else { return };
-        // The histogram's sum would show the duration of a single call, which grows with the record's size.
+        // Calls for private records are not timed, because the histogram's sum would reveal a record's size.
         let duration = duration.filter(|_| !method.starts_with("private_"));
         let labels = [label("port", *port), label("method", method)];
         monitor.requests.get_or_create(&labels).inc();

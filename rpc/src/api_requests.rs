@@ -20,7 +20,7 @@ const JSON_RPC: &str = "json_rpc";
 static METHODS: LazyLock<[BTreeMap<String, &'static str>; 2]> = LazyLock::new(|| {
     let mut methods = [BTreeMap::new(), BTreeMap::new()];
     for entry in Calls::new().entries.values() {
-        // A key may be empty.
+        // The route also matches without its last parameter `key`, because the key of a data entry may be empty.
         for path in [entry.path, entry.path.trim_end_matches("{key}")] {
             methods[usize::from(entry.posted)].insert(format!("/v1{path}"), entry.method);
         }

@@ -160,7 +160,7 @@ impl Authenticator {
         };
         self.monitor.refused(credential, reason, name, address);
         let cause = match &self.lockout {
-            // A token that was added since the start has removed any other cause.
+            // The two causes below mean that the node started without credentials. They end once it has a token.
             _ if self.tokens.are_required() => self.tokens.suspension(),
             Some(lockout) => Some(lockout.reason()),
             None => self.sso.is_none().then_some(FORWARDED),

@@ -19,7 +19,7 @@ const DELAYED_BATCHES_MAX: u32 = 128;
 /// Maximum time that the delayed HTTP batches from one address may take from its allowance, in milliseconds. A single
 /// batch may take more.
 const DELAYED_MS_MAX: u32 = 60_000;
-/// The time whose calls a client may make at once.
+/// The size of an allowance. A client may make the calls of this much time in one burst.
 const BURST: Duration = Duration::from_secs(1);
 /// How often addresses without recent calls are removed.
 const EVICT_EVERY: Duration = Duration::from_secs(10);
@@ -40,6 +40,7 @@ struct Clients {
     evict_at: Instant,
 }
 
+/// The allowance of one address. It is a token bucket in which each call costs `CallRate::interval`.
 #[derive(Debug)]
 struct Allowance {
     /// The time at which the allowance is full again. A delayed caller holds the lock, so that callers go in the order

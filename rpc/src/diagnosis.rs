@@ -38,7 +38,8 @@ pub struct Diagnosis {
     pub unreached_trust: Option<Epoch>,
     /// The configured peers whose key or address is out of date, with the reason.
     pub stale_peers: BTreeMap<PublicKey, String>,
-    /// The evidence of double signing that the operator has not acknowledged, each as the validator and the epoch in words.
+    /// The evidence of double signing that the operator has not acknowledged, each as text that names the validator and
+    /// the epoch.
     pub double_signing: Vec<String>,
     /// The reason why the API accepts no token for the time being, in complete sentences.
     pub suspended_tokens: Option<&'static str>,

@@ -84,11 +84,11 @@ impl Follower {
     /// Waits for the next block and returns its notices, or `None` if the node stops. Cancelling it loses nothing.
     async fn next_block(&mut self) -> Result<Option<Vec<Notice>>, ApiError> {
         let height = if self.at.index.is_some() { self.at.height } else { self.at.height.next() };
-        let came = async { self.committed.wait_for(|tip| *tip >= height).await.is_ok() };
+        let is_reached = async { self.committed.wait_for(|tip| *tip >= height).await.is_ok() };
         let is_committed = tokio::select! {
             biased;
             () = stopped(&mut self.stopping) => false,
-            came = came => came,
+            is_reached = is_reached => is_reached,
         };
         if !is_committed {
             return Ok(None);
@@ -115,6 +115,7 @@ impl Follower {
     }
 }
 
+/// Adds the ids of the accounts and assets that the notices name only by their Ethereum addresses.
 fn with_ids(reader: &Reader, mut notices: Vec<Notice>) -> Result<Vec<Notice>, ApiError> {
     for notice in &mut notices {
         notice.identify(reader)?;
@@ -122,7 +123,8 @@ fn with_ids(reader: &Reader, mut notices: Vec<Notice>) -> Result<Vec<Notice>, Ap
     Ok(notices)
 }
 
-/// Returns the notices of a block for a narrow credential. `seen` is the index of the last transaction that was processed.
+/// Returns the notices of a block for a credential that is limited to some accounts. `seen` is the index of the last
+/// transaction that was processed.
 fn narrow_notices(
     reader: &Reader,
     limit: &AccountLimit,

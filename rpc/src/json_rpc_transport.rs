@@ -84,6 +84,7 @@ const NO_ID: &str = "null";
 
 /// Returns the raw JSON if it is a valid request id, which is a number, a string or `null`.
 fn id(raw: &RawValue) -> Option<&str> {
+    // These characters start an object, an array, `true` and `false`.
     Some(raw.get()).filter(|id| !id.starts_with(['{', '[', 't', 'f']))
 }
 
@@ -91,8 +92,8 @@ impl<'a> Request<'a> {
     /// Parses a JSON-RPC 2.0 request object, or returns `None` if the text is not one.
     pub(crate) fn read(text: &'a str) -> Option<Self> {
         let request: Self = from_object(text)?;
-        let sound = request.jsonrpc == "2.0" && request.id.is_none_or(|raw| id(raw).is_some());
-        sound.then_some(request)
+        let is_valid = request.jsonrpc == "2.0" && request.id.is_none_or(|raw| id(raw).is_some());
+        is_valid.then_some(request)
     }
 
     pub(crate) fn params(&self) -> &'a str {
@@ -210,12 +211,12 @@ impl JsonRpc {
         }
         let Some(entry) = calls.entries.get(&*request.method) else {
             let method: String = request.method.chars().take(64).collect();
-            let there = if subscription_method(&method).is_some() {
+            let hint = if subscription_method(&method).is_some() {
                 " on this endpoint. Subscriptions need a WebSocket connection to /websocket"
             } else {
                 ""
             };
-            return Err(ApiError::UnknownMethod(format!("method {method:?}{there}")).into());
+            return Err(ApiError::UnknownMethod(format!("method {method:?}{hint}")).into());
         };
         entry.authorise(&self.api, allowed)?;
         Ok(entry.run(self.api.for_client(client), Params::Text(request.params())).await?)
@@ -268,9 +269,9 @@ impl JsonRpc {
                 answers.push_str(&answer.json);
             }
         }
-        let some = !answers.is_empty();
+        let has_answers = !answers.is_empty();
         answers.push(']');
-        Ok(some.then_some((answers, held)))
+        Ok(has_answers.then_some((answers, held)))
     }
 }
 

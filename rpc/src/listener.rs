@@ -208,7 +208,7 @@ async fn serve_tls(accepted: Accepted, tls: CurrentTls, monitor: PortMonitor) {
         }
     };
     let http2 = stream.get_ref().1.alpn_protocol() == Some(ALPN_HTTP2);
-    // Pings start only after the client's preface, for which HTTP/2 has no time-out.
+    // Keep-alive pings start only after the client's HTTP/2 preface, so a read timeout must end a silent client.
     let silence = http2.then_some(head_timeout.max(2 * PING_EVERY));
     stream.get_mut().0.as_mut().set_read_timeout_pinned(silence);
     let chain = stream.get_ref().1.peer_certificates();

@@ -47,7 +47,8 @@ pub(crate) fn without_session(request: &Parts) -> Option<Response> {
         let page = uri.path_and_query().filter(|_| method.is_safe()).map_or("", |page| page.as_str());
         return Some(Redirect::to(&login_path(page)).into_response());
     }
-    // The root is left out, because JSON-RPC has its own form of errors.
+    // A page's own requests get an error that opens no password prompt. `/` is left out, because JSON-RPC has its own
+    // form of errors.
     (headers.contains_key(REFERER) && uri.path() != "/").then(|| {
         let mut response = ApiError::Unauthenticated.into_response();
         response.headers_mut().insert(WWW_AUTHENTICATE, HeaderValue::from_static("Bearer"));
@@ -57,7 +58,7 @@ pub(crate) fn without_session(request: &Parts) -> Option<Response> {
 
 pub(crate) fn routes<S: Clone + Send + Sync + 'static>() -> Router<S> {
     Router::new()
-        .route(LOGIN_PATH, get(invite))
+        .route(LOGIN_PATH, get(login_page))
         .route(START_PATH, get(start))
         .route(CALLBACK_PATH, get(callback))
         .route(LOGOUT_PATH, post(logout))
@@ -129,7 +130,7 @@ impl Visit {
     }
 }
 
-async fn invite(visit: Visit) -> Response {
+async fn login_page(visit: Visit) -> Response {
     visit.page("This node requires a login.", &visit.parameters.next, None)
 }
 

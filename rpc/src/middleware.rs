@@ -329,7 +329,7 @@ pub(crate) async fn check_request(State(guard): State<Arc<Guard>>, request: Requ
             return login.unwrap_or_else(|| refuse(&guard.without_unsafe_prompt(&head, error)));
         }
     };
-    // The login needs no body. Strangers could send one slowly, and so take the places of all clients with a credential.
+    // The login needs no body. Strangers could send one slowly, and so use up the request permits of all clients.
     let body = if guard.authenticator.is_public(head.uri.path()) { Body::empty() } else { body };
     let actor = grant.actor.clone();
     let answer = serve(&guard, grant, Request::from_parts(head, body), next).await;

@@ -64,6 +64,7 @@ fn parameter_at(text: &str, error: &serde_json::Error) -> Option<String> {
     }
     let earlier_lines: usize =
         text.split_inclusive('\n').take(error.line().checked_sub(1)?).map(str::len).sum();
+    // Raw values borrow from `text`, so their addresses show which of them begin before the error.
     let stop = text.as_ptr().addr() + earlier_lines + error.column();
     let parameters: BTreeMap<String, &RawValue> = serde_json::from_str(text).ok()?;
     let starts = parameters.into_iter().map(|(name, value)| (value.get().as_ptr().addr(), name));

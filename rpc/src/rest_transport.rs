@@ -26,13 +26,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 /// The `Cache-Control` value for immutable responses, which are addressed by a hash or an id.
-const KEEP: HeaderValue = HeaderValue::from_static("public, max-age=31536000, immutable");
+const IMMUTABLE: HeaderValue = HeaderValue::from_static("public, max-age=31536000, immutable");
 /// The `Cache-Control` value for immutable responses on a node that restricts reading. Shared caches must not
 /// store them.
-const KEEP_PRIVATE: HeaderValue = HeaderValue::from_static("private, max-age=31536000, immutable");
+const IMMUTABLE_PRIVATE: HeaderValue = HeaderValue::from_static("private, max-age=31536000, immutable");
 /// The `Cache-Control` value for responses that are immutable only within one chain, such as the block at a
 /// height. Clients must revalidate them, because the same URL may later serve another chain.
-const ASK: HeaderValue = HeaderValue::from_static("private, no-cache");
+const REVALIDATE: HeaderValue = HeaderValue::from_static("private, no-cache");
 
 /// The suffix of the paths whose last parameter is a key, which may be empty.
 const NAMED_BY_KEY: &str = "/{key}";
@@ -61,7 +61,7 @@ pub(crate) fn routes(calls: &Calls, documents: Arc<Documents>, body_bytes_max: u
             let request = RestRequest { path, query, headers, body, body_bytes_max };
             answer(api.granted(&grant).for_client(connection.address), &called, grant.allowed, request).await
         };
-        // A key may be empty.
+        // A data entry's key may be empty, so the path without it is a route too.
         if let Some(unnamed) = entry.path.strip_suffix(NAMED_BY_KEY) {
             routes = routes.route(&format!("{unnamed}/"), get(answer.clone()));
         }
@@ -88,7 +88,7 @@ async fn answer(
     entry.authorise(&api, allowed)?;
     let known = request.headers.get(header::IF_NONE_MATCH).cloned();
     let query = request.query.0.as_deref().unwrap_or("");
-    let (answer, keep) = if entry.posted {
+    let (answer, caching) = if entry.posted {
         if !query.is_empty() {
             return Err(ApiError::BadParameters(
                 "the parameters of a POST request must be in its body, not in the URL's query string"
@@ -103,22 +103,22 @@ async fn answer(
         let is_unnamed = entry.path.ends_with(NAMED_BY_KEY) && !path.iter().any(|(name, _)| name == "key");
         let of_path = of_path.chain(is_unnamed.then(|| ("key".to_owned(), String::new())));
         let named = named(entry, of_path, query)?;
-        let keep = match entry.cacheability {
+        let caching = match entry.cacheability {
             Cacheability::Never => None,
             // Unlike a transaction id, an Ethereum hash can recur on another chain at the same URL.
             Cacheability::Always if path.iter().any(|(name, id)| name == "id" && id.starts_with("0x")) => {
-                Some(ASK)
+                Some(REVALIDATE)
             }
-            Cacheability::Always if api.private => Some(KEEP_PRIVATE),
-            Cacheability::Always => Some(KEEP),
+            Cacheability::Always if api.private => Some(IMMUTABLE_PRIVATE),
+            Cacheability::Always => Some(IMMUTABLE),
             Cacheability::OnChain => {
-                (named.get("height").is_none_or(|height| height != "latest")).then_some(ASK)
+                (named.get("height").is_none_or(|height| height != "latest")).then_some(REVALIDATE)
             }
         };
-        (entry.run(api, Params::Named(named)).await?, keep)
+        (entry.run(api, Params::Named(named)).await?, caching)
     };
-    Ok(match keep {
-        Some(keep) => cacheable_response(&answer, keep, known.as_ref()),
+    Ok(match caching {
+        Some(caching) => cacheable_response(&answer, caching, known.as_ref()),
         None => json(answer.get().to_owned()),
     })
 }
@@ -160,13 +160,13 @@ fn json(text: String) -> Response {
 
 /// Builds a cacheable response with an `ETag`. It is 304 Not Modified if `known`, the request's
 /// `If-None-Match`, matches.
-fn cacheable_response(answer: &RawValue, keep: HeaderValue, known: Option<&HeaderValue>) -> Response {
+fn cacheable_response(answer: &RawValue, caching: HeaderValue, known: Option<&HeaderValue>) -> Response {
     let tag = format!("\"{}\"", blake3::hash(answer.get().as_bytes()).to_hex().split_at(32).0);
     let is_known = known.and_then(|known| known.to_str().ok()).is_some_and(|known| {
         known.split(',').any(|one| one.trim().trim_start_matches("W/") == tag || one.trim() == "*")
     });
     let tag = HeaderValue::from_str(&tag).unwrap_or(HeaderValue::from_static("\"\""));
-    let headers = [(header::ETAG, tag), (header::CACHE_CONTROL, keep)];
+    let headers = [(header::ETAG, tag), (header::CACHE_CONTROL, caching)];
     if is_known {
         return (StatusCode::NOT_MODIFIED, headers).into_response();
     }

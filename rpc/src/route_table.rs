@@ -1,6 +1,6 @@
 //! The table of calls, with one line per call. JSON-RPC, REST and their specifications are derived from it.
 //!
-//! Each line also says how the call treats a credential that is limited to some accounts.
+//! Each line also says how the call treats a credential that is limited to some accounts (a *narrow* one).
 
 use crate::errors::ApiError;
 use crate::handlers::Api;

@@ -26,9 +26,10 @@ pub async fn build_saved_proof(
     params.insert("prove".to_owned(), Value::Bool(true));
     let answer = match entry.run(api.clone(), Params::Named(params.clone())).await {
         Ok(answer) => Ok(json!(answer)),
-        Err(error) => Err(refusal(error)?),
+        Err(error) => Err(proven_absence(error)?),
     };
     let mut saved = SavedProof::new(method, Value::Object(params), answer);
+    // The proof of a file in a shared folder also needs the transaction that wrote the file.
     if let Some((folder, file)) = saved.file() {
         // This fails with `pruned` if the block is gone, whereas the search would just find nothing.
         api.clone().header(HeaderAt { height: At::Height(file.written), prove: false }).await?;
@@ -46,7 +47,7 @@ pub async fn build_saved_proof(
 }
 
 /// Returns the error as the answer to save if it carries a proof of absence.
-fn refusal(error: ApiError) -> Result<RpcError, ApiError> {
+fn proven_absence(error: ApiError) -> Result<RpcError, ApiError> {
     let response = serde_json::from_value::<RpcError>(json!(error.object()));
     response.ok().filter(|response| response.proof().is_some()).ok_or(error)
 }

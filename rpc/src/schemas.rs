@@ -26,7 +26,7 @@ pub(crate) fn named_schemas() -> Map<String, Value> {
     schemas
 }
 
-/// Returns the schema of each operation of protocol version 4 as a type of step.
+/// Returns the schema of each operation (a call of a built-in contract of protocol version 4) as a type of step.
 fn operation_steps() -> Vec<Value> {
     let as_step = |operation: &Value| {
         let mut properties = operation["properties"].clone();
@@ -105,7 +105,7 @@ fn written_amount(field: &Value) -> Value {
 
 /// Rewrites all named schemas, and adds one for each variant of a union.
 pub(crate) fn for_generators(mut schemas: Map<String, Value>) -> Map<String, Value> {
-    // Only a verifier reads this union of a string and objects, and it needs the JSON unchanged.
+    // `Content` gets no type, because only a proof verifier reads it, and that needs the JSON unchanged.
     let content = "The proven data: the string `header`, or an object with one of the fields `state`, `transaction`, \
                    `transactions` and `receipts`. Pass it to a verifier unchanged.";
     schemas.insert("Content".to_owned(), json!({ "description": content }));
@@ -168,7 +168,7 @@ pub(crate) fn simplify(schema: &mut Value) {
         *schema = json!({ "description": description, "type": "string", "enum": names });
         return;
     }
-    // The node also accepts a height as a string, and in a URL everything is one.
+    // A height or `latest` becomes a plain string, because the node also accepts a number in that form.
     if any_of.iter().any(|one| one["const"] == "latest") {
         keywords.remove("anyOf");
         keywords.insert("type".to_owned(), json!("string"));
@@ -194,6 +194,7 @@ pub(crate) fn simplify(schema: &mut Value) {
     }
 }
 
+// The account ids and the asset id of the examples.
 const ALICE: &str = "8a88e3dd7409f195fd52db2d3cba5d72ca6709bf1d94121bf3748801b40f6f5c";
 const BOB: &str = "8139770ea87d175f56a35466c34c7ecccb8d8a91b4ee37a25df60f5b8fc9b394";
 const EURO: &str = "3a21d84d704503a486015da6825e0f3eec800326698054b14fc410848d0380ba";

@@ -164,7 +164,7 @@ impl Server {
 
     /// Serves requests until `shutdown` completes, and then waits up to `stop_timeout` for those in progress.
     pub async fn run(self, shutdown: impl Future<Output = ()>) {
-        let forget = async {
+        let evict = async {
             let mut every = tokio::time::interval(EVICT_EVERY);
             loop {
                 every.tick().await;
@@ -174,7 +174,7 @@ impl Server {
         let stop = async {
             tokio::select! {
                 () = shutdown => {}
-                () = forget => {}
+                () = evict => {}
             }
             self.stopping.send_replace(true);
         };

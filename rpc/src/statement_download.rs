@@ -28,7 +28,7 @@ struct Parameters {
     to: Option<Time>,
     #[serde(default)]
     decimal_comma: bool,
-    /// Links of release 0.6.0 have this parameter.
+    /// An ignored parameter, which links from release 0.6.0 still have.
     #[serde(default, rename = "gross")]
     _gross: bool,
 }
@@ -62,7 +62,7 @@ impl Format {
         let movements = std::mem::take(&mut page.movements);
         let mut text = String::new();
         if is_first {
-            // The list of movements is the last field.
+            // The list of movements is the last field, so cutting off its end leaves the document open for the items.
             let empty = serde_json::to_string(&page).map_err(|_| ApiError::Internal)?;
             text += empty.strip_suffix("]}").ok_or(ApiError::Internal)?;
         }

@@ -15,7 +15,8 @@ type Parse = dyn Fn(&str) -> serde_json::Result<Box<dyn Request>> + Send + Sync;
 /// The handler of one call, without its types.
 pub(crate) struct Handler {
     pub(crate) method: &'static str,
-    /// The reason why a narrow credential cannot make this call, whatever the parameters are.
+    /// The reason why a narrow credential (one that is limited to some accounts) cannot make this call, whatever the
+    /// parameters are.
     pub(crate) closed: Option<&'static str>,
     /// Parses the JSON text of the call's parameters.
     pub(crate) parse: Box<Parse>,

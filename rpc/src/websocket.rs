@@ -168,7 +168,7 @@ impl Session {
                 Some(_) = self.tasks.join_next() => {}
                 Some(Ok(text)) = self.delayed.join_next() => {
                     last_received = Instant::now();
-                    if let Some(reply) = self.take(text.as_str())
+                    if let Some(reply) = self.handle_message(text.as_str())
                         && let Err(reason) = self.send(&mut socket, Message::Text(reply.into())).await
                     {
                         break reason;
@@ -236,7 +236,7 @@ impl Session {
 
     /// Handles one incoming request or batch. Subscription changes take effect at once, together with their
     /// response, while other calls run concurrently.
-    fn take(&mut self, text: &str) -> Option<String> {
+    fn handle_message(&mut self, text: &str) -> Option<String> {
         if let Some(reply) = self.subscription(text) {
             // The response is sent at once, so the notifications come after it.
             start_subscriptions(std::mem::take(&mut self.unstarted));
@@ -278,7 +278,8 @@ impl Session {
         calls.filter_map(|(index, call)| Some((index, self.subscription(call.get())?))).collect()
     }
 
-    /// Executes a request that starts or ends subscriptions. Returns `None` for any other request.
+    /// Executes a request that starts or ends subscriptions. Returns `None` for any other request, and `Some(None)` for
+    /// a notification.
     fn subscription(&mut self, text: &str) -> Option<Option<Reply>> {
         let request = Request::read(text)?;
         let started = std::time::Instant::now();
@@ -394,7 +395,8 @@ mod tests {
         let json_rpc = JsonRpc::new(&chain.config, chain.api.clone(), Methods::Native(calls, documents));
         let connection = Connections::new(1, 0).enter([127, 0, 0, 1].into()).await.unwrap();
         let mut session = Session::new(json_rpc, Allowed { read: true, ..Allowed::default() }, connection);
-        let reply = session.take(r#"{"jsonrpc":"2.0","id":1,"method":"subscribe","params":{}}"#).unwrap();
+        let reply =
+            session.handle_message(r#"{"jsonrpc":"2.0","id":1,"method":"subscribe","params":{}}"#).unwrap();
         assert!(reply.contains("\"subscription\":1"), "{reply}");
 
         let total = OUTGOING_MAX + 5;

@@ -1,4 +1,4 @@
-//! The limit of a narrow credential, and the accounts that it covers in a given state.
+//! The limit of a *narrow* credential, which is an API token or login for only some accounts.
 
 use quorate_rpc_types::address::visible;
 use quorate_types::state::{Account, StateError, StateReader, has_consented};

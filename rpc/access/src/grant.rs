@@ -34,7 +34,7 @@ pub enum TokenRefusal {
 pub struct Grant {
     /// The permissions for the calls that do not concern private data.
     pub allowed: Allowed,
-    /// The accounts to which a narrow credential is limited.
+    /// The accounts to which the credential is limited, if it is. Such a credential is *narrow*.
     pub limit: Option<Arc<AccountLimit>>,
     /// Whether the caller may read `/metrics`.
     pub may_read_metrics: bool,

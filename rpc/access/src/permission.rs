@@ -24,7 +24,7 @@ pub struct Allowed {
     pub read: bool,
     /// Whether the caller may submit transactions.
     pub submit: bool,
-    /// Whether the permissions are limited to some accounts.
+    /// Whether the credential is *narrow*, which means that its permissions are limited to some accounts.
     pub narrow: bool,
 }
 

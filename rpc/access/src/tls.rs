@@ -24,7 +24,8 @@ pub const ALPN_HTTP2: &[u8] = b"h2";
 
 /// How often the certificate files are checked for changes.
 const CHECK_EVERY: Duration = Duration::from_secs(1);
-/// The number of checks for which clients outlast the files that admit them, so that those can be saved in several steps.
+/// The number of checks for which the authorities or revocation lists may fail to load before all clients are refused.
+/// It gives the operator time to save those files in several steps.
 const GRACE_CHECKS: u32 = 5;
 
 /// The paths of the server's TLS files, which are all in PEM format.
@@ -93,7 +94,8 @@ enum Part {
 
 const PARTS: [Part; 3] = [Part::Own, Part::Authorities, Part::Lists];
 
-/// The inode and the time of the last change of each file of a part. A deployment tool may keep the modification time.
+/// The inode and the time of the last change of each file of a part. The modification time is not used, because a
+/// deployment tool may keep it.
 type Version = Vec<Option<(u64, i64, i64)>>;
 
 /// The content of the TLS files.

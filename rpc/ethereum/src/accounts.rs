@@ -1,4 +1,5 @@
 //! The methods that read balances, nonces, code and storage.
+//! Numbers such as C20 name the rules in `docs/internals/contracts.md`.
 
 use crate::chain::Chain;
 use crate::context::Context;
@@ -46,8 +47,9 @@ pub(crate) fn storage_values(
     })
 }
 
-/// Returns the nonce that the next transaction must have. The EVM sees 1 instead of 0 for a reserved address,
-/// and if the account or its organisation is frozen or closed (C20).
+/// Returns the nonce that the next transaction must have. It is read from the account, because the EVM sees 1 instead
+/// of 0 for an address that stands for a native account, and if the account or its organisation is frozen or closed
+/// (C20).
 fn committed_nonce(state: &dyn StateReader, address: Address) -> Result<u64> {
     let account = evm_account(state, address)?.owner.map(|owner| state.account_entry(owner)).transpose()?;
     Ok(account.flatten().map_or(0, |account| account.nonce.0))

@@ -28,7 +28,7 @@
 //! | `logs/`, `subscriptions.rs` | log queries, polled filters and `eth_subscribe` |
 //! | `workers.rs`, `metrics.rs` | the threads for expensive requests, and their metrics |
 
-// This crate implements the Ethereum API's rules C32 to C37.
+// This crate implements the rules C32 to C37 in `docs/internals/contracts.md`, to which its comments refer.
 
 mod accounts;
 mod calls;

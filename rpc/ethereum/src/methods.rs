@@ -122,7 +122,7 @@ pub(crate) async fn call(request: Request<'_>, params: &str) -> Result<Json> {
         let params = &Params::parse(params, count)?;
         limit.map_or(Ok(()), |limit| narrow.check(&context.chain, limit, params))?;
         let result = match group {
-            // Such a client gets none of a block's transactions, so they are not read.
+            // A limited credential gets none of a block's transactions, so they are not read.
             Group::Block if limit.is_some() && narrow == Narrow::Header => {
                 let block = params.required(0)?;
                 Box::pin(read(context, move |chain| lookups::block(chain, block, Detail::Header))).await

@@ -1,7 +1,9 @@
-//! The rules for credentials that are limited to some accounts. They allow what a wallet needs to show balances and to pay.
+//! The rules for *narrow* credentials, which are limited to some accounts. They allow what a wallet needs to show
+//! balances and to pay.
 //!
 //! A contract can read any balance and return or log it. Such a credential may therefore run only the protocol's own code, which
-//! is that of linked assets and the registry, and only through the functions that are listed here.
+//! is that of the account registry and of linked assets (native assets with an ERC-20 address), and only through the
+//! functions that are listed here.
 
 use crate::calls::CallRequest;
 use crate::chain::Chain;
@@ -161,7 +163,7 @@ fn check_raw(chain: &Chain, limit: &AccountLimit, raw: &[u8]) -> Result<()> {
         sender.ok_or_else(|| Error::rejected("invalid sender: invalid transaction v, r, s values"))?;
     chain.with_latest(|state| {
         require_sender(state, limit, sender)?;
-        // The receipt of a read does not have its result.
+        // A read of any holder is harmless here, because a receipt does not contain the call's result.
         purpose(state, inner.to, inner.input).map(drop)
     })
 }

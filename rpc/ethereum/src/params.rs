@@ -17,6 +17,7 @@ pub(crate) struct Params<'a>(Vec<&'a RawValue>);
 impl<'a> Params<'a> {
     /// Splits a list of at most `count` parameters.
     pub(crate) fn parse(text: &'a str, count: usize) -> Result<Self> {
+        // The server passes `{}` for a request without parameters.
         if text == "{}" {
             return Ok(Self(Vec::new()));
         }
@@ -72,6 +73,7 @@ impl BlockId {
             Some("latest" | "safe" | "finalized") => Self::Latest,
             Some("pending") => Self::Pending,
             Some("earliest") => Self::Earliest,
+            // A hash is `0x` and 64 digits.
             Some(hash) if hash.len() == 66 => Self::Hash(Word::deserialize(value)?),
             _ => Self::Number(Quantity::deserialize(value)?.0),
         })

@@ -21,6 +21,7 @@ pub(crate) struct RecentSubmissions {
 struct Entries {
     order: VecDeque<Word>,
     hashes: HashSet<Word>,
+    /// The number of hashes that were evicted, which is the cursor of the oldest one in `order`.
     forgotten: u64,
 }
 

@@ -1,4 +1,5 @@
-//! `eth_sendRawTransaction`. Every rejection starts with geth's wording if geth has the same case (C36).
+//! `eth_sendRawTransaction`. Every rejection starts with geth's wording if geth has the same case (rule C36 in
+//! `docs/internals/contracts.md`).
 
 use crate::context::{Context, MEMPOOL_TIME};
 use crate::error::{Error, Result};
@@ -26,7 +27,7 @@ pub(crate) async fn send(context: &Context, raw: &[u8]) -> Result<Word> {
     }
     let inner = EthereumTransaction::decode(raw).map_err(|error| Error::rejected(error.0))?;
     let mode = context.chain.with_latest(|state| check_form(state, &inner))?;
-    // The bytes decode and the gas limit is valid, so only the wrapper's size can be at fault.
+    // The wrapper is the native transaction that carries `raw`. After the checks above, only its size can be at fault.
     let wrapper =
         Transaction::recover_ethereum(context.node.reader.chain(), raw).map_err(|_| oversized(raw.len()))?;
     let (sender, transaction) = wrapper

@@ -11,9 +11,9 @@ use serde::Serialize;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// Maximum number of listed transactions. One account never has more.
+/// Maximum number of listed transactions. One account's transactions always fit.
 const LISTED_MAX: usize = 4_096;
-/// Maximum size of the listed transactions, in bytes. One account never has more.
+/// Maximum size of the listed transactions, in bytes. One account's transactions always fit.
 const LISTED_BYTES_MAX: usize = 8 * 1024 * 1024;
 
 #[derive(Serialize)]

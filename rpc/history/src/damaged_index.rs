@@ -15,7 +15,8 @@ use std::path::{Path, PathBuf};
 /// The name of the subdirectory of the index that holds the damaged indexes.
 pub const DAMAGED_DIRECTORY: &str = "damaged";
 
-/// Keeps the previous index if it has history of retained blocks that a new index from `floor` on will lack.
+/// Keeps the previous index if it has history of retained blocks that a new index will lack, because its first state is
+/// at height `floor`.
 pub(crate) fn keep(options: &Options, reader: &Reader, floor: Height) -> io::Result<()> {
     let old = options.directory.join(old_index::NAME);
     let first_block = reader.snapshot_catalog().first_retained();
@@ -34,7 +35,7 @@ pub(crate) fn keep(options: &Options, reader: &Reader, floor: Height) -> io::Res
     }
     let damaged = options.directory.join(DAMAGED_DIRECTORY);
     let target = damaged.join(floor.to_string());
-    // An earlier index has the blocks before this floor.
+    // An index that was kept earlier already has the history before this height.
     if target.symlink_metadata().is_ok() {
         return Ok(());
     }
@@ -48,7 +49,8 @@ pub(crate) fn keep(options: &Options, reader: &Reader, floor: Height) -> io::Res
     File::open(&options.directory)?.sync_all()
 }
 
-/// Distrusts the damaged indexes in `directory` as [`set_aside`](crate::set_aside) does the old one, because the operator may put one in its place.
+/// Marks the damaged indexes in `directory` as possibly forged. [`set_aside`](crate::set_aside) marks the previous
+/// index in the same way, and the operator may replace that with one of these.
 /// Returns the subdirectory that holds them, if there is one.
 ///
 /// # Errors

@@ -88,8 +88,9 @@ impl Start {
 
     /// Returns the next attempt after a rebuild from the previous index has failed while `pruned` blocks were pruned.
     fn after_failed_rebuild(self, pruned: u64) -> Self {
-        // Pruning overtakes a rebuild that waits for disk space, so the next one gets a larger lead. It at least doubles, so it
-        // ends at the oldest snapshot, which pruning never passes. Any other failure would only be repeated.
+        // If the node pruned the rebuild's first blocks while the rebuild waited for disk space, the next attempt
+        // starts further above the oldest block. The margin at least doubles, so it eventually reaches the oldest
+        // snapshot, which pruning never passes. Any other failure would only be repeated.
         if pruned > self.margin() {
             Self::Rebuild { margin: pruned.saturating_mul(2) }
         } else {
@@ -213,6 +214,7 @@ impl Worker {
         Ok(old.and_then(|old| old.first_height(self.reader.chain(), first_block)))
     }
 
+    /// Creates an empty index, and chooses the height of its initial state (its *floor*).
     fn create(&self, start: Start) -> Result<Store> {
         self.indexed.send_replace(None);
         if old_index::must_stay(&self.options.directory, &self.options, &self.reader) {
@@ -249,6 +251,7 @@ impl Worker {
         Store::create(&self.options.directory, self.options.reserve_bytes, self.memory_limit(), coverage)
     }
 
+    /// Opens or creates the index, and updates it beside a thread that merges its runs (sorted files).
     fn follow_with_merges(&self, start: Start) -> Result<()> {
         let store = Arc::new(match (start == Start::Open).then(|| self.open()) {
             None => self.create(start)?,

@@ -158,7 +158,8 @@ impl<'a> Indexer<'a> {
                 (StateKey::Organisation(id), _) => self.list(Table::Organisations, &[&id.0], exists),
                 (StateKey::Data(namespace, key), _) => {
                     self.list(Table::Data, &[&namespace.0, key], exists);
-                    // The keys of a publication's other entries are longer than that of its head.
+                    // A published ABI or source has one main entry, whose key ends with the code hash. Its other keys
+                    // are longer.
                     if let Some(hash) = key.strip_prefix(PUBLICATION_PREFIX.as_bytes())
                         && hash.len() == "0x".len() + 64
                     {
@@ -244,7 +245,7 @@ pub(crate) fn stored_calls_floor(store: &Store, height: Height) -> Result<Height
     let key = Table::IndexedCalls.key(&[]);
     let stored = store.scan(&key, &key, false, 1)?.pop().and_then(|(_, value)| value);
     let range: Option<(Height, Height)> = stored.map(|bytes| store.decode(&bytes)).transpose()?;
-    // A range that ends earlier shows that release 0.6.0 has continued the index.
+    // If the range ends before `height`, release 0.6.0 added the later blocks, and did not index their calls.
     Ok(range.filter(|(_, last)| *last == height).map_or(height, |(floor, _)| floor))
 }
 

@@ -90,13 +90,13 @@ pub(crate) fn damaged(what: &str) -> HistoryError {
     HistoryError::Unusable(what.to_owned())
 }
 
-/// Returns the id of a node of the Merkle tree, which is its depth and its path.
+/// Returns the id of a node of the Merkle tree, which is its depth and its path. Each level takes half a byte.
 pub(crate) fn node_id(prefix: &Prefix) -> Vec<u8> {
     let depth = prefix.depth();
     [&[depth as u8], &prefix.range().0.0[..depth.div_ceil(2)]].concat()
 }
 
-/// Returns the shortened hash under which a symbol or a search term is stored.
+/// Returns the shortened hash under which a symbol or a search term is stored. `kind` differs for each use.
 #[inline]
 pub(crate) fn short_hash(kind: u8, parts: &[&[u8]]) -> [u8; 16] {
     // Hashing one slice costs half as much as an incremental hasher. Only a long word does not fit on the stack.
@@ -116,7 +116,7 @@ pub(crate) fn symbol_hash(symbol: &str) -> [u8; 16] {
     short_hash(0, &[symbol.to_lowercase().as_bytes()])
 }
 
-/// The place of a transaction in the chain, as one number.
+/// The place of a transaction in the chain: its height, followed by its index in the lowest 32 bits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Position(u128);
 
@@ -179,6 +179,7 @@ impl Pruner {
     #[inline]
     pub(crate) fn keeps(&mut self, key: &[u8], value: Option<&[u8]>) -> bool {
         let Some(value) = value else { return !self.is_oldest };
+        // The positional tables have the numbers from `Rows` on, and the versioned ones those from `State` on.
         match (key.first().copied().unwrap_or(0), key.split_last_chunk()) {
             (table, _) if table >= Table::Rows as u8 => Position::of_key(key).height() > self.floor,
             (table, Some((id, inverted))) if table >= Table::State as u8 => {

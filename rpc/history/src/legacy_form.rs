@@ -1,4 +1,5 @@
-//! The legacy Ethereum transaction as which a native one is shown (C34).
+//! The legacy Ethereum transaction that stands for a native transaction in the Ethereum API (rule C34 in
+//! `docs/internals/contracts.md`).
 //!
 //! go-ethereum ignores a transaction's `hash` and computes it from the other fields. The signature's `s` therefore
 //! carries the transaction's id, which makes that hash unique, and the index finds the transaction by it.

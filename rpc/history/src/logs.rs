@@ -1,4 +1,4 @@
-//! The logs of a transaction as Ethereum tools see them (C34).
+//! The logs of a transaction as Ethereum tools see them (rule C34 in `docs/internals/contracts.md`).
 //!
 //! They are the logs that contracts emitted, and an ERC-20 `Transfer` log for each native transfer, mint or burn of an
 //! asset other than the native unit.

@@ -5,7 +5,8 @@
 //! the result must have the certified state root. It waits in the subdirectory `old/`, and answers no query.
 //!
 //! The state before the oldest stored block has no certified root. It is taken only from an index that has not been through a
-//! proactive recovery, and must have that index's own root and lead to the certified root of that block.
+//! proactive recovery (a clean restart that assumes an intrusion), and must have that index's own root and lead to the
+//! certified root of that block.
 
 use crate::Options;
 use crate::error::{HistoryError, Result};
@@ -56,7 +57,7 @@ pub fn set_aside(directory: &Path) -> io::Result<PathBuf> {
 
 /// Durably records that an intruder may have changed the index in this directory.
 pub(crate) fn distrust(index: &Path) -> io::Result<()> {
-    // Creating a directory never follows a planted link.
+    // Creating a directory never follows a symbolic link that an intruder has placed there.
     match fs::create_dir(index.join(UNTRUSTED)) {
         Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {}
         created => created?,
@@ -77,7 +78,7 @@ pub(crate) fn move_aside(directory: &Path) -> io::Result<PathBuf> {
         return Ok(old);
     }
     fs::create_dir_all(&unfinished)?;
-    // The manifest goes first, because without its runs it would look like damage.
+    // The manifest goes first, because without its runs (sorted files) it would look like damage.
     for name in MANIFEST_FILES.into_iter().filter(|name| directory.join(name).symlink_metadata().is_ok()) {
         fs::rename(directory.join(name), unfinished.join(name))?;
         File::open(&unfinished)?.sync_all()?;
@@ -103,7 +104,8 @@ pub(crate) fn exists(directory: &Path) -> bool {
     is_directory(&directory.join(NAME))
 }
 
-/// Returns whether the index in `directory` may have history that the next index would neither replace nor be told to delete.
+/// Returns whether the index in `directory` may have history that the next index will lack, and that the operator has
+/// not asked to delete.
 pub(crate) fn must_stay(directory: &Path, options: &Options, reader: &Reader) -> bool {
     if !options.history {
         return !options.deletes_history && store::has_history(directory) != Some(false);

@@ -43,6 +43,7 @@ impl Leaves<'_> {
                 Ok(entries) => entries,
                 Err(error) => return Some(Err(error)),
             };
+            // Appending a zero byte gives the smallest key after the last one that was read.
             next = entries.get(BATCH - 1).map(|(key, _)| [key, &[0][..]].concat());
             let pair = |(key, value): &Entry| {
                 Some((KeyHash(*key.last_chunk()?), ValueHash(*value.as_ref()?.first_chunk()?)))
@@ -94,7 +95,8 @@ impl<'a> PastTree<'a> {
         }
         let version = inverted(height);
         let mut sorted: Vec<_> = changes.iter().map(|change| (change.key.hash(), change)).collect();
-        // In this order, the map below is built without sorting, and a flush reads the values sequentially.
+        // With the keys in order, the tree's map of changes is built without sorting, and a flush reads the values
+        // sequentially.
         sorted.sort_unstable_by_key(|(key, _)| key.0.first_chunk().copied().map(u64::from_be_bytes));
         let mut hashes = Vec::with_capacity(sorted.len());
         for (key, change) in sorted {

@@ -1,7 +1,8 @@
 //! Stores and reads the summaries of transactions.
 //!
-//! A summary is stored with the [net changes](Effects::net) in place of its movements. That of a transaction with actions,
-//! references or calls is followed by the logs from which the actions are decoded, and by the effects of its steps.
+//! A summary is stored with the [net changes](Effects::net) in place of its movements. The summary of a transaction
+//! with actions (such as holds), payment references or contract calls is followed by the logs from which the actions
+//! are decoded, and by the effects of its steps.
 
 use crate::error::Result;
 use crate::keys::{Position, Table, damaged};

@@ -17,7 +17,8 @@ use std::collections::VecDeque;
 /// The number of positions that are read from a posting list at a time.
 const BATCH: usize = 128;
 
-/// A property by which transactions can be found.
+/// A property by which transactions can be found. It is a hash of a value and of a number for the kind of property.
+/// Those numbers are stored, so they must stay distinct and never change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Term([u8; 16]);
 

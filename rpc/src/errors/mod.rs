@@ -183,7 +183,8 @@ pub enum ApiError {
         /// The transaction's status when the wait ended.
         known: UncommittedStatus,
     },
-    /// A call for private data failed. [`ApiError::private`] creates this variant.
+    /// An error with its own message, which calls for private data and the checks of credentials use.
+    /// [`ApiError::private`] creates it.
     #[error("{message}")]
     Private {
         /// The kind of the failure.
@@ -239,8 +240,8 @@ fn describe_lag(wanted: &Height, height: &Height) -> String {
 }
 
 impl ApiError {
-    /// Creates the error of a call for private data. Neither `message` nor the object `data` may contain a
-    /// record's fields.
+    /// Creates an error with its own message. Neither `message` nor the object `data` may contain the fields of a
+    /// private record.
     #[must_use]
     pub fn private(kind: ErrorKind, message: impl Into<String>, data: Value) -> Self {
         Self::Private { kind, message: message.into(), data: Box::new(data) }
@@ -320,7 +321,7 @@ impl ApiError {
     fn message(&self) -> String {
         match self {
             Self::Rejected(Rejection::Internal(_)) => Self::Internal.to_string(),
-            // Reads get this rejection too.
+            // The rejection's own text is about transactions, but reads get this rejection too.
             Self::Rejected(Rejection::Busy) => {
                 "the node is too busy, or is repairing the requested data. Try again shortly, or ask another node".to_owned()
             }
@@ -353,7 +354,7 @@ impl ApiError {
                 response.headers_mut().append(header::WWW_AUTHENTICATE, HeaderValue::from_static(way));
             }
         } else if self.kind() == ErrorKind::Unauthenticated {
-            // Private calls accept no passwords.
+            // Basic is not offered, because a password would not help here or would be sent unprotected.
             response.headers_mut().insert(header::WWW_AUTHENTICATE, HeaderValue::from_static("Bearer"));
         }
         response

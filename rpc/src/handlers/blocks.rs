@@ -26,12 +26,12 @@ impl Api {
     }
 
     pub(crate) async fn block(self, call: Block) -> Result<BlockAnswer<BlockView>, ApiError> {
-        self.reads.run(move |reader| whole(&*find_block(reader, call.height)?, call.prove)).await
+        self.reads.run(move |reader| block_answer(&*find_block(reader, call.height)?, call.prove)).await
     }
 
     pub(crate) async fn block_by_hash(self, call: BlockByHash) -> Result<BlockAnswer<BlockView>, ApiError> {
         let read = move |reader: &Reader| match reader.block_by_hash(call.hash)? {
-            Some(block) => whole(&block, call.prove),
+            Some(block) => block_answer(&block, call.prove),
             None => Err(not_found(reader, format!("block {}", call.hash))),
         };
         self.reads.run(read).await
@@ -132,7 +132,7 @@ fn listed<T, const MIN: usize, const MAX: usize>(items: Vec<T>) -> Result<List<T
     List::new(items).map_err(|_| ApiError::Internal)
 }
 
-fn whole(block: &CommittedBlock, wanted: bool) -> Result<BlockAnswer<BlockView>, ApiError> {
+fn block_answer(block: &CommittedBlock, wanted: bool) -> Result<BlockAnswer<BlockView>, ApiError> {
     let transactions = &block.block.transactions;
     let value = BlockView::new(block.certified(), transactions.iter());
     let all = || transactions.iter().cloned().map(HexEncoded).collect();
@@ -144,7 +144,7 @@ pub(crate) fn find_block(reader: &Reader, at: At) -> Result<Arc<CommittedBlock>,
     find(reader, at, Reader::block)
 }
 
-/// Reads something of the block at a height, or fails like [`find_block`].
+/// Reads a part of the block at a height with `read`, or fails like [`find_block`].
 pub(super) fn find<T>(
     reader: &Reader,
     at: At,
@@ -155,7 +155,7 @@ pub(super) fn find<T>(
         // Height 0 is the genesis state, which no block made.
         return Err(not_found(reader, "block at height 0 (the genesis state has no block)".to_owned()));
     }
-    // The error names the latest height, so it is created before the lookup. It is then true at that height.
+    // The error names the latest height. It is created first, because the block could be committed after the lookup.
     let missing = not_found(reader, format!("block at height {height}"));
     read(reader, height)?.ok_or_else(|| match reader.first_block() {
         first if height < first => ApiError::Pruned { first, last: reader.tip().height },

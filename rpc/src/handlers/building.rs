@@ -54,6 +54,7 @@ impl Api {
         };
         let steps = self.reads.run(read).await?;
         let given = steps.len();
+        // `protect` adds the steps that guard against a repeated payment. They count towards the limit on steps.
         let random = call.nonce.is_none().then(|| RandomState::new().hash_one(0));
         let steps = protect(call.account, steps, call.idempotency_key.as_ref(), random)
             .map_err(|error| ApiError::BadParameters(error.to_owned()))?;
@@ -109,8 +110,8 @@ impl Api {
     }
 }
 
-/// Refuses a payment that nobody may be able to spend. A narrow credential must not learn whether an account exists, so it needs
-/// a checksum for every payee.
+/// Refuses a payment that nobody may be able to spend. With `is_narrow`, the credential is limited to some accounts. It
+/// must not learn whether an account exists, so it needs a checksum for every payee.
 fn check_payees(
     reader: &Reader,
     written: &[WrittenStep],
@@ -134,6 +135,7 @@ fn check_payees(
     Ok(())
 }
 
+/// Refuses a step that weakens the keys of an account for which `is_readable` is true.
 fn check_key_changes(
     reader: &Reader,
     steps: &[Step],
@@ -169,7 +171,7 @@ fn assemble(
 }
 
 /// Rejects a transaction body that this chain cannot accept, before anybody signs it. Estimates its gas if it calls
-/// only built-in contracts, as all operations do.
+/// only built-in contracts, as the steps for holds, the registry and asset controls do.
 async fn complete(api: &Api, body: TransactionBody) -> Result<TransactionBody, ApiError> {
     let body = api.reads.run(move |reader| check_prepared(reader, &body).map(|()| body)).await?;
     let Some(mut estimate) = GasEstimate::new(&body) else { return Ok(body) };

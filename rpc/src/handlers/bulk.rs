@@ -70,9 +70,9 @@ impl Api {
     pub(crate) async fn broadcast_many(&self, body: &[u8]) -> Result<ManyView, ApiError> {
         let many = read_many(body)?;
         let deadline = Instant::now() + self.check_timeout;
-        let mut recent_submissions = Vec::with_capacity(many.len());
+        let mut enqueued = Vec::with_capacity(many.len());
         for bytes in many.into_inner() {
-            recent_submissions.push(match submission::from_bytes(&bytes) {
+            enqueued.push(match submission::from_bytes(&bytes) {
                 Ok(transaction) => {
                     let checked = self.enqueue_by(transaction.clone(), deadline).await;
                     checked.map(|checked| (transaction, checked))
@@ -81,7 +81,7 @@ impl Api {
             });
         }
         let mut answer = ManyView::default();
-        for (index, one) in (0..).zip(recent_submissions) {
+        for (index, one) in (0..).zip(enqueued) {
             let verdict = match one {
                 Ok((transaction, checked)) => self.await_admission(&transaction, checked, deadline).await,
                 Err(error) => Err(error),

@@ -1,9 +1,9 @@
 //! Reveals chosen fields of private records, and builds disclosure files, which prove those fields to
-//! outsiders (P26). No error repeats a field's name.
+//! outsiders (rule P26 in `docs/internals/private-data.md`). No error repeats a field's name.
 
 use super::Api;
 use super::blocks::find_block;
-use super::vault::used;
+use super::vault::usage_event;
 use crate::errors::{ApiError, ErrorKind};
 use quorate_access::PrivateRight;
 use quorate_history::HistoryError;
@@ -33,8 +33,8 @@ impl Api {
         let (record, contents) =
             vault.get_contents(request(call.collection, call.commitment, call.retained)).await?;
         let contents = committed(&record, contents).ok_or_else(|| unavailable(&record))?;
-        // Even the next error reveals something about the record's fields.
-        self.audit(used("private_disclose", call.collection, [call.commitment])).await?;
+        // The audit entry comes first, because the error below reveals whether the record has a field.
+        self.audit(usage_event("private_disclose", call.collection, [call.commitment])).await?;
         if let Some(position) = call.fields.first_missing(|name| contents.value(name).is_some()) {
             return Err(ApiError::BadParameters(format!(
                 "chosen field number {position} is not in the record. Read the record to see its field names"
@@ -74,7 +74,8 @@ impl Api {
                 Some(opened) => view.records.push(opened),
                 None => {
                     let mut unopened = UnopenedRecord::default();
-                    (unopened.commitment, unopened.state) = (commitment, record.state);
+                    unopened.commitment = commitment;
+                    unopened.state = record.state;
                     view.unopened.push(unopened);
                 }
             }
@@ -82,7 +83,7 @@ impl Api {
                 break;
             }
         }
-        self.audit(used("private_disclose", call.collection, read)).await?;
+        self.audit(usage_event("private_disclose", call.collection, read)).await?;
         Ok(view)
     }
 

@@ -60,7 +60,7 @@ fn page(reader: &Reader, call: &Epochs) -> Result<EpochsView, ApiError> {
             }),
             None => None,
         };
-        let names = set.validators().iter().map(|seat| seat.name.to_string()).collect();
+        let names = set.validators().iter().map(|validator| validator.name.to_string()).collect();
         let quorum = u32::try_from(set.quorum().q()).unwrap_or(u32::MAX);
         epochs.push(EpochView { epoch, set_hash: set.hash(), quorum, names, change });
     }
@@ -68,7 +68,7 @@ fn page(reader: &Reader, call: &Epochs) -> Result<EpochsView, ApiError> {
 }
 
 /// Returns the validator of `set` whose consensus key is not in `other`. A change affects one validator, and
-/// any key that it introduces was never used before (R46b).
+/// any key that it introduces was never used before .
 fn only_in(set: &ValidatorSet, other: &ValidatorSet) -> Option<Validator> {
-    set.validators().iter().find(|seat| other.index_of(seat.consensus).is_none()).cloned()
+    set.validators().iter().find(|validator| other.index_of(validator.consensus).is_none()).cloned()
 }

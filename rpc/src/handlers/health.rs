@@ -41,14 +41,14 @@ impl NodeView {
     pub(super) fn health_with(&self, diagnosis: &Diagnosis, index: IndexCondition) -> Health {
         let (mut node, tip) = self.status_with_tip();
         node.halted = node.halted.or_else(|| self.ledger_failure());
-        let bases = self.reader.snapshot_catalog().status();
-        let damage = damage::notes(&self.reader, &bases, index);
+        let snapshots = self.reader.snapshot_catalog().status();
+        let damage = damage::notes(&self.reader, &snapshots, index);
         let has_lost_blocks = self.reader.journal_damage().set_aside_up_to.is_some();
         let mut health =
             HealthInputs { damage, has_lost_blocks, ..HealthInputs::new(&node, diagnosis, &tip, now()) }
                 .assess();
-        health.notes.extend(bases.waits.map(|why| format!("This node is waiting because {why}.")));
-        health.notes.extend(bases.missing_blocks);
+        health.notes.extend(snapshots.waits.map(|why| format!("This node is waiting because {why}.")));
+        health.notes.extend(snapshots.missing_blocks);
         health
     }
 
@@ -69,6 +69,7 @@ struct HealthInputs<'a> {
     now: TimestampMs,
     /// The validators that are unreachable or do not vote.
     absent: Vec<AbsentView>,
+    /// The number of validators that are reachable and vote.
     present: usize,
     quorum: usize,
     /// The notes about damage in this node's ledger.
@@ -111,6 +112,7 @@ impl<'a> HealthInputs<'a> {
 
     fn assess(self) -> Health {
         let Self { node, diagnosis, tip, now, .. } = self;
+        // Any urgent note makes an otherwise healthy node `degraded`.
         let mut urgent = warnings::urgent(diagnosis, tip, now);
         let tolerated = diagnosis.tolerated_failures(node, tip);
         let mut routes = tolerated.and_then(|failures| topology::note(diagnosis, tip, failures));
@@ -118,22 +120,22 @@ impl<'a> HealthInputs<'a> {
         urgent.extend(self.damage.iter().cloned());
         urgent.extend(clocks::own_clock_note(node, tip, now).into_iter().chain(self.stall_note()));
         let trust = diagnosis.unreached_trust.map(|epoch| warnings::unreached_trust(epoch, tip));
-        let (status, reason, steps) = if let Some(halted) = &node.halted {
+        let (status, reason, advice) = if let Some(halted) = &node.halted {
             (HealthStatus::Halted, Some(format!("This node has stopped voting: {halted}.")), Vec::new())
         } else if let Some((status, reason)) = self.undetermined_status() {
             (status, Some(reason), Vec::new())
         } else if self.present < self.quorum {
-            (HealthStatus::NoQuorum, Some(self.no_quorum()), self.steps_without_quorum())
+            (HealthStatus::NoQuorum, Some(self.no_quorum()), self.advice_without_quorum())
         } else if diagnosis.is_split {
             (HealthStatus::NoQuorum, Some(topology::split(diagnosis, tip)), Vec::new())
         } else if let Some(disagreement) = &diagnosis.disagreement {
             (HealthStatus::NoQuorum, Some(warnings::disagreement(disagreement, tip)), Vec::new())
         } else if self.has_lost_blocks {
-            (HealthStatus::CatchingUp, Some(LOST_BLOCKS.to_owned()), self.steps())
+            (HealthStatus::CatchingUp, Some(LOST_BLOCKS.to_owned()), self.advice())
         } else if node.catching_up || node.highest.0.saturating_sub(tip.height.0) > max_behind() {
-            (HealthStatus::CatchingUp, trust.clone().or_else(|| Some(FETCHING.to_owned())), self.steps())
+            (HealthStatus::CatchingUp, trust.clone().or_else(|| Some(FETCHING.to_owned())), self.advice())
         } else if let Some(lost) = &node.record_lost {
-            (HealthStatus::RecordLost, Some(lost_vote_log(lost)), self.steps())
+            (HealthStatus::RecordLost, Some(lost_vote_log(lost)), self.advice())
         } else if !self.absent.is_empty() {
             let verdict = match self.stall_note() {
                 None => "Blocks can be committed, but",
@@ -141,7 +143,7 @@ impl<'a> HealthInputs<'a> {
                     "Enough validators appear to be voting, but transactions are not being committed, and"
                 }
             };
-            (HealthStatus::Degraded, Some(format!("{verdict} {}.", self.missing())), self.steps())
+            (HealthStatus::Degraded, Some(format!("{verdict} {}.", self.missing())), self.advice())
         } else {
             let status = if urgent.is_empty() { HealthStatus::Ok } else { HealthStatus::Degraded };
             (status, urgent.first().cloned(), Vec::new())
@@ -151,7 +153,7 @@ impl<'a> HealthInputs<'a> {
         let mut notes: Vec<_> = urgent.into_iter().chain(trust).chain(lost).chain(routes).collect();
         notes.extend(clocks::single_clocks(node, tip, now));
         notes.extend(warnings::links(diagnosis, tip));
-        notes.extend(warnings::advisory(node, diagnosis, tip).into_iter().chain(steps));
+        notes.extend(warnings::advisory(node, diagnosis, tip).into_iter().chain(advice));
         // A validator set has at most 128 members.
         let count = |n: usize| u32::try_from(n).unwrap_or(u32::MAX);
         Health {
@@ -284,11 +286,11 @@ impl<'a> HealthInputs<'a> {
     }
 
     /// Returns the advice for the operator while there is a quorum.
-    fn steps(&self) -> Vec<String> {
-        // This node explains its own condition, and another genesis document needs no change of the validator set.
+    fn advice(&self) -> Vec<String> {
+        // This node's own condition has a separate note, and a wrong genesis document needs no validator set change.
         let others =
             self.absent.iter().filter(|one| Some(one.validator) != self.node.me && one.chain_id.is_none());
-        // The other causes pass, or have a remedy that leaves the validator set alone.
+        // All other reasons for not voting are temporary, or have a remedy that leaves the validator set alone.
         let may_be_lost = others.clone().any(|one| {
             matches!(
                 self.diagnosis.not_voting.get(&one.validator),
@@ -318,7 +320,7 @@ impl<'a> HealthInputs<'a> {
 
     /// Returns the advice for the operator while there is no quorum. It never names an irreversible command,
     /// because this node cannot know whether an unreachable validator will come back.
-    fn steps_without_quorum(&self) -> Vec<String> {
+    fn advice_without_quorum(&self) -> Vec<String> {
         let lost = self.diagnosis.not_voting.values().filter(|why| **why == NotVoting::VoteLogLost).count();
         let step = if self.present + self.absent.len() < self.quorum + lost {
             "So many validators have incomplete vote logs that waiting will not help. Keep every disk as it is, and read \

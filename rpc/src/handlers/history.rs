@@ -59,6 +59,7 @@ impl Api {
         self.sources.history.as_ref().is_some_and(History::has_history)
     }
 
+    /// Runs a query as of `height`. With `wait`, it first waits briefly for the index to reach that height.
     pub(super) async fn indexed_at<T: Send + 'static>(
         &self,
         height: Height,

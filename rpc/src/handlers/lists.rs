@@ -1,4 +1,5 @@
-//! Serves the pages of lists. A narrow credential sees those of accounts and of transactions only in part.
+//! Serves the pages of lists. A credential that is limited to some accounts sees only a part of the lists of accounts
+//! and of transactions.
 
 use super::Api;
 use crate::errors::ApiError;

@@ -65,7 +65,7 @@ pub struct Api {
     client: IpAddr,
     /// The caller, as the audit log names them.
     pub(crate) actor: Actor,
-    /// The accounts to which the request's credential is limited, if it is a narrow one.
+    /// The accounts to which the request's credential is limited, if it is. Such a credential is *narrow*.
     pub(crate) limit: Option<Arc<AccountLimit>>,
     /// The request's access to private data. The explorer's pages have none.
     pub(crate) private_grant: PrivateGrant,

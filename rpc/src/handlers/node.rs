@@ -34,7 +34,7 @@ pub(crate) struct Ready {
     pub(crate) quorum: bool,
 }
 
-/// The epoch whose blocks in progress a request has waited for.
+/// The epoch in which [`Api::settle`] has waited for the blocks in progress to be committed.
 pub(super) struct Settled(Epoch);
 
 impl Settled {
@@ -79,7 +79,7 @@ impl Api {
         let quorum = tip.validators.quorum().q();
         let voting = node.validators.iter().filter(|presence| presence.present).count();
         let behind = node.highest.0.saturating_sub(height.0);
-        // The highest height needs f + 1 validators, which an observer may not be connected to.
+        // `node.highest` rises only if f + 1 validators report a height, and an observer may be connected to fewer.
         let has_peer_with_blocks = node
             .peers
             .iter()

@@ -1,4 +1,4 @@
-//! Lists the governance proposals that members have approved on the chain's board.
+//! Lists the governance proposals that members have approved on the chain, and reviews proposals for risks.
 
 use super::{Api, now};
 use crate::errors::ApiError;

@@ -13,9 +13,8 @@ const REMEMBERED_BYTES_MAX: usize = 8 * 1024 * 1024;
 /// The estimated memory overhead per remembered transaction, in bytes.
 const OVERHEAD_BYTES: usize = 512;
 
-/// Returns whether the transaction has several signatures, so that a third party could remove a surplus one
-/// and change its id.
-fn can_be_cut(transaction: &Transaction) -> bool {
+/// Returns whether a third party might remove a surplus signature and so change the id.
+fn has_several_signatures(transaction: &Transaction) -> bool {
     transaction.signers().nth(1).is_some()
 }
 
@@ -25,7 +24,7 @@ pub(crate) fn find_form(
     reader: &Reader,
     transaction: &Transaction,
 ) -> Result<Option<TransactionRecord>, LedgerError> {
-    if !can_be_cut(transaction) {
+    if !has_several_signatures(transaction) {
         return Ok(None);
     }
     let body = transaction.body();
@@ -52,7 +51,7 @@ fn footprint(transaction: &Transaction) -> usize {
 
 impl RecentSubmissions {
     pub(crate) fn remember(&self, transaction: &Transaction) {
-        if !can_be_cut(transaction) {
+        if !has_several_signatures(transaction) {
             return;
         }
         let mut kept = self.0.lock();

@@ -38,8 +38,8 @@ impl Api {
                 supervised: reports.seats.remove(&seat.identity),
             });
         }
-        // R55: two compromises that are further apart than twice a key's lifetime never affect the same
-        // validator set.
+        // The window is twice the age of the oldest key, because two compromises that are further apart never
+        // affect the same validator set (rule R55 in `docs/internals/protocol.md`).
         let oldest = seats.iter().map(|seat| seat.keys_made_ms).min().unwrap_or(time_ms);
         Ok(RecoveryView {
             time_ms,

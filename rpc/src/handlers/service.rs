@@ -1,4 +1,5 @@
-//! Answers the read-only queries of the chain's service, and has this validator sign their results (S8, S9).
+//! Answers the read-only queries of the chain's service, which is an application's native code in the node. If a query
+//! has a challenge, this validator signs the result (rules S8 and S9 in `docs/internals/services.md`).
 
 use super::Api;
 use crate::errors::ApiError;
@@ -22,7 +23,7 @@ impl Api {
         self.wait_for_height(call.min_height.max(call.height.height()).unwrap_or_default()).await?;
         let permit = self.service_queries.permit().await?;
         let read = move |reader: &Reader| {
-            // The turn lasts until the query ends, even if the client has disconnected.
+            // The permit is held until the query ends, even if the client has disconnected.
             let _permit = permit;
             Ok((answer(reader, &call)?, call))
         };

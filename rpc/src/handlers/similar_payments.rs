@@ -1,4 +1,5 @@
-//! Serves `similar_payments` from the mempool and from the index of data entries.
+//! Serves `similar_payments`, with which a client avoids paying twice. It finds an equal pending payment, and used
+//! references (idempotency keys) that differ from the given ones only in their spelling.
 
 use super::Api;
 use crate::errors::ApiError;
@@ -27,7 +28,7 @@ impl Api {
         let queue = self.queue_of(address).await?.transactions;
         let equal = |wanted| queue.iter().find(|one| payment_fingerprint(one.body()) == Some(wanted));
         let pending = fingerprint.and_then(equal).map(Transaction::id);
-        // A repeated payment needs only its receipt, which must not depend on the index.
+        // A reference that is recorded exactly needs no search, so repeating a payment works without the index.
         let references = self.reads.run(move |reader| unused(reader, address, references)).await?;
         let mut spellings = Vec::new();
         if !references.is_empty() {

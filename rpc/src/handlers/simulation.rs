@@ -71,7 +71,7 @@ impl Api {
         let calls_contracts = transaction.gas_limit() > 0;
         let permit = if calls_contracts { Some(self.simulations.permit().await?) } else { None };
         let read = move |reader: &Reader| {
-            // The turn lasts until the simulation ends, even if the client has disconnected.
+            // The permit is held until the simulation ends, even if the client has disconnected.
             let _permit = permit;
             let state = reader.latest()?;
             let account = transaction.body().account;
@@ -96,6 +96,7 @@ fn signed_or_unsigned(bytes: &[u8]) -> Result<Transaction, Rejection> {
 /// (whether contracts run, and who may create them). Its simulated receipt would be misleading.
 fn check_runnable(state: &StateAt, transaction: &Transaction) -> Result<(), ApiError> {
     let rules = ProtocolVersion::after(state)?;
+    // A transaction for protocol version 1 or 2 is simulated on every chain.
     if transaction.protocol_version() > rules.version.max(2) {
         return Err(Rejection::NotYet { rules: rules.version }.into());
     }

@@ -78,8 +78,8 @@ impl Api {
         self.indexed_at(height, true, read).await?
     }
 
-    /// Returns the node's health if a read of its latest state may be out of date. It is taken before the read, because the node
-    /// may have caught up afterwards.
+    /// Returns the node's health if a read of its latest state may be out of date. Call it before the read, because the
+    /// node may have caught up afterwards.
     pub(super) fn staleness(&self, options: ReadOptions) -> Option<HealthStatus> {
         // A full health report takes longer than most reads.
         let is_split = self.sources.diagnosis.as_ref().is_some_and(|diagnosis| diagnosis.borrow().is_split);

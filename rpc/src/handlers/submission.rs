@@ -311,7 +311,7 @@ impl Api {
     }
 
     /// Builds the status of a transaction whose nonce another one has used, with a proof of the sender's
-    /// account unless the credential is narrow.
+    /// account unless the credential is limited to some accounts.
     async fn never_committed(&self, account: AccountId) -> UncommittedStatus {
         if self.limit.is_some() {
             return UncommittedStatus::Never(None);

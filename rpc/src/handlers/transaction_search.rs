@@ -162,7 +162,7 @@ pub(crate) fn page_bytes(answer: &TransactionAnswer) -> usize {
     bytes + LOG_BYTES * events.iter().map(|event| event.logs().len()).sum::<usize>()
 }
 
-fn one(block: &CommittedBlock, index: u32) -> Option<(&Transaction, &Receipt)> {
+fn transaction_at(block: &CommittedBlock, index: u32) -> Option<(&Transaction, &Receipt)> {
     block.block.transactions.get(index as usize).zip(block.receipts.get(index as usize))
 }
 
@@ -174,7 +174,7 @@ pub(crate) fn find_match(
     block: &CommittedBlock,
     index: u32,
 ) -> Result<Option<TransactionAnswer>, ApiError> {
-    let Some((transaction, receipt)) = one(block, index) else { return Ok(None) };
+    let Some((transaction, receipt)) = transaction_at(block, index) else { return Ok(None) };
     let header = &block.block.header;
     let Some(limit) = limit else {
         if !filter.matches(transaction, receipt) {
@@ -229,7 +229,7 @@ impl Api {
             while !page.is_full()
                 && let Some((block, index)) = positions.next()?
             {
-                let Some((transaction, receipt)) = one(&block, index) else { continue };
+                let Some((transaction, receipt)) = transaction_at(&block, index) else { continue };
                 if positions.filter.matches(transaction, receipt) {
                     // Skip the block's other transactions.
                     positions.at.index = Some(0);

@@ -267,10 +267,11 @@ fn recorded_payment(
     let call = Data::new(sender, key.entry_key());
     let unpaid = |height| ApiError::BadParameters(key.misuse_message(height));
     let written = match answer(reader, &call, call.options()) {
-        // Every status would be read as "paid" or as "pay again", so a cancelled key is an error.
+        // A cancelled key is an error, because a client would take any status to mean "paid" or "pay again".
         Ok(entry) if entry.value.value[..] == *CANCELLED => {
             return Err(ApiError::BadParameters(key.cancellation_message(entry.value.written)));
         }
+        // A payment stores a hash under its key, so something else wrote this entry.
         Ok(entry) if entry.value.value.len() != size_of::<Digest>() => {
             return Err(unpaid(entry.value.written));
         }

@@ -38,7 +38,8 @@ impl Api {
             Ok(TxState::Never) => " (it can never be committed, and tx_status gives the reason)",
             _ => "",
         };
-        // The error names the latest height, so it is created before the last lookup. It is then true at that height.
+        // The error names the latest height, so it is created first. The transaction could be committed after the
+        // lookup.
         let missing = not_found(&self.view.reader, format!("committed transaction {}{note}", call.id));
         self.find_committed(call.id, call.prove).await?.ok_or(missing)
     }
@@ -48,10 +49,10 @@ impl Api {
         id: TransactionId,
         prove: bool,
     ) -> Result<Option<BlockAnswer<TransactionAnswer>>, ApiError> {
-        // A proof covers one exact id, so a form with other signatures cannot be substituted.
-        let recent_submissions = self.recent_submissions.get(id).filter(|_| !prove);
+        // A proof covers one exact id, so the same transaction with other signatures cannot be substituted.
+        let submitted = self.recent_submissions.get(id).filter(|_| !prove);
         let read = move |reader: &Reader| {
-            let found = match (by_id_or_hash(reader, id)?, &recent_submissions) {
+            let found = match (by_id_or_hash(reader, id)?, &submitted) {
                 (None, Some(transaction)) => find_form(reader, transaction)?,
                 (found, _) => found,
             };

@@ -15,7 +15,7 @@ use quorate_types::{CollectionId, Commitment, Height};
 use serde_json::json;
 
 /// Creates the audit event for the use of these records of a collection.
-pub(super) fn used(
+pub(super) fn usage_event(
     name: &'static str,
     collection: CollectionId,
     records: impl IntoIterator<Item = Commitment>,
@@ -56,8 +56,8 @@ impl Api {
         let vault = self.vault_for(PrivateRight::Write, call.collection, call.min_height).await?;
         let collection = call.collection;
         let view = vault.put(call).await?;
-        // Without the step in the response, the record cannot be committed.
-        self.audit(used("private_write", collection, [view.commitment])).await?;
+        // Auditing afterwards is safe, because only the transaction step in the response can commit the record.
+        self.audit(usage_event("private_write", collection, [view.commitment])).await?;
         Ok(view)
     }
 
@@ -66,7 +66,7 @@ impl Api {
         let collection = call.collection;
         let (mut record, contents) = vault.get_contents(call).await?;
         let read = contents.is_some().then_some(record.commitment);
-        self.audit(used("private_read", collection, read)).await?;
+        self.audit(usage_event("private_read", collection, read)).await?;
         record.fields = contents.as_ref().map(Fields::from);
         Ok(record)
     }
@@ -78,13 +78,13 @@ impl Api {
         let view = vault.list(call).await?;
         let read = view.records.iter().filter(|record| record.fields.is_some());
         let read: Vec<_> = read.map(|record| record.commitment).collect();
-        self.audit(used(name, collection, read)).await?;
+        self.audit(usage_event(name, collection, read)).await?;
         Ok(view)
     }
 
     pub(crate) async fn private_erase(self, call: PrivateErase) -> Result<PrivateEraseView, ApiError> {
         let vault = self.vault_for(PrivateRight::Erase, call.collection, call.min_height).await?;
-        let event = used("private_erase", call.collection, [call.commitment]);
+        let event = usage_event("private_erase", call.collection, [call.commitment]);
         self.audit(event.with("own_copy", call.own_copy)).await?;
         vault.erase(call).await
     }
@@ -93,14 +93,14 @@ impl Api {
         let collection = call.collection;
         let view = self.vault_for(PrivateRight::Read, collection, None).await?.export(call).await?;
         let exported: Vec<_> = view.records.iter().map(|record| record.commitment).collect();
-        self.audit(used("private_export", collection, exported)).await?;
+        self.audit(usage_event("private_export", collection, exported)).await?;
         Ok(view)
     }
 
     pub(crate) async fn private_import(self, call: PrivateImport) -> Result<PrivateImportView, ApiError> {
         let vault = self.vault_for(PrivateRight::Write, call.collection, None).await?;
         let imported: Vec<_> = call.records.iter().map(|record| record.commitment).collect();
-        self.audit(used("private_import", call.collection, imported)).await?;
+        self.audit(usage_event("private_import", call.collection, imported)).await?;
         vault.import(call).await
     }
 

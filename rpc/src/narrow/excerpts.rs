@@ -1,4 +1,5 @@
-//! Cuts a committed transaction down to the parts that concern a narrow credential's accounts.
+//! Cuts a committed transaction down to the parts that a narrow credential (an API token or login that is limited to
+//! some accounts) may see.
 //!
 //! A signer already knows all steps, and a recipient sees only the payments to itself. Nobody sees the balances of other
 //! accounts, which the receipt of a contract call lists.
@@ -20,7 +21,8 @@ use std::collections::BTreeSet;
 struct Excerpt {
     steps: Vec<Step>,
     events: Vec<Event>,
-    /// The visible movements of the whole transaction. Those of the excerpt alone could lack a payer or be unbalanced.
+    /// The visible movements (transfers, mints and burns), derived from the whole transaction. If they were derived
+    /// from `steps` and `events`, they could lack a payer or be unbalanced.
     movements: Vec<Movement>,
 }
 
@@ -51,7 +53,7 @@ impl Excerpt {
 
     fn replace(self, transaction: &mut TransactionView, receipt: &mut ReceiptView) {
         if self.steps != transaction.instructions {
-            // Either can be another party.
+            // The sponsor and the signers can be other parties, whom the credential must not see.
             transaction.sponsor = None;
             transaction.signers.clear();
         }
@@ -64,8 +66,9 @@ impl Excerpt {
     }
 }
 
-/// Returns the steps that pay the credential's accounts, and the deadlines. A payment keeps the steps with its reference only if
-/// it pays nobody else, because they include a hash from which the other amounts could be guessed.
+/// Returns the steps that pay the credential's accounts, and the deadlines. The steps that record a payment's reference
+/// (its idempotency key) are kept only if the payment pays nobody else, because they include a hash from which the
+/// other amounts could be guessed.
 fn received_steps(viewer: &Viewer<'_>, body: &TransactionBody) -> Vec<Step> {
     let steps = &body.instructions[..];
     let is_received = |step: &Step| match &step.instruction {

@@ -1,4 +1,5 @@
-//! Decides which movements, actions and logs a narrow credential sees. Receipts, events, lists and searches all ask here.
+//! Decides which movements (transfers, mints and burns), actions (such as holds and forced transfers) and logs a
+//! credential sees that is limited to some accounts. Receipts, events, lists and searches all use these functions.
 
 use super::viewer::Viewer;
 use quorate_access::AccountLimit;

@@ -1,4 +1,5 @@
-//! The rules with which the table of calls classifies each call for narrow credentials.
+//! The rules for a narrow credential (an API token or login that is limited to some accounts). The table of calls in
+//! `route_table.rs` gives each call one [`Narrow`] rule.
 
 use super::excerpts::{cut, may_see_proof};
 use super::viewer::{Viewer, refusal};
@@ -197,7 +198,7 @@ fn cut_payment_status(
 ) -> Result<TxStatusView, ApiError> {
     let mut status = result?;
     status.proof.take_if(|proof| !may_see_proof(viewer, proof));
-    // Such a status is about the payer's idempotency key alone.
+    // A status without a transaction reveals only the payer's own idempotency key.
     if status.transaction.is_none() {
         return Ok(status);
     }

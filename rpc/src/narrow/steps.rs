@@ -1,4 +1,4 @@
-//! Decides which transactions a narrow credential may submit or simulate.
+//! Decides which transactions a credential may submit or simulate if it is limited to some accounts.
 //!
 //! The outcome of a step can reveal state. For example, `require_balance` finds any balance in a few dozen attempts, and a
 //! contract can read and log everything. Only the steps that are listed here are therefore allowed.
@@ -8,7 +8,7 @@ use crate::errors::ApiError;
 use quorate_types::registry::RegistryCall;
 use quorate_types::{AccountId, Instruction, TransactionBody};
 
-/// Checks a transaction that the node goes on to verify the signatures of.
+/// Checks a submitted transaction, whose signatures the node verifies afterwards.
 pub(crate) fn check_submission(viewer: &Viewer<'_>, body: &TransactionBody) -> Result<(), ApiError> {
     check(viewer, body, |account| viewer.require_sender(account))
 }
@@ -18,7 +18,8 @@ pub(crate) fn check_simulation(viewer: &Viewer<'_>, body: &TransactionBody) -> R
     check(viewer, body, |account| viewer.require(account))
 }
 
-/// `require` checks each account whose state the outcome of a step depends on, apart from a recipient.
+/// Checks all signers and steps. `require` checks each account whose state the outcome of a step depends on, apart from
+/// a recipient.
 fn check(
     viewer: &Viewer<'_>,
     body: &TransactionBody,
@@ -32,7 +33,8 @@ fn check(
         require(body.actor(step))?;
         match subject(&step.instruction)? {
             Some(subject) if signers.contains(&subject) => require(subject)?,
-            // An admin can register a stranger's unused address, so only a signature can replace the consent.
+            // An admin can register a stranger's unused address in an organisation. An account that has not signed must
+            // therefore be readable, which needs its consent.
             Some(subject) => viewer.require(subject)?,
             None => {}
         }

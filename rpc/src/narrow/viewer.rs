@@ -1,4 +1,5 @@
-//! Decides which accounts a narrow credential covers. The latest state decides, also for requests about the past.
+//! Decides which accounts a narrow credential (an API token or login that is limited to some accounts) covers. The
+//! latest state decides, also for requests about the past.
 
 use crate::errors::ApiError;
 use quorate_access::AccountLimit;
@@ -22,6 +23,7 @@ pub(crate) fn refusal(consequence: &str) -> ApiError {
 pub(crate) struct Viewer<'a> {
     pub(crate) limit: &'a AccountLimit,
     state: &'a dyn StateReader,
+    /// The error of a state read that has failed. The check that needed it has returned `false`.
     failure: Cell<Option<StateError>>,
 }
 
@@ -53,7 +55,7 @@ impl<'a> Viewer<'a> {
         })
     }
 
-    /// Adds the ids that movements lack.
+    /// Adds the ids of the accounts and assets that movements name only by their Ethereum addresses.
     pub(crate) fn identify(&self, movements: &mut [Movement]) {
         self.unless_failed(Movement::identify_all(movements, self.state).map(|()| true));
     }

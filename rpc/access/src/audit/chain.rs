@@ -1,7 +1,7 @@
 //! Appends entries to one series of audit files, and rotates them.
 //!
-//! A process writes only to files that it has created. Damage therefore stays as it was found, and a planted link
-//! cannot direct entries into another of the node's files.
+//! A process writes only to files that it has created. Damage therefore stays as it was found, and a symbolic link from
+//! an intruder cannot direct entries into another of the node's files.
 
 use super::event::Event;
 use super::format::{DAMAGE_FOUND, Entry, FILES_REMOVED, HEADS_STARTED, Head, Series, is_torn};
@@ -47,7 +47,7 @@ struct Current {
     /// The length of the part that is on disk.
     bytes: u64,
     /// The lines that follow. After a failure they are written again in the same place, which completes a
-    /// partial write and replaces pages that the kernel has given up.
+    /// partial write and replaces pages that the kernel has discarded after a failed sync.
     pending: Vec<u8>,
 }
 
@@ -57,7 +57,7 @@ pub(super) struct Chain {
     disk: Arc<dyn Disk>,
     directory: PathBuf,
     space: Space,
-    /// The last entry, which may be pending.
+    /// The number and hash of the last entry, which may not be on disk yet.
     head: Head,
     /// The last entry that is on disk, or `None` until [`Self::resume`] has read the existing files.
     pub(super) durable: Option<Head>,
@@ -97,7 +97,7 @@ impl Chain {
     /// Completes a failed write, and makes sure that there is a file with room. Call it before each [`Self::append`].
     pub(super) fn prepare(&mut self) -> io::Result<()> {
         if self.current.is_some() && !self.is_unchanged()? {
-            self.found(self.number, Flaw::Changed);
+            self.report_flaw(self.number, Flaw::Changed);
             self.current = None;
         }
         self.flush()?;
@@ -145,7 +145,7 @@ impl Chain {
         Ok(())
     }
 
-    /// Starts the next file, and removes the oldest ones if its rule for space demands that.
+    /// Starts the next file, and removes the oldest ones if the size limit demands that.
     fn start_file(&mut self) -> io::Result<()> {
         let numbers = self.series().numbers(&list_or_create(self.disk.as_ref(), &self.directory)?);
         let number = numbers.last().map_or(self.number, |last| self.number.max(*last)).checked_add(1);
@@ -194,7 +194,7 @@ impl Chain {
                 read => read.unwrap_or((None, Some(Flaw::Unreadable))),
             };
             if let Some(flaw) = flaw {
-                self.found(number, flaw);
+                self.report_flaw(number, flaw);
             }
             if let Some(last) = last {
                 // A killed process may have left the entry unsynced. If this fails, the file's loss will show as a gap.
@@ -206,7 +206,7 @@ impl Chain {
         let newest = numbers.last().copied().unwrap_or(1);
         match recorded {
             Some(recorded) if recorded.seq >= self.head.seq && recorded != self.head => {
-                self.found(newest, Flaw::CutOff);
+                self.report_flaw(newest, Flaw::CutOff);
                 self.head = recorded;
             }
             None if self.head.seq > 0 && self.unrecorded.is_none() => {
@@ -234,7 +234,7 @@ impl Chain {
         Ok((None, flaw))
     }
 
-    fn found(&mut self, number: u64, flaw: Flaw) {
+    fn report_flaw(&mut self, number: u64, flaw: Flaw) {
         let file = self.series().file_name(number);
         let kind = match flaw {
             Flaw::TornLine => "torn_line",

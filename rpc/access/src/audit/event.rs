@@ -90,7 +90,7 @@ impl Event {
         self
     }
 
-    /// Returns roughly the size of the event in memory and on disk.
+    /// Returns roughly the size of the event in memory and on disk, with 256 bytes for the fields of every entry.
     pub(super) fn bytes(&self) -> usize {
         256 + self.actor.len() + self.details.len()
     }

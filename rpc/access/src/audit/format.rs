@@ -87,7 +87,7 @@ impl Series {
         self.middle(name)?.parse::<u64>().ok().filter(|number| self.file_name(*number) == name)
     }
 
-    /// Returns whether a search of `SERIES-*.jsonl` would read this file, although it is not part of the chain.
+    /// Returns whether a text search of `SERIES-*.jsonl` would read this file, although it is not part of the chain.
     pub(super) fn is_lookalike(self, name: &str) -> bool {
         self.middle(name).is_some() && self.number(name).is_none()
     }
@@ -180,7 +180,7 @@ impl Entry {
 }
 
 /// Returns whether a line can be the start of an entry whose write was interrupted. One that lacks only its line break
-/// does not count, because a search would show it as an entry although the chain bypasses it.
+/// does not count, because a text search would show it as an entry although no later entry has its hash.
 pub(super) fn is_torn(line: &[u8]) -> bool {
     !line.ends_with(b"\n") && !line.trim_ascii_end().ends_with(b"}") && line.len() < LINE_BYTES_MAX
 }

@@ -65,7 +65,7 @@ impl Queue {
         batch
     }
 
-    /// Drops the events whose authors are waiting, so that their actions fail. The others wait for the disk.
+    /// Drops the events for which a request waits, so that the request fails. The others stay until the disk works.
     pub(super) fn fail_waiting(&mut self) {
         self.jobs.retain(|job| job.written.is_none());
         self.bytes = self.jobs.iter().map(|job| job.event.bytes()).sum();

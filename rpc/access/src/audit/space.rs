@@ -17,8 +17,9 @@ const FREE_FACTOR: u64 = 4;
 /// The rule that bounds an audit log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Space {
-    /// The log removes nothing. A kind of entry that has filled a file fails once the free disk space is less than the
-    /// reserve plus four times what it has above its share of 1 GiB, or plus four files if that is more.
+    /// The log removes nothing. Once a series (the files for one kind of entry) has filled a file, it starts another
+    /// only if a margin is free above the reserve. The margin is four times the size by which the series exceeds its
+    /// share of 1 GiB, and at least the size of four files.
     KeepAll {
         /// The free space at which the node pauses, in bytes.
         reserve_bytes: u64,

@@ -44,8 +44,9 @@ fn add(findings: &mut Vec<Finding>, kind: &'static str, place: &str, message: im
     }
 }
 
-/// Checks the audit log in `directory`, which a running node may be writing. The log must contain the heads that
-/// the node has recorded beside it, and each of `given`, which come from a place that an intruder cannot change.
+/// Checks the audit log in `directory`, which a running node may be writing. A *head* is the number and hash of an
+/// entry. The log must contain the heads that the node has recorded beside it, and each of `given`, which come from a
+/// place that an intruder cannot change.
 ///
 /// # Errors
 /// Fails if the directory cannot be listed. A file that cannot be read is a problem in the report.

@@ -16,7 +16,8 @@ use std::time::{Duration, Instant};
 const LOG_TARGET: &str = "quorate_rpc::audit::writer";
 /// The longest pause of the thread, after which it repeats a failed write.
 const TICK: Duration = Duration::from_secs(1);
-/// The interval at which new heads are copied to the ordinary log, and the free space is checked.
+/// The interval at which new heads (the number and hash of the last entry) are copied to the ordinary log, and the free
+/// space is checked.
 const ANCHOR_EVERY: Duration = Duration::from_secs(10);
 /// The period to which the limits on refusals apply.
 const MINUTE: Duration = Duration::from_secs(60);
@@ -57,6 +58,7 @@ impl Shared {
 /// One series of files, with what the ordinary log has reported about it.
 struct Output {
     chain: Chain,
+    /// The last head that was copied to the ordinary log.
     anchored: Option<Head>,
     is_failing: bool,
 }

@@ -53,7 +53,7 @@ pub(super) struct ExplorerClient {
 impl ExplorerClient {
     fn new(settings: &ExplorerSettings, secret: Option<&str>) -> Result<Self, SsoError> {
         let authorization = secret.map(|secret| {
-            // RFC 6749, section 2.3.1.
+            // RFC 6749, section 2.3.1, requires URL encoding of both parts.
             let pair = format!("{}:{}", url_encoded(&settings.client_id), url_encoded(secret));
             format!("Basic {}", BASE64_STANDARD.encode(pair))
         });

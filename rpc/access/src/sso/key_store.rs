@@ -46,8 +46,8 @@ impl KeyStore {
         self.is_failing.load(Ordering::Relaxed)
     }
 
-    /// Returns the current keys and endpoints. If they are not sufficient, it first waits for an early fetch, unless a client
-    /// has just had one.
+    /// Returns the current keys and endpoints. If they are not sufficient, it first waits for an early fetch, unless
+    /// a client has caused one within [`FETCH_PAUSE`].
     pub(super) async fn current_or_fetched(
         &self,
         is_sufficient: impl Fn(&Published) -> bool,

@@ -138,7 +138,8 @@ impl LoginRequest {
     /// Fails if the provider is unavailable.
     pub async fn start(&self, next: &str) -> Result<LoginRedirect, LoginError> {
         let keys = &self.sso.0.keys;
-        // A waiting request occupies one of the server's places, so a provider that hangs must not make all of them wait.
+        // A waiting request occupies one of the server's request permits, so a provider that hangs must not make all of
+        // them wait.
         let published = match self.client.waiting.enter(self.address) {
             Some(_place) => keys.current_or_fetched(|published| published.authorization.is_some()).await,
             None => keys.current(),

@@ -113,7 +113,8 @@ impl Rule {
 }
 
 /// Returns the rights of the first rule that matches. If its limit cannot be applied, no later rule is tried, because that
-/// might give more. A token gets no rights either if that rule hides one with other rights that was meant for the token.
+/// might give more. The token also gets no rights if a later rule with other rights matches it, but can never apply
+/// because the first rule [shadows](Rule::shadows) it.
 pub(super) fn rights(rules: &[Rule], claims: &Claims, subject: &Arc<str>) -> Result<Rights, JwtRefusal> {
     let no_rights = || JwtRefusal::NoRights(Arc::clone(subject));
     let mut matching = rules.iter().filter(|rule| rule.matches(claims));

@@ -21,10 +21,10 @@ use x509_cert::der::{self, Any, AnyRef, Decode, Reader, SliceReader};
 use x509_cert::ext::pkix::name::{DistributionPointName, GeneralName};
 use x509_cert::ext::pkix::{CrlDistributionPoints, IssuingDistributionPoint};
 
-/// A revocation list counts as overdue in the last of so many parts of its validity. Authorities publish the next one earlier.
+/// A list is overdue in the last 1/20 of its validity period. Authorities publish the next one before that.
 const VALIDITY_PARTS: u32 = 20;
 
-/// The fields that a list has in common with the lists that replace it.
+/// The identity of a series of lists, which is the fields that a list has in common with the lists that replace it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Series {
     issuer: String,
@@ -122,7 +122,8 @@ impl List {
 #[derive(Debug, Default)]
 pub(super) struct RevocationLists {
     lists: Vec<Arc<List>>,
-    /// The last list of each series that only earlier versions of the file had. It still revokes, but admits nobody.
+    /// The last list of each series that only earlier versions of the file had. It still revokes certificates, but does
+    /// not count as the current list that a certificate needs.
     dropped: Vec<Arc<List>>,
     /// The issuer of a list in the file that is ignored, because an earlier version of the file had a newer one.
     pub(super) outdated_issuer: Option<String>,

@@ -1,4 +1,5 @@
-//! `eth_call`, `eth_estimateGas`, `eth_createAccessList` and `eth_fillTransaction` (C33).
+//! `eth_call`, `eth_estimateGas`, `eth_createAccessList` and `eth_fillTransaction` (rule C33 in
+//! `docs/internals/contracts.md`).
 //!
 //! They run on low-priority threads. The gas limit bounds the time and memory of one run.
 
@@ -131,6 +132,7 @@ pub(crate) async fn fill_transaction(
 ) -> Result<Value> {
     let given = request.transaction.clone();
     let chain_id = context.chain.chain_id()?;
+    // The type is 0 for a legacy transaction, 1 for EIP-2930 and 2 for EIP-1559.
     let kind = match given.r#type {
         Some(Quantity(kind @ 0..=2)) => kind,
         Some(_) => return Err(Error::rejected("transaction type not supported")),

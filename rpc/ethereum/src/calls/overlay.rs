@@ -1,4 +1,5 @@
 //! The state that a call sees: a committed state with the request's overrides.
+//! Numbers such as C18 name the rules in `docs/internals/contracts.md`.
 
 use super::request::AccountOverride;
 use crate::error::{Error, Result};
@@ -21,7 +22,8 @@ pub(crate) struct Overlay<'a> {
     /// The ledger whose latest state supplies the address links that `base` lacks. A link maps an Ethereum
     /// address to the Quorate account or asset that owns it.
     pub(super) links: Option<&'a Reader>,
-    /// The limit of a narrow credential, and the ledger whose latest state decides which accounts it covers.
+    /// The accounts to which the credential is limited, and the ledger whose latest state decides what that limit
+    /// covers.
     limit: Option<(&'a AccountLimit, &'a Reader)>,
     /// The time after which state reads fail, which is the only way to stop a running call.
     deadline: Deadline,
@@ -34,6 +36,7 @@ impl<'a> Overlay<'a> {
 
     /// Records a block's hash in the simulated state, as the start of the next block would (C18).
     pub(super) fn record_block(&mut self, number: u64, hash: BlockHash) {
+        // The state keeps the last 256 hashes, each under the lowest byte of its block number.
         let key = StateKey::RecentBlock(number.to_le_bytes()[0]);
         self.entries.insert(key, Some(StateValue::RecentBlock(number, hash)));
     }

@@ -1,4 +1,5 @@
 //! The parameters of `eth_call`, `eth_estimateGas` and the other methods that simulate a call.
+//! Numbers such as C16 name the rules in `docs/internals/contracts.md`.
 
 use crate::chain::objects::AccessEntry;
 use crate::encoding::{BigQuantity, Data, Quantity};

@@ -18,6 +18,7 @@ pub(crate) fn decode(data: &[u8]) -> Option<String> {
     }
 }
 
+/// Reads the 32-byte word at the start of `bytes`, which is an offset, a length or a panic code.
 fn number(bytes: &[u8]) -> Option<usize> {
     usize::try_from(Word(*bytes.first_chunk()?).to_u128()?).ok()
 }

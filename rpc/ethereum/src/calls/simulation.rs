@@ -1,4 +1,5 @@
 //! Simulates one call request on one state, as often as a method such as `eth_estimateGas` needs.
+//! Numbers such as C34 name the rules in `docs/internals/contracts.md`.
 
 use super::overlay::Overlay;
 use super::request::CallRequest;
@@ -160,7 +161,8 @@ impl<'a> Simulation<'a> {
             RunResult::Refused(error) => Error::reverted(Some(error.to_string()), &[]),
             RunResult::NotPermitted => not_a_deployer(sender),
             RunResult::Fault if self.call.to == Some(SERVICE) => Error::rejected("the service panicked"),
-            // No transaction has the gas for a log that exceeds the bound of a receipt.
+            // No transaction has the gas for a log that is too large for a receipt, but a call with more gas can emit
+            // one.
             RunResult::Fault if self.call.gas > TRANSACTION_GAS_MAX => Error::rejected(
                 "the call emits a log that is too large for a transaction, or the EVM crashed",
             ),

@@ -1,4 +1,4 @@
-//! The JSON object for a block (C35).
+//! The JSON object for a block (rule C35 in `docs/internals/contracts.md`).
 
 use super::bloom::{self, Bloom};
 use super::objects::{InBlock, TransactionObject};
@@ -15,6 +15,7 @@ use quorate_types::{Address, Height, Word};
 use serde::Serialize;
 use std::sync::{Arc, LazyLock};
 
+// The hashes of the RLP encodings of an empty list and of an empty string.
 static EMPTY_LIST_HASH: LazyLock<Word> = LazyLock::new(|| Word::keccak(&[0xc0]));
 static EMPTY_TRIE_ROOT: LazyLock<Word> = LazyLock::new(|| Word::keccak(&[0x80]));
 

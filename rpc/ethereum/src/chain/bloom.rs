@@ -15,6 +15,7 @@ pub(super) fn of_logs<'a>(logs: impl Iterator<Item = Cow<'a, Log>>) -> Bloom {
     bloom
 }
 
+/// Sets three bits, which the first three byte pairs of the item's hash select. Bit 0 is in the last byte.
 fn add(bloom: &mut Bloom, item: &[u8]) {
     let hash = Word::keccak(item).0;
     for at in [0, 2, 4] {

@@ -1,4 +1,4 @@
-//! Finds a block by the hash that go-ethereum computes from its header (C35).
+//! Finds a block by the hash that go-ethereum computes from its header (rule C35 in `docs/internals/contracts.md`).
 //!
 //! That hash cannot be indexed when the block is committed, because the header's `gasLimit` follows the current chain
 //! parameters. But a client can compute it only from a header that it has received, so the API remembers the hashes of the

@@ -1,4 +1,5 @@
-//! Presents Quorate's chain as Ethereum tools expect it (C34, C35). Everything here may block on the disk.
+//! Presents Quorate's chain as Ethereum tools expect it (rules C34 and C35 in `docs/internals/contracts.md`).
+//! Everything here may block on the disk.
 //!
 //! This file resolves block numbers and opens states. `transactions.rs` selects the transactions and logs that are
 //! shown, and `objects.rs` and `blocks.rs` turn them into JSON. `computed_hashes.rs` remembers the hashes that
@@ -46,7 +47,7 @@ pub(crate) struct Chain {
     genesis_time: TimestampMs,
     summaries: Summaries,
     computed_hashes: ComputedHashes,
-    /// For each shown transaction of a block, its position and the sums from which its indexes follow.
+    /// For each transaction that the API shows, its position in its block and the totals of those before it.
     numberings: BlockCache<Box<[(usize, PrecedingTotals)]>>,
 }
 
@@ -233,7 +234,8 @@ impl Chain {
         self.wait_for(height, STATE_WAIT, &self.states_stalled_at).await;
     }
 
-    /// Waits for the history index, unless it is not open or has not moved since a wait that `stalled_at` has recorded.
+    /// Waits for the history index, unless it is not open or is still at `stalled_at`, the height at which an earlier
+    /// wait timed out.
     async fn wait_for(&self, height: Height, time: Duration, stalled_at: &AtomicU64) {
         let Some(history) = &self.history else { return };
         let Some(indexed) = history.height() else { return };

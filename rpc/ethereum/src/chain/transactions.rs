@@ -1,4 +1,4 @@
-//! Selects the transactions and logs that the Ethereum API shows (C34).
+//! Selects the transactions and logs that the Ethereum API shows (rule C34 in `docs/internals/contracts.md`).
 
 use quorate_history::logs;
 use quorate_ledger::CommittedBlock;

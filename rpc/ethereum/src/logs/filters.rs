@@ -62,6 +62,7 @@ pub(crate) struct Filters(Mutex<HashMap<Word, InstalledFilter>>);
 impl Filters {
     pub(crate) fn install(&self, client: IpAddr, filter: Filter) -> Result<BigQuantity> {
         let mut id = Word::ZERO;
+        // An id has 128 bits, which are the lower half of the word.
         getrandom::fill(&mut id.0[16..]).map_err(Error::internal)?;
         // Some libraries treat an id as bytes and others as a number, so it must not start with a zero.
         id.0[16] |= 0x80;

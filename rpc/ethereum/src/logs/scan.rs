@@ -1,4 +1,5 @@
-//! Scans a range of blocks for logs, within a budget. It skips the blocks that the index rules out (C37).
+//! Scans a range of blocks for logs, within a budget. It skips the blocks that the index rules out (rule C37 in
+//! `docs/internals/contracts.md`).
 
 use super::criteria::{Criteria, invalid_range};
 use crate::chain::objects::{self, InBlock};

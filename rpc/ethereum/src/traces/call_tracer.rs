@@ -146,8 +146,10 @@ pub(super) fn of_transaction(shown: &VisibleTransaction<'_>, mut view: TraceView
     let mut root = Frame::default();
     root.from = account_address(shown.transaction.body().account);
     root.to = Some(native_logs.first().filter(|_| calls == 0).map_or(root.from, |first| first.log.address));
-    (root.gas, root.gas_used) = (shown.transaction.gas_limit(), shown.gas_used);
-    (root.error, root.logs) = (view.error, native_logs);
+    root.gas = shown.transaction.gas_limit();
+    root.gas_used = shown.gas_used;
+    root.error = view.error;
+    root.logs = native_logs;
     let mut frames = vec![root];
     frames.extend(view.steps.into_iter().flat_map(|step| step.frames));
     frames.iter_mut().skip(1).for_each(|frame| frame.depth += 1);

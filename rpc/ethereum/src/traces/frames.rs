@@ -13,9 +13,14 @@ pub(crate) fn convert(recorded: Vec<evm::Frame>, is_undone: bool) -> Result<Vec<
         failed.take_if(|depth| *depth >= recorded.depth);
         failed = failed.or(recorded.error.as_ref().map(|_| recorded.depth));
         let mut frame = Frame::default();
-        (frame.depth, frame.kind) = (recorded.depth as u32, recorded.kind);
-        (frame.from, frame.to, frame.value) = (recorded.from, recorded.to, recorded.value);
-        (frame.gas, frame.gas_used, frame.error) = (recorded.gas, recorded.gas_used, recorded.error);
+        frame.depth = recorded.depth as u32;
+        frame.kind = recorded.kind;
+        frame.from = recorded.from;
+        frame.to = recorded.to;
+        frame.value = recorded.value;
+        frame.gas = recorded.gas;
+        frame.gas_used = recorded.gas_used;
+        frame.error = recorded.error;
         frame.input = bytes(recorded.input)?;
         // The engine also records the code that a halted creation has returned, which its caller never sees.
         if frame.error.as_deref().is_none_or(|error| error == "execution reverted") {

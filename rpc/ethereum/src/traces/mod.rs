@@ -1,4 +1,5 @@
-//! Traces of transactions and calls, for the `debug_trace*` methods and the native `trace_tx` (C33).
+//! Traces of transactions and calls, for the `debug_trace*` methods and the native `trace_tx` (rule C33 in
+//! `docs/internals/contracts.md`).
 //!
 //! ```text
 //!  debug_trace* ─► debug_methods ─► replay ─► frames ─► call_tracer or opcode_logger ─► geth's JSON

@@ -1,4 +1,5 @@
-//! Indexes the contract calls of the blocks before an index that began at a state snapshot or in an earlier release.
+//! Indexes the contract calls of old blocks. An index lacks them if it began at a state snapshot, or if an earlier
+//! release built it.
 //!
 //! It works from the newest block downwards while no new block waits. Searches scan the blocks that it has not reached.
 

@@ -23,11 +23,13 @@ const SPACE_POLL: Duration = Duration::from_secs(1);
 pub(super) struct Pass<'a> {
     pub(super) worker: &'a Worker,
     pub(super) store: &'a Arc<Store>,
+    /// The thread that merges the store's files.
     pub(super) merger: &'a thread::Thread,
     pub(super) is_over: &'a dyn Fn() -> bool,
 }
 
 impl Pass<'_> {
+    /// Makes the blocks up to `height` visible to queries. Contract calls are indexed above `calls_floor`.
     fn publish(&self, height: Height, calls_floor: Height) {
         self.worker.indexed.send_replace(Some(Indexed {
             store: Arc::clone(self.store),
@@ -43,8 +45,8 @@ impl Pass<'_> {
         self.worker.reader.hold_blocks_from(is_rebuilding.then(|| durable.unwrap_or(floor).next()));
     }
 
-    /// Lets pruning free space on a full disk, which the ledger needs too. The previous index stays, so that a rebuild that
-    /// pruning overtakes can start again.
+    /// Lets pruning free space on a full disk, which the ledger needs too. The previous index stays, so that the
+    /// rebuild can start again if blocks that it needs are pruned.
     fn release_blocks(&self) {
         self.worker.reader.hold_blocks_from(None);
     }

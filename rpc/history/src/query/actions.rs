@@ -1,4 +1,5 @@
-//! Finds the accounts and assets that actions and movements name by their reserved Ethereum addresses.
+//! Adds the ids of accounts and assets to movements (transfers, mints and burns) and actions (such as holds and forced
+//! transfers). Those that come from contract logs name them only by their Ethereum addresses.
 
 use super::Query;
 use crate::error::Result;
@@ -21,6 +22,7 @@ impl Query<'_> {
     /// Adds the ids that a transaction's movements lack, and the references of mints, which release 0.6.0 did not index.
     pub(super) fn complete_movements(&self, row: &mut TransactionRow) -> Result<()> {
         let is_bare_mint = |one: &Movement| one.from.is_none() && !one.contract && one.reference.is_none();
+        // These two steps record the reference (idempotency key) of a payment.
         let has_guard = row.instructions.windows(2).any(|pair| pair == ["require_data", "put_data"]);
         if has_guard
             && row.movements.iter().any(is_bare_mint)
@@ -31,7 +33,8 @@ impl Query<'_> {
         Ok(Movement::identify_all(&mut row.movements, self.reader)?)
     }
 
-    /// Adds the missing ids to a transaction's actions. A link is permanent, so the latest state serves every height.
+    /// Adds the missing ids to a transaction's actions. The link from an address to an id is permanent, so the latest
+    /// state serves every height.
     pub(super) fn identified(&self, mut row: TransactionRow) -> Result<TransactionRow> {
         let mut failure = None;
         for action in &mut row.actions {

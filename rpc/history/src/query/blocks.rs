@@ -46,6 +46,7 @@ impl Query<'_> {
     pub(super) fn last_before(&self, index: Option<&Store>, time: TimestampMs) -> Result<Height> {
         let height = match index {
             Some(store) => {
+                // Times are stored inverted, so the first key from this one on belongs to the last block before `time`.
                 let key = Table::Times.key(&[&(!time.0.saturating_sub(1)).to_be_bytes()]);
                 let found =
                     store.find(&key, 1, self.height)?.map(|bytes| store.decode(&bytes)).transpose()?;

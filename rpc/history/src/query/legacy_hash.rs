@@ -1,4 +1,4 @@
-//! Finds a native transaction by the hash that go-ethereum computes for it (C34).
+//! Finds a native transaction by the hash that go-ethereum computes for it (rule C34 in `docs/internals/contracts.md`).
 
 use super::Query;
 use crate::error::Result;

@@ -36,7 +36,8 @@ impl<'a> Range<'a> {
         Self { list, prefix: &[], cursor: cursor.map(String::as_str), order, limit }
     }
 
-    /// Decodes the cursor into a key. A cursor is the rest of the key in hexadecimal, after a `k` so that it is never empty.
+    /// Decodes the cursor into a key. A cursor is the rest of the key in hexadecimal, after a `k` so that it is never
+    /// empty. That rest is a 32-byte id, or with `is_data` the key of a data entry.
     fn cursor_key(&self, is_data: bool) -> Result<Option<Vec<u8>>> {
         let Some(cursor) = self.cursor else { return Ok(None) };
         let rest = cursor.strip_prefix('k').and_then(|digits| hex::decode(digits).ok());
@@ -70,7 +71,8 @@ impl Query<'_> {
         let mut examined = 0;
         let mut has_more = true;
         while has_more && keys.len() < limit && examined < EXAMINED_MAX {
-            // One entry may be the previous one again, and one more shows whether a further page exists.
+            // The scan reads two extra keys: the last key of the previous scan, and one that shows whether a page
+            // follows.
             let wanted = (limit + 2).max(examined);
             let (low, high) = match &last {
                 Some(last) if reverse => (&low, last),

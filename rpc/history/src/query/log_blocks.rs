@@ -1,4 +1,5 @@
-//! [`LogBlocks`], which finds the blocks that have logs with given addresses and first topics (C37).
+//! [`LogBlocks`], which finds the blocks that have logs with given addresses and first topics (rule C37 in
+//! `docs/internals/contracts.md`).
 
 use super::Query;
 use crate::error::Result;

@@ -1,4 +1,4 @@
-//! Finds the references that an account has used in any spelling.
+//! Finds the payment references (idempotency keys) that an account has used in any spelling.
 //!
 //! The index has the keys of data entries in byte order. The search walks through them, and jumps over all keys with a prefix
 //! that no wanted reference can have. Its work therefore depends on the request, and hardly on the number of past payments.

@@ -54,7 +54,8 @@ impl<'a> Filter<'a> {
         terms.extend(call.action.map(Term::action).into_iter().chain(call.hold.map(Term::hold)));
         let mut groups: Vec<_> = terms.into_iter().map(|term| vec![term]).collect();
         groups.extend(call.account.map(|id| vec![Term::account(id), Term::party(account_address(id))]));
-        // A call's movement is indexed under the Ethereum address of an account or asset whose id its receipt lacks.
+        // If a contract call's receipt lacks the id of an account or asset, the movement is indexed under a stand-in id
+        // that is derived from the Ethereum address.
         let with_stand_in = |id| [id, account_address(id).account()];
         groups.extend(call.sender.map(|id| with_stand_in(id).map(Term::sender).into()));
         groups.extend(call.receiver.map(|id| with_stand_in(id).map(Term::receiver).into()));
@@ -106,7 +107,7 @@ impl<'a> Filter<'a> {
             && self.call.asset.is_none_or(|asset| action.token == Some(Action::token_of(asset)))
     }
 
-    /// Returns whether the search needs the terms of a contract call's movements, which release 0.6.0 did not post.
+    /// Returns whether the search needs the terms of a contract call's movements, which release 0.6.0 did not index.
     fn needs_calls(&self) -> bool {
         self.account().is_some() || self.call.asset.is_some()
     }

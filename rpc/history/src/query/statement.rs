@@ -33,6 +33,7 @@ impl Progress {
     fn checksum(&self, call: &StatementOf) -> [u8; 16] {
         let period = (call.from.map(|from| from.start()), call.to.map(|to| to.end()));
         let request = encode(&(self, call.address, call.asset.unwrap_or(AssetId::NATIVE), period));
+        // The two constants only separate this hash from others. Changing them would invalidate open cursors.
         short_hash(8, &[&request, b"gross"])
     }
 
@@ -61,7 +62,7 @@ fn seek_any(lists: &mut [Postings<'_>], target: Position) -> Result<Option<Posit
 
 impl Query<'_> {
     /// Returns an account statement with its opening and closing balances, but without its debits and
-    /// credits. `pinned` overrides the closing block.
+    /// credits. `pinned` has the closing height and `period_ended` of the statement's first page.
     pub(super) fn balances(&self, call: &StatementOf, pinned: Option<(Height, bool)>) -> Result<Statement> {
         let index = Some(self.past()?);
         let asset = call.asset.unwrap_or(AssetId::NATIVE);

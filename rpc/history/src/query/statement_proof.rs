@@ -109,7 +109,8 @@ impl Query<'_> {
             boundary.block.insert(self.certified(height)?).result.state_root
         };
         Counters::read(&state, statement.account, boundary.version())?;
-        // Verifiers that know only earlier protocol versions cannot read the key of a link.
+        // Verifiers that know only earlier protocol versions cannot decode the state key that links an Ethereum address
+        // to an id.
         if with_links && boundary.version() >= CONTRACTS_VERSION {
             statement.is_open_to_calls(&state)?;
         }
@@ -175,7 +176,7 @@ impl Query<'_> {
                     parties.extend(native.filter_map(|party| party.account));
                 }
                 let is_large = bytes + parties.len() * size_of::<AccountId>() > EVIDENCE_BYTES_MAX;
-                // No split makes the first block faster.
+                // The time limit spares the first block, because splitting the period would not make that block faster.
                 if is_large || (!blocks.is_empty() && Instant::now() >= deadline) {
                     return Err(self.too_large(statement, &committed.block.header)?);
                 }

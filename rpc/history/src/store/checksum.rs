@@ -1,4 +1,4 @@
-//! The checksum that ends each page of a run, and the manifest.
+//! The checksum that ends each page of the index's sorted files, and its manifest.
 
 /// Appends a checksum.
 pub(super) fn seal(bytes: &mut Vec<u8>) {

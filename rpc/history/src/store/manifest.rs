@@ -2,7 +2,7 @@
 //! point. It is stored twice, because its loss would cost a pruned node the history in all the runs.
 
 use super::checksum::{seal, unseal};
-use super::run::{RunId, unopened};
+use super::run::{RunId, classify_open_error};
 use crate::error::{HistoryError, Result};
 use crate::keys::damaged;
 use borsh::{BorshDeserialize, BorshSerialize};
@@ -113,7 +113,8 @@ fn read_file(disk: &dyn Disk, path: &Path) -> Result<Vec<u8>> {
         file => file?,
     };
     let mut bytes = vec![0; file.len()? as usize];
-    read_exact_at(file.as_ref(), 0, &mut bytes).map_err(|error| unopened("its manifest", error))?;
+    read_exact_at(file.as_ref(), 0, &mut bytes)
+        .map_err(|error| classify_open_error("its manifest", error))?;
     unseal(&bytes).map(<[u8]>::to_vec).ok_or_else(unusable)
 }
 
@@ -143,7 +144,8 @@ pub(super) fn write(disk: &dyn Disk, directory: &Path, coverage: Coverage, runs:
 
 /// Removes the runs (sorted index files) that are not in `keep`.
 pub(super) fn remove_runs(disk: &dyn Disk, directory: &Path, keep: &[RunId]) -> Result<()> {
-    // R64: a killed process may have replaced the manifest without making that durable.
+    // A killed process may have replaced the manifest without a sync. A power loss must not bring back the old manifest
+    // after its runs are gone.
     disk.sync_dir(directory)?;
     Ok(remove_unlisted(disk, directory, &keep.iter().map(|run| run.name()).collect())?)
 }

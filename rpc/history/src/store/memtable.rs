@@ -53,6 +53,7 @@ impl Slot {
     #[inline]
     fn compare(&self, other: &Self, buffer: &[u8]) -> Ordering {
         let at = |start| self.number(start).cmp(&other.number(start));
+        // Three overlapping 16-byte numbers cover the inline part of the key.
         at(0).then_with(|| at(16)).then_with(|| at(HEAD_BYTES - 16)).then_with(|| {
             let lengths = self.key_length.cmp(&other.key_length);
             let are_long = usize::from(self.key_length.min(other.key_length)) > HEAD_BYTES;
@@ -66,7 +67,8 @@ impl Slot {
 pub(crate) struct Batch {
     bytes: Vec<u8>,
     slots: Vec<Slot>,
-    /// The first 12 key bytes and the index of each slot. Sorting these numbers is several times faster than sorting slots.
+    /// For each slot, its first 12 key bytes followed by its index in the lowest 32 bits. Sorting these numbers is
+    /// several times faster than sorting slots.
     ranks: Vec<u128>,
     sorted: Vec<Slot>,
 }
@@ -166,7 +168,7 @@ impl<T> Arena<T> {
         self.touched.max(self.items.len()) * size_of::<T>()
     }
 
-    /// Removes all items. Releases the memory if `release` is set, or if the items left a part of it unused.
+    /// Removes all items. Releases the memory if `release` is set, or if the items left over 1/16 of it unused.
     fn clear(&mut self, release: bool) {
         self.touched = self.touched.max(self.items.len());
         if release || self.items.len() < self.touched / 16 * 15 {
@@ -231,6 +233,7 @@ impl Memtable {
         buffer.extend_from_slice(&batch.bytes);
         let mut start = slots.len();
         slots.extend_from_slice(&batch.sorted);
+        // The new level absorbs each older one that is at most twice as large.
         while let Some(older) = self.levels.pop_if(|older| {
             older.slots.len() <= 2 * (slots.len() - start) && slots.len() - older.slots.start <= LEVEL_ENTRIES
         }) {

@@ -66,7 +66,7 @@ pub(crate) struct Store {
 }
 
 /// Returns the free space that an index of `size` bytes needs in order to write `bytes` more. The node stops voting at
-/// `reserve`, so the index stops well before that. A small index needs only a small margin, because it takes little.
+/// `reserve`, so the index leaves a margin of 7 times its own size, and of at most 7 times `reserve`.
 fn free_bytes_needed(reserve: u64, size: u64, bytes: u64) -> u64 {
     let margin = size.saturating_add(bytes).saturating_mul(7).min(reserve.saturating_mul(7));
     reserve.saturating_add(margin).saturating_add(bytes)

@@ -1,4 +1,4 @@
-//! Opens or creates a store, and shortens one whose newer runs are damaged.
+//! Opens or creates a store, and shortens one whose newer runs (sorted files) are damaged.
 
 use super::cache::Cache;
 use super::memtable::Memtable;
@@ -61,6 +61,7 @@ impl Store {
             reserve_bytes,
             memory_limit,
             indexer_bytes: AtomicUsize::new(0),
+            // The memtable reserves a quarter more than its limit, which the last block before a flush can exceed.
             memtable: RwLock::new(Memtable::new(memory_limit.memtable(0) / 4 * 5)),
             committed: RwLock::new((coverage, runs.into())),
             committing: Mutex::new(()),

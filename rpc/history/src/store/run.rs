@@ -64,7 +64,7 @@ impl Run {
                 has_read_error: AtomicBool::new(false),
             })
         };
-        open().map_err(|error| unopened(&format!("the run {}", id.number), error))
+        open().map_err(|error| classify_open_error(&format!("the run {}", id.number), error))
     }
 
     /// Returns whether a read has met damage.
@@ -89,7 +89,7 @@ impl Run {
     }
 
     /// Marks the run as damaged after a failed read.
-    fn unread(&self, error: &io::Error) -> HistoryError {
+    fn read_failure(&self, error: &io::Error) -> HistoryError {
         self.has_read_error.fetch_or(ResourceShortage::from_io_error(error).is_some(), Ordering::Relaxed);
         self.malformed()
     }
@@ -103,12 +103,13 @@ impl Pages for Run {
     }
 
     fn load(&self, number: u64, page: &mut PageReader) -> Result<()> {
-        self.read(number as usize, page).map_err(|error| self.unread(&error))
+        self.read(number as usize, page).map_err(|error| self.read_failure(&error))
     }
 
     fn find(&self, key: &[u8], page: &mut PageReader) -> Result<u64> {
         let number =
-            self.directory.page_of(self.file.as_ref(), key).map_err(|error| self.unread(&error))? as u64;
+            self.directory.page_of(self.file.as_ref(), key).map_err(|error| self.read_failure(&error))?
+                as u64;
         if number < self.count() {
             self.load(number, page)?;
         }
@@ -122,7 +123,7 @@ impl Pages for Run {
 }
 
 /// Tells certain damage to a file of the index from an error of the system, which may pass.
-pub(super) fn unopened(file: &str, error: io::Error) -> HistoryError {
+pub(super) fn classify_open_error(file: &str, error: io::Error) -> HistoryError {
     match error.kind() {
         ErrorKind::NotFound | ErrorKind::InvalidData | ErrorKind::UnexpectedEof => {
             HistoryError::Unusable(format!("{file} is missing or damaged"))

@@ -74,10 +74,11 @@ impl<'a> RunWriter<'a> {
             items.consume(length);
         }
         self.output.append(&checksum.finalize().to_le_bytes())?;
+        // The directory's length includes its 4-byte count and its 4-byte checksum.
         Ok(self.output.append(&(4 + item_bytes + 4).to_le_bytes())?)
     }
 
-    /// Completes the file, makes its content and its name durable (R64), and opens it for reading.
+    /// Completes the file, makes its content and its name durable , and opens it for reading.
     pub(super) fn finish(mut self) -> Result<Run> {
         if !self.page.is_empty() {
             self.end_page()?;

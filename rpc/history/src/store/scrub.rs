@@ -1,4 +1,4 @@
-//! Slowly reads every page of the runs, so that damage is found before a query needs the page.
+//! Slowly reads every page of the index's runs (sorted files), so that damage is found before a query needs the page.
 
 use super::Store;
 use crate::error::Result;

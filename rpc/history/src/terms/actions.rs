@@ -1,4 +1,5 @@
 //! The search terms of forced transfers, holds and the other actions of protocol version 4.
+//! The number in each hash identifies the kind of term in the stored index.
 
 use super::{Term, words};
 use crate::keys::short_hash;

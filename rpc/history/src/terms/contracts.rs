@@ -1,4 +1,5 @@
-//! The search terms of contracts and logs (C37).
+//! The search terms of contracts and logs (rule C37 in `docs/internals/contracts.md`).
+//! The number in each hash identifies the kind of term in the stored index.
 
 use super::Term;
 use crate::keys::short_hash;

@@ -1,4 +1,5 @@
 //! The search terms of collections and private records.
+//! The number in each hash identifies the kind of term in the stored index.
 
 use super::Term;
 use crate::keys::short_hash;

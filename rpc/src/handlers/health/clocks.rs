@@ -16,6 +16,7 @@ pub(super) const STATUS_FRESH_MS: u64 = 5_000;
 fn clocks(node: &NodeStatus, now: TimestampMs) -> Vec<(ValidatorIndex, i64)> {
     let statuses = node.peers.iter().filter_map(|peer| Some((peer.validator?, peer.said.as_ref()?)));
     let fresh = statuses.filter(|(_, status)| now.0.saturating_sub(status.at_ms.0) <= STATUS_FRESH_MS);
+    // The error of a measurement is half of the round trip, converted to milliseconds.
     let apart = fresh.filter(|(_, status)| {
         status.clock_ahead_ms.unsigned_abs() > CLOCK_APART_MS.max(status.round_trip_us / 2_000)
     });

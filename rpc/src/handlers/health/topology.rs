@@ -1,4 +1,4 @@
-//! Words the findings about validators that are connected through relays, or not at all.
+//! Builds the health report's notes about validators that are connected through relays, or not at all.
 
 use super::words::named;
 use crate::diagnosis::Diagnosis;

@@ -80,32 +80,33 @@ pub(super) fn advisory(node: &NodeStatus, diagnosis: &Diagnosis, tip: &Tip) -> V
              one connection. A node that is to become a validator must be admitted by all members."
         )
     });
-    let worded = diagnosis.memory.iter().chain(&diagnosis.proposals).cloned();
+    let others = diagnosis.memory.iter().chain(&diagnosis.proposals).cloned();
     let overload = diagnosis.is_overloaded.then(|| {
         "The network is offered more than it can commit, so this node rejects some submissions with `pool_full`. Clients \
          can safely send them again."
             .to_owned()
     });
-    overload.into_iter().chain(addresses).chain(peers).chain(indirect).chain(worded).collect()
+    overload.into_iter().chain(addresses).chain(peers).chain(indirect).chain(others).collect()
 }
 
 /// Returns the health report's notes about saturated and stalled connections to validators.
 pub(super) fn links(diagnosis: &Diagnosis, tip: &Tip) -> impl Iterator<Item = String> {
-    let those = |is_meant: fn(&LinkView) -> bool, detail: fn(&LinkView) -> String| {
-        let meant = diagnosis.links.iter().filter(|link| is_meant(link));
+    let names_where = |is_affected: fn(&LinkView) -> bool, detail: fn(&LinkView) -> String| {
+        let affected = diagnosis.links.iter().filter(|link| is_affected(link));
         let names: Vec<_> =
-            meant.filter_map(|link| Some(named(tip, link.validator?) + &detail(link))).collect();
+            affected.filter_map(|link| Some(named(tip, link.validator?) + &detail(link))).collect();
         (!names.is_empty()).then(|| names.join(", "))
     };
-    let stalled = those(|link| link.stalled, |_| String::new()).map(|names| {
+    let stalled = names_where(|link| link.stalled, |_| String::new()).map(|names| {
         format!("The link to {names} is stalled: it is open, but no data is acknowledged. Either the network drops all packets, or that node is paused.")
     });
-    // The rate is an average over a second, so it can be near zero although a short burst has had to wait.
+    // 125,000 bytes per second are 1 Mbit/s. The rate is an average over a second, so it can be near zero although a
+    // short burst has had to wait.
     let sent = |link: &LinkView| match link.sent_bytes_per_second as f64 / 125e3 {
         ..0.1 => String::new(),
         rate => format!(" at {rate:.1} Mbit/s"),
     };
-    let saturated = those(|link| link.saturated && !link.stalled, sent).map(|names| {
+    let saturated = names_where(|link| link.saturated && !link.stalled, sent).map(|names| {
         format!("The link to {names} is saturated, so transactions or blocks wait for it. The limit can be at either end, and can also be a busy processor. If this lasts, add bandwidth or spread the clients over more validators. `quorate why --links` shows the details.")
     });
     stalled.into_iter().chain(saturated)

@@ -8,7 +8,8 @@ use std::io;
 /// The maximum length of the cause of a rejection. It quotes names that the server chooses, and is logged and saved.
 const CAUSE_CHARACTERS_MAX: usize = 1_000;
 
-/// The error for a bad signature of the handshake. The usual `BadSignature` also stands for one in a certificate.
+/// The error for a bad handshake signature. `BadSignature` is not used, because it also means a bad signature on a
+/// certificate.
 pub(super) const KEY_NOT_PROVEN: CertificateError = CertificateError::ApplicationVerificationFailure;
 
 /// The client's rejection of a server's certificate. It is displayed with its cause, and [`Self::with_remedy`] adds the
@@ -33,20 +34,20 @@ impl RejectedCertificate {
 
     /// Returns the message with the next step. `ca_setting` names the option or setting that takes this connection's CA file.
     pub fn with_remedy(&self, ca_setting: &str) -> String {
-        let pin = "the server's own certificate, which is then trusted as it is";
+        let own = "the server's own certificate, which is then trusted as it is";
         match self.0 {
             _ if self.0 == KEY_NOT_PROVEN => {
                 format!("{self}. Check the server's address, and its certificate and key")
             }
             CertificateError::UnknownIssuer | CertificateError::BadSignature => format!(
-                "{self}. Give {ca_setting} a file with its authority's certificate, or with {pin}. The server must send any \
+                "{self}. Give {ca_setting} a file with its authority's certificate, or with {own}. The server must send any \
                  intermediate certificates"
             ),
             CertificateError::NotValidForNameContext { .. } => format!(
                 "{self}. Connect to a host in its subjectAltName, because the common name does not count. Otherwise replace \
-                 the certificate, or give {ca_setting} a file with {pin}"
+                 the certificate, or give {ca_setting} a file with {own}"
             ),
-            _ => format!("{self}. Replace the certificate, or give {ca_setting} a file with {pin}"),
+            _ => format!("{self}. Replace the certificate, or give {ca_setting} a file with {own}"),
         }
     }
 }
