@@ -9,8 +9,9 @@
 //! earlier records once the snapshot is durable. Each consensus key has its own vote log (R9–R14, R47).
 
 use crate::message::{NewView, ViewChangeClaims};
-use borsh::{BorshDeserialize, BorshSerialize};
+use borsh::{BorshDeserialize, BorshSerialize, io};
 use quorate_types::certificate::{CommitVote, PrepareVote};
+use quorate_types::codec::invalid;
 use quorate_types::{CommitCertificate, Epoch, Height, PreparedCertificate, View};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -114,9 +115,43 @@ pub struct DurableState {
     ///
     /// A replica that loses its ledger but keeps its vote log passes through the previous epoch again, and must not
     /// contradict its votes there. The nested state never has a `previous` of its own (R46).
-    #[borsh(deserialize_with = "previous::one_level")]
+    #[borsh(deserialize_with = "read_previous")]
     pub previous: Option<Box<Self>>,
 }
+
+/// Decodes the nested state of the previous epoch. It reads only one level, so that no input can
+/// cause unbounded recursion.
+fn read_previous<R: io::Read>(reader: &mut R) -> io::Result<Option<Box<DurableState>>> {
+    if !bool::deserialize_reader(reader)? {
+        return Ok(None);
+    }
+    // The fields are read in this order, which must be that of their declaration.
+    let state = DurableState {
+        epoch: BorshDeserialize::deserialize_reader(reader)?,
+        starts: BorshDeserialize::deserialize_reader(reader)?,
+        view: BorshDeserialize::deserialize_reader(reader)?,
+        new_view: BorshDeserialize::deserialize_reader(reader)?,
+        prepares: BorshDeserialize::deserialize_reader(reader)?,
+        commits: BorshDeserialize::deserialize_reader(reader)?,
+        highest_prepared: BorshDeserialize::deserialize_reader(reader)?,
+        view_change: BorshDeserialize::deserialize_reader(reader)?,
+        lease: BorshDeserialize::deserialize_reader(reader)?,
+        lost: BorshDeserialize::deserialize_reader(reader)?,
+        previous: None,
+    };
+    let has_previous = bool::deserialize_reader(reader)?;
+    if has_previous {
+        return Err(invalid(
+            "the vote log entry contains votes from more than two epochs, but only the current and \
+             the previous epoch are allowed",
+        ));
+    }
+    Ok(Some(Box::new(state)))
+}
+
+/// The number of heights below the committed tip, and below the highest Prepare, whose votes a snapshot of
+/// the vote log keeps. The block from which the view starts may be at such a height (R17).
+const VOTES_KEPT: u64 = 128;
 
 impl DurableState {
     /// Checks whether the vote log is still in its initial state, apart from the start counter and the
@@ -127,67 +162,7 @@ impl DurableState {
     pub fn is_unused(&self) -> bool {
         *self == Self { starts: self.starts, lease: self.lease, ..Self::default() }
     }
-}
 
-/// Decodes the nested state of the previous epoch. It reads only one level, so that no input can
-/// cause unbounded recursion.
-mod previous {
-    use super::{BTreeMap, CommitVote, DurableState, NewView, PrepareVote, ViewChangeRecord};
-    use borsh::BorshDeserialize;
-    use borsh::io::{Read, Result};
-    use quorate_types::codec::invalid;
-    use quorate_types::{Epoch, Height, PreparedCertificate, View};
-    use std::sync::Arc;
-
-    /// A [`DurableState`] without its `previous` field.
-    #[derive(BorshDeserialize)]
-    struct Flat {
-        epoch: Epoch,
-        starts: u64,
-        view: View,
-        new_view: Option<Arc<NewView>>,
-        prepares: BTreeMap<Height, PrepareVote>,
-        commits: BTreeMap<Height, CommitVote>,
-        highest_prepared: Option<PreparedCertificate>,
-        view_change: Option<ViewChangeRecord>,
-        lease: Option<Height>,
-        lost: bool,
-    }
-
-    pub(super) fn one_level<R: Read>(reader: &mut R) -> Result<Option<Box<DurableState>>> {
-        if !bool::deserialize_reader(reader)? {
-            return Ok(None);
-        }
-        let flat = Flat::deserialize_reader(reader)?;
-        if bool::deserialize_reader(reader)? {
-            return Err(invalid(
-                "the vote log entry contains votes from more than two epochs, but only the current and \
-                 the previous epoch are allowed",
-            ));
-        }
-        let Flat { epoch, starts, view, new_view, prepares, commits, .. } = flat;
-        let Flat { highest_prepared, view_change, lease, lost, .. } = flat;
-        Ok(Some(Box::new(DurableState {
-            epoch,
-            starts,
-            view,
-            new_view,
-            prepares,
-            commits,
-            highest_prepared,
-            view_change,
-            lease,
-            lost,
-            previous: None,
-        })))
-    }
-}
-
-/// The number of heights below the committed tip, and below the highest Prepare, whose votes a snapshot of
-/// the vote log keeps. The block from which the view starts may be at such a height (R17).
-const VOTES_KEPT: u64 = 128;
-
-impl DurableState {
     /// Updates the state with one record. Records must be applied in the order in which the replica emitted them.
     pub fn apply(&mut self, record: Record) {
         if record.epoch().is_some_and(|epoch| epoch != self.epoch) {

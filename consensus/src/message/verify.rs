@@ -4,8 +4,7 @@
 use super::compact::check_proposal;
 use super::context::{EpochContext, Invalid, MessageVerifier, Verified};
 use super::view_change::HighestCertificates;
-use super::{AnchorKind, KeyCertificate, Message, NewView, Newest, Signed, ViewChange, ViewChangeClaims};
-use quorate_types::CommitCertificate;
+use super::{KeyCertificate, Message, NewView, Newest, Signed, ViewChange, ViewChangeClaims};
 use quorate_types::crypto::{Domain, SignatureCheck, strict};
 
 /// Verifies the epoch, signatures, certificates and internal consistency of a message.
@@ -115,14 +114,6 @@ fn check_claims(claims: &ViewChangeClaims, context: &EpochContext) -> Result<(),
     }
 }
 
-fn committed_matches(certificate: &CommitCertificate, claims: &ViewChangeClaims) -> bool {
-    let claim = &claims.committed;
-    certificate.epoch == claims.epoch
-        && claim.view == Some(certificate.view)
-        && (certificate.height, certificate.block_hash) == (claim.height, claim.block)
-        && certificate.result_hash == claim.result
-}
-
 /// Verifies a ViewChange, including that its attached certificates prove the highest prepared and committed
 /// blocks that it claims (R24).
 fn verify_view_change(view_change: &ViewChange, context: &MessageVerifier<'_>) -> Result<(), Invalid> {
@@ -131,9 +122,7 @@ fn verify_view_change(view_change: &ViewChange, context: &MessageVerifier<'_>) -
     context.one(Domain::ViewChange, claims.epoch, &view_change.claims)?;
     match (&view_change.committed, claims.committed.view) {
         (None, None) => {}
-        (Some(certificate), Some(_)) if committed_matches(certificate, claims) => {
-            context.committed(certificate)?;
-        }
+        (Some(c), _) if c.epoch == claims.epoch && claims.committed == c.into() => context.committed(c)?,
         _ => {
             return Err(Invalid::Contradiction(
                 "the ViewChange message is invalid: its commit certificate is missing or does not match the \
@@ -143,12 +132,8 @@ fn verify_view_change(view_change: &ViewChange, context: &MessageVerifier<'_>) -
     }
     match (&view_change.prepared, &claims.prepared) {
         (None, None) => {}
-        (Some(certificate), Some(claim))
-            if certificate.vote.epoch == claims.epoch
-                && certificate.vote.view == claim.view
-                && (certificate.vote.height, certificate.vote.block) == (claim.height, claim.block) =>
-        {
-            context.prepared(certificate)?;
+        (Some(p), Some(claim)) if p.vote.epoch == claims.epoch && *claim == p.into() => {
+            context.prepared(p)?
         }
         _ => {
             return Err(Invalid::Contradiction(
@@ -190,15 +175,9 @@ fn verify_new_view(new_view: &NewView, context: &MessageVerifier<'_>) -> Result<
         ));
     };
     check_key_certificate(&contents.key, &highest, context)?;
-    let claim = highest.committed;
-    match (&contents.committed, claim.view) {
+    match (&contents.committed, highest.committed.view) {
         (None, None) => Ok(()),
-        (Some(c), Some(view))
-            if (c.epoch, c.view, c.height) == (contents.epoch, view, claim.height)
-                && (c.block_hash, c.result_hash) == (claim.block, claim.result) =>
-        {
-            context.committed(c)
-        }
+        (Some(c), _) if c.epoch == contents.epoch && highest.committed == c.into() => context.committed(c),
         _ => Err(Invalid::Contradiction(
             "the NewView message is invalid: it lacks the commit certificate for the highest committed \
              block that its ViewChange messages claim",
@@ -206,29 +185,17 @@ fn verify_new_view(new_view: &NewView, context: &MessageVerifier<'_>) -> Result<
     }
 }
 
+/// Verifies that `key` proves the highest claim, by view and then height, of a NewView's ViewChange messages.
 fn check_key_certificate(
     key: &KeyCertificate,
     highest: &HighestCertificates,
     context: &MessageVerifier<'_>,
 ) -> Result<(), Invalid> {
-    let wanted = highest.key;
-    let fits = |epoch, view, height, block| {
-        epoch == context.epoch
-            && Some(view) == wanted.view
-            && (height, block) == (wanted.height, wanted.block)
-    };
-    match (key, wanted.kind, wanted.view) {
-        (KeyCertificate::EpochStart, AnchorKind::Committed, None) => Ok(()),
-        (KeyCertificate::Prepared(p), AnchorKind::Prepared, Some(_))
-            if fits(p.vote.epoch, p.vote.view, p.vote.height, p.vote.block) =>
-        {
-            context.prepared(p)
-        }
-        (KeyCertificate::Committed(c), AnchorKind::Committed, Some(_))
-            if fits(c.epoch, c.view, c.height, c.block_hash) =>
-        {
-            context.committed(c)
-        }
+    let is_highest = key.block() == Some(highest.key);
+    match key {
+        KeyCertificate::EpochStart if highest.key.view.is_none() => Ok(()),
+        KeyCertificate::Prepared(p) if is_highest && p.vote.epoch == context.epoch => context.prepared(p),
+        KeyCertificate::Committed(c) if is_highest && c.epoch == context.epoch => context.committed(c),
         _ => Err(Invalid::Contradiction(
             "the NewView message is invalid: it lacks the most recent certificate, by view and then \
              height, that its ViewChange messages claim",

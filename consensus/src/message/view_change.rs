@@ -24,6 +24,12 @@ pub struct CommitClaim {
     pub result: ResultHash,
 }
 
+impl From<&CommitCertificate> for CommitClaim {
+    fn from(c: &CommitCertificate) -> Self {
+        Self { view: Some(c.view), height: c.height, block: c.block_hash, result: c.result_hash }
+    }
+}
+
 /// A summary of the highest prepared certificate that the sender of a [`ViewChange`] holds.
 ///
 /// Prepared certificates are compared by view first, and then by height.
@@ -35,6 +41,12 @@ pub struct PrepareClaim {
     pub height: Height,
     /// The hash of the prepared block.
     pub block: BlockHash,
+}
+
+impl From<&PreparedCertificate> for PrepareClaim {
+    fn from(PreparedCertificate { vote, .. }: &PreparedCertificate) -> Self {
+        Self { view: vote.view, height: vote.height, block: vote.block }
+    }
 }
 
 /// The signed part of a [`ViewChange`], which summarises the sender's highest certificates.
@@ -68,15 +80,8 @@ impl ViewChangeClaims {
             block: context.start_block,
             result: context.start_result,
         };
-        let committed = committed.map_or(start, |c| CommitClaim {
-            view: Some(c.view),
-            height: c.height,
-            block: c.block_hash,
-            result: c.result_hash,
-        });
-        let prepared =
-            prepared.map(|p| PrepareClaim { view: p.vote.view, height: p.vote.height, block: p.vote.block });
-        Self { epoch: context.epoch, target, committed, prepared }
+        let committed = committed.map_or(start, CommitClaim::from);
+        Self { epoch: context.epoch, target, committed, prepared: prepared.map(PrepareClaim::from) }
     }
 }
 
@@ -110,6 +115,17 @@ pub enum KeyCertificate {
     Prepared(PreparedCertificate),
     /// The highest certificate is this commit certificate.
     Committed(CommitCertificate),
+}
+
+impl KeyCertificate {
+    /// Returns the block that this certificate proves, or `None` for [`Self::EpochStart`].
+    pub(crate) fn block(&self) -> Option<Anchor> {
+        match self {
+            Self::EpochStart => None,
+            Self::Prepared(certificate) => Some(PrepareClaim::from(certificate).into()),
+            Self::Committed(certificate) => Some(CommitClaim::from(certificate).into()),
+        }
+    }
 }
 
 /// The signed part of a [`NewView`].
@@ -175,6 +191,12 @@ impl From<CommitClaim> for Anchor {
     }
 }
 
+impl From<PrepareClaim> for Anchor {
+    fn from(PrepareClaim { view, height, block }: PrepareClaim) -> Self {
+        Self { kind: AnchorKind::Prepared, view: Some(view), height, block }
+    }
+}
+
 /// The two highest certificates among a set of ViewChange claims, from which a new view's starting block
 /// (anchor) is selected (R19).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -196,53 +218,14 @@ impl HighestCertificates {
             if (one.committed.height, one.committed.view) > (found.committed.height, found.committed.view) {
                 found.committed = one.committed;
             }
-            let prepared = claim.prepared.map(|p| Anchor {
-                kind: AnchorKind::Prepared,
-                view: Some(p.view),
-                height: p.height,
-                block: p.block,
-            });
-            for candidate in [Some(one.key), prepared].into_iter().flatten() {
-                let rank =
-                    |a: &Anchor| (a.view, a.height, u8::from(a.kind == AnchorKind::Committed), a.block);
+            for candidate in [Some(one.key), claim.prepared.map(Anchor::from)].into_iter().flatten() {
+                let rank = |a: &Anchor| (a.view, a.height, a.kind == AnchorKind::Committed, a.block);
                 if rank(&candidate) > rank(&found.key) {
                     found.key = candidate;
                 }
             }
         }
         highest
-    }
-
-    /// Selects the highest prepared certificate as the new view's starting block (anchor), and a commit
-    /// certificate only if there is none. This is an injected bug for tests, which violates R19.
-    #[cfg(debug_assertions)]
-    pub(crate) fn prepared_only<'a>(
-        claims: impl IntoIterator<Item = &'a ViewChangeClaims> + Clone,
-    ) -> Option<Anchor> {
-        let prepared = claims.clone().into_iter().filter_map(|claim| claim.prepared);
-        let highest = prepared.max_by_key(|p| (p.view, p.height, p.block));
-        match highest {
-            Some(PrepareClaim { view, height, block }) => {
-                Some(Anchor { kind: AnchorKind::Prepared, view: Some(view), height, block })
-            }
-            None => Self::of(claims).map(|highest| highest.committed.into()),
-        }
-    }
-
-    /// Selects the new view's starting block (anchor) by height alone, ignoring views. This is an injected
-    /// bug for tests, which violates R19.
-    #[cfg(debug_assertions)]
-    pub(crate) fn by_height<'a>(claims: impl IntoIterator<Item = &'a ViewChangeClaims>) -> Option<Anchor> {
-        let prepared = |claim: &PrepareClaim| Anchor {
-            kind: AnchorKind::Prepared,
-            view: Some(claim.view),
-            height: claim.height,
-            block: claim.block,
-        };
-        let anchors = claims
-            .into_iter()
-            .flat_map(|claim| [Some(Anchor::from(claim.committed)), claim.prepared.as_ref().map(prepared)]);
-        anchors.flatten().max_by_key(|a| (a.height, u8::from(a.kind == AnchorKind::Committed), a.block))
     }
 
     /// Returns the block from which the new view starts. It is the block of the highest certificate by view

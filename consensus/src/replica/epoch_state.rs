@@ -5,7 +5,7 @@ use super::censorship_detection::OmittedTransactions;
 use super::late_votes::LateVotes;
 use super::pipelining::PipelineLatencies;
 use super::retransmission::LastSent;
-use super::startup_vote_check::{SeenSignatures, StartupCheck, VoteLogAtStartup};
+use super::startup_vote_check::{SeenSignatures, StartupCheck};
 use super::timers::{Timeout, Timers};
 use super::turnaround::Suspicions;
 use super::view_change_requests::ViewChangeRequests;
@@ -14,6 +14,7 @@ use super::{CommittedTip, Settings};
 use crate::evidence::EvidenceKind;
 use crate::message::{Anchor, AnchorKind, EpochContext, Proposal, SealedBlock};
 use crate::time::Time;
+use crate::vote_log::DurableState;
 use quorate_types::quorum::Quorum;
 use quorate_types::{BlockHash, CommitCertificate, Height, PreparedCertificate, ValidatorIndex, View};
 use std::collections::{BTreeMap, BTreeSet};
@@ -33,8 +34,7 @@ pub(super) struct EpochState {
     pub(super) tip_at: Time,
     /// The height of the epoch's last block, once that block is committed (R45).
     pub(super) ended_at: Option<Height>,
-    /// Whether this replica's consensus key is new in this epoch.
-    #[cfg(debug_assertions)]
+    /// Whether this replica's consensus key is new in this epoch. Only an injected bug reads it.
     pub(super) has_new_key: bool,
 
     /// The pending startup check, which asks peers whether this replica has signed anything that its vote log
@@ -42,7 +42,7 @@ pub(super) struct EpochState {
     pub(super) recalling: Option<StartupCheck>,
     /// The vote log as it was at startup, with which the peers' reports of what this replica has signed are
     /// compared (R47).
-    pub(super) recorded: VoteLogAtStartup,
+    pub(super) recorded: DurableState,
     /// The newest messages that each validator is known to have signed (R42).
     pub(super) seen: SeenSignatures,
     /// The equivocations that have been reported, so that each validator is reported once per kind (R37).
@@ -106,10 +106,9 @@ impl EpochState {
             me,
             tip_at: now,
             ended_at: None,
-            #[cfg(debug_assertions)]
             has_new_key: false,
             recalling: None,
-            recorded: VoteLogAtStartup::default(),
+            recorded: DurableState::default(),
             seen: SeenSignatures::default(),
             accused: BTreeSet::new(),
             highest_prepared: None,

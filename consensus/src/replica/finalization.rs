@@ -3,7 +3,7 @@
 
 use super::blocks::{BrokenChain, Execution};
 use super::effect::{Effect, Halt};
-use super::{AHEAD_MAX, CommittedTip, DECIDED_MAX, Phase, RECENT_MAX, Replica};
+use super::{CommittedTip, DECIDED_MAX, Phase, RECENT_MAX, Replica};
 use crate::message::SealedBlock;
 use quorate_types::certificate::PATH_HEADERS_MAX;
 use quorate_types::{BlockHash, CommitCertificate, Height};
@@ -56,9 +56,7 @@ impl Replica {
     /// Accepts a committed block that was downloaded from a peer. Its certificate is for the block
     /// itself or for a descendant.
     pub(super) fn on_certified(&mut self, block: SealedBlock, certificate: CommitCertificate) {
-        let reach = self.epoch.tip.height.0 + self.settings.window + AHEAD_MAX;
-        let in_reach = block.height() > self.epoch.tip.height && block.height().0 <= reach;
-        if !in_reach || certificate.epoch != self.epoch.context.epoch {
+        if !self.in_reach(block.height()) || certificate.epoch != self.epoch.context.epoch {
             return;
         }
         if certificate.block_hash == block.hash() || certificate.height > block.height() {
@@ -120,7 +118,14 @@ impl Replica {
             for signature in certificate.signatures.iter() {
                 self.sync_with(signature.validator, certificate.height);
             }
-        } else if self.epoch.blocks.fetch(hash, self.now.time, self.settings.status_ms) {
+        } else {
+            self.fetch_block(hash);
+        }
+    }
+
+    /// Requests a block by its hash, at most once every `status_ms`.
+    pub(super) fn fetch_block(&mut self, hash: BlockHash) {
+        if self.epoch.blocks.fetch(hash, self.now.time, self.settings.status_ms) {
             self.out.push(Effect::FetchBlock(hash));
         }
     }
@@ -129,12 +134,8 @@ impl Replica {
         let height = block.height();
         let hash = block.hash();
         let Some(Execution { result, ends_epoch }) = self.epoch.blocks.execution(hash) else { return };
-        let headers = path.iter().skip(1).map(|block| block.header().clone()).collect();
-        self.out.push(Effect::Commit {
-            block: block.clone(),
-            certificate: certificate.clone(),
-            path: headers,
-        });
+        let path = path.iter().skip(1).map(|block| block.header().clone()).collect();
+        self.out.push(Effect::Commit { block: block.clone(), certificate: certificate.clone(), path });
         let timestamp_ms = block.header().timestamp_ms;
         let opens = self.is_opening();
         self.epoch.tip =

@@ -1,13 +1,11 @@
-//! Injected bugs, which show that the tests detect a violation of each rule. They are compiled only with
-//! debug assertions.
+//! Injected bugs, which show that the tests detect a violation of each rule. They can be injected only in
+//! builds with debug assertions.
 
-#[cfg(debug_assertions)]
 use super::blocks::RequestState;
 use super::outbox::WithheldMessage;
 #[cfg(debug_assertions)]
-use crate::message::{Anchor, AnchorKind, HighestCertificates, KeyCertificate, NewViewContents};
-#[cfg(debug_assertions)]
-use quorate_types::{BlockHash, PreparedCertificate};
+use crate::message::{Anchor, AnchorKind, HighestCertificates, NewViewContents};
+use quorate_types::PreparedCertificate;
 
 /// A bug that a test can inject with [`Replica::inject`](super::Replica::inject), to show that the bug would be
 /// detected.
@@ -128,29 +126,42 @@ macro_rules! has_bug {
     }};
 }
 
-#[cfg(not(debug_assertions))]
 impl super::Replica {
-    /// Returns `false`, because without injected bugs a ViewChange never omits its prepared certificate.
-    pub(super) fn forgets(&self, _: &quorate_types::PreparedCertificate) -> bool {
-        false
+    /// Carries the injected bugs from the epoch `last` into the one that has just started.
+    pub(super) fn carry_over_bugs(&mut self, last: super::EpochState, has_new_key: bool) {
+        #[cfg(debug_assertions)]
+        self.injected_bugs.iter().for_each(|bug| self.epoch.inject(*bug));
+        if has_bug!(self, OldEpochViewCounts) {
+            self.epoch.highest_commit = last.tip.certificate;
+        }
+        if has_bug!(self, CarriesPrepared) {
+            self.epoch.highest_prepared = last.highest_prepared;
+        }
+        self.epoch.has_new_key = has_new_key;
     }
 
-    /// Returns `false`, because without injected bugs every Prepare waits until its block's
-    /// ancestors are durable (R9).
-    pub(super) fn leaves_without_parent(&self, _: &WithheldMessage) -> bool {
-        false
-    }
-
-    /// Does nothing, because without injected bugs no block is accepted before its parent (R5).
-    pub(super) fn accept_without_parent(&mut self) {}
-
-    /// Does nothing, because there are no injected bugs to carry into the next epoch.
-    pub(super) fn carry_over_bugs(&mut self, _: super::EpochState, _: bool) {}
-
-    /// Returns `false`, because without injected bugs a new key votes from the first block of its
-    /// epoch (R46).
+    /// Returns whether an injected bug stops a new key from voting for the first block of its epoch.
     pub(super) fn waits_with_new_key(&self) -> bool {
-        false
+        has_bug!(self, NewKeyWaits) && self.epoch.has_new_key && self.is_opening()
+    }
+
+    /// Returns whether an injected bug omits this prepared certificate from a ViewChange, either
+    /// always or because its Commit vote is not durable yet.
+    pub(super) fn forgets(&self, prepared: &PreparedCertificate) -> bool {
+        let key = (prepared.vote.view, prepared.vote.height, prepared.vote.block);
+        let withheld = |(_, message): &(_, WithheldMessage)| {
+            matches!(message, WithheldMessage::Commit(_)) && message.vote() == Some(key)
+        };
+        has_bug!(self, LosesPrepared)
+            || has_bug!(self, KeepsWithheldVotes) && self.view.withheld.iter().any(withheld)
+    }
+
+    /// Returns whether an injected bug lets this Prepare be sent once its own block is durable,
+    /// without its ancestors.
+    pub(super) fn leaves_without_parent(&self, message: &WithheldMessage) -> bool {
+        let WithheldMessage::Prepare(vote) = message else { return false };
+        has_bug!(self, PrepareWithoutParent)
+            && self.epoch.blocks.get(vote.block).is_some_and(|entry| entry.stored == RequestState::Answer(()))
     }
 }
 
@@ -181,48 +192,10 @@ impl super::Replica {
         }
     }
 
-    /// Carries the injected bugs from the epoch `last` into the one that has just started.
-    pub(super) fn carry_over_bugs(&mut self, last: super::EpochState, has_new_key: bool) {
-        self.injected_bugs.iter().for_each(|bug| self.epoch.inject(*bug));
-        if has_bug!(self, OldEpochViewCounts) {
-            self.epoch.highest_commit = last.tip.certificate;
-        }
-        if has_bug!(self, CarriesPrepared) {
-            self.epoch.highest_prepared = last.highest_prepared;
-        }
-        self.epoch.has_new_key = has_new_key;
-    }
-
-    /// Returns whether an injected bug stops a new key from voting for the first block of its epoch.
-    pub(super) fn waits_with_new_key(&self) -> bool {
-        self.epoch.has_new_key && self.is_opening() && self.injected_bugs.contains(&InjectedBug::NewKeyWaits)
-    }
-
-    /// Returns whether an injected bug omits this prepared certificate from a ViewChange, either
-    /// always or because its Commit vote is not durable yet.
-    pub(super) fn forgets(&self, prepared: &PreparedCertificate) -> bool {
-        let key = (prepared.vote.view, prepared.vote.height, prepared.vote.block);
-        let withheld = |(_, message): &(_, WithheldMessage)| {
-            matches!(message, WithheldMessage::Commit(_)) && message.vote() == Some(key)
-        };
-        self.injected_bugs.contains(&InjectedBug::LosesPrepared)
-            || self.injected_bugs.contains(&InjectedBug::KeepsWithheldVotes)
-                && self.view.withheld.iter().any(withheld)
-    }
-
-    /// Returns whether an injected bug lets this Prepare be sent once its own block is durable,
-    /// without its ancestors.
-    pub(super) fn leaves_without_parent(&self, message: &WithheldMessage) -> bool {
-        let WithheldMessage::Prepare(vote) = message else { return false };
-        let stored =
-            self.epoch.blocks.get(vote.block).is_some_and(|entry| entry.stored == RequestState::Answer(()));
-        stored && self.injected_bugs.contains(&InjectedBug::PrepareWithoutParent)
-    }
-
     /// Implements the injected bug that accepts a proposal whose parent is missing or is not the
     /// accepted block. The proposal is executed once its parent has been.
     pub(super) fn accept_without_parent(&mut self) {
-        if !self.injected_bugs.contains(&InjectedBug::PrepareWithoutParent) {
+        if !has_bug!(self, PrepareWithoutParent) {
             return;
         }
         let parent = self.parent().map(|p| p.block);
@@ -246,7 +219,7 @@ impl super::Replica {
                 self.cast_prepare(height, hash);
             }
         }
-        let here = |block: &BlockHash| {
+        let here = |block: &quorate_types::BlockHash| {
             let parent = self.epoch.blocks.get(*block).map(|entry| entry.block.header().parent);
             parent.is_some_and(|p| p == self.epoch.tip.block || self.epoch.blocks.execution(p).is_some())
         };
@@ -258,13 +231,16 @@ impl super::Replica {
     /// such bug is injected.
     pub(super) fn buggy_anchor(&self, contents: &NewViewContents) -> Option<Anchor> {
         let claims = contents.view_changes.iter().map(|signed| &signed.payload);
-        if self.injected_bugs.contains(&InjectedBug::AnchorNotRecomputed) {
-            unchecked_anchor(contents)
-        } else if self.injected_bugs.contains(&InjectedBug::AnchorByHeightOnly) {
-            HighestCertificates::by_height(claims)
-        } else if self.injected_bugs.contains(&InjectedBug::AnchorOnPreparedOnly) {
-            HighestCertificates::prepared_only(claims)
-        } else if self.injected_bugs.contains(&InjectedBug::NoHeightFloor) {
+        let prepared = claims.clone().filter_map(|claim| claim.prepared.map(Anchor::from));
+        if has_bug!(self, AnchorNotRecomputed) {
+            contents.key.block().or_else(|| contents.anchor())
+        } else if has_bug!(self, AnchorByHeightOnly) {
+            let all = claims.map(|claim| Anchor::from(claim.committed)).chain(prepared);
+            all.max_by_key(|a| (a.height, a.kind == AnchorKind::Committed, a.block))
+        } else if has_bug!(self, AnchorOnPreparedOnly) {
+            let committed = HighestCertificates::of(claims).map(|highest| highest.committed.into());
+            prepared.max_by_key(|a| (a.view, a.height, a.block)).or(committed)
+        } else if has_bug!(self, NoHeightFloor) {
             HighestCertificates::of(claims).map(|highest| highest.key)
         } else {
             None
@@ -283,26 +259,5 @@ impl super::EpochState {
             InjectedBug::TimeoutNeverDoubles => self.timeout.never_doubles = true,
             _ => {}
         }
-    }
-}
-
-#[cfg(debug_assertions)]
-/// Returns the view's starting block (anchor) that a NewView's certificate names, without checking it against
-/// the ViewChange claims.
-fn unchecked_anchor(contents: &NewViewContents) -> Option<Anchor> {
-    match &contents.key {
-        KeyCertificate::EpochStart => contents.anchor(),
-        KeyCertificate::Prepared(p) => Some(Anchor {
-            kind: AnchorKind::Prepared,
-            view: Some(p.vote.view),
-            height: p.vote.height,
-            block: p.vote.block,
-        }),
-        KeyCertificate::Committed(c) => Some(Anchor {
-            kind: AnchorKind::Committed,
-            view: Some(c.view),
-            height: c.height,
-            block: c.block_hash,
-        }),
     }
 }

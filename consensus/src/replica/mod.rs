@@ -356,6 +356,7 @@ impl Replica {
         if self.votes_now() {
             self.adopt_anchor();
             self.accept();
+            #[cfg(debug_assertions)]
             self.accept_without_parent();
             self.prepare();
             self.commit();

@@ -5,11 +5,11 @@ use super::blocks::{BrokenChain, RequestState};
 use super::effect::{Effect, Halt};
 use super::outbox::WithheldMessage;
 use super::view_state::ViewState;
-use super::{Phase, Replica};
+use super::{CommittedTip, Phase, Replica};
 use crate::evidence::Evidence;
 use crate::message::{
-    Anchor, AnchorKind, HighestCertificates, KeyCertificate, Message, NewView, NewViewContents, Outgoing,
-    SealedBlock, Unsigned, ViewChange,
+    Anchor, AnchorKind, HighestCertificates, KeyCertificate, Message, NewView, NewViewContents, SealedBlock,
+    Unsigned, ViewChange,
 };
 use crate::vote_log::Record;
 use quorate_types::codec::List;
@@ -152,8 +152,7 @@ impl Replica {
             return;
         }
         if let Some(certificate) = self.epoch.highest_commit.clone() {
-            let offer = Message::Certificate(Arc::new(certificate));
-            self.out.push(Effect::Broadcast(Outgoing::Signed(offer)));
+            self.relay(Message::Certificate(Arc::new(certificate)));
         }
     }
 
@@ -183,9 +182,7 @@ impl Replica {
                 if far && !self.epoch.decided.is_empty() {
                     return;
                 }
-                if self.epoch.blocks.fetch(hash, self.now.time, self.settings.status_ms) {
-                    self.out.push(Effect::FetchBlock(hash));
-                }
+                self.fetch_block(hash);
             }
             Err(BrokenChain::Fork { height, other }) => {
                 // R36: halt, unless a pending certificate will reveal the same conflict when it is executed.
@@ -205,15 +202,11 @@ impl Replica {
     /// the anchor. Only the hash chain and the results are checked, because the honest members of a quorum
     /// have validated the rest (R20).
     fn adopt_path(&mut self, path: &[SealedBlock]) {
-        let mut parent = (self.epoch.tip.height, self.epoch.tip.block, self.epoch.tip.result);
+        let CommittedTip { mut height, block: mut parent, result: mut own, .. } = self.epoch.tip;
         for block in path {
-            if block.header().parent_result != parent.2 {
-                let height = parent.0;
-                let block_hash = parent.1;
-                let own = parent.2;
-                let certified = block.header().parent_result;
-                self.halt(Halt::Result { height, block: block_hash, own, certified });
-                return;
+            let certified = block.header().parent_result;
+            if certified != own {
+                return self.halt(Halt::Result { height, block: parent, own, certified });
             }
             if block.hash() == self.view.anchor.block {
                 if let Some(entry) = self.epoch.blocks.get_mut(block.hash()) {
@@ -226,7 +219,7 @@ impl Replica {
             }
             self.store_and_execute(block.hash());
             let Some(execution) = self.epoch.blocks.execution(block.hash()) else { return };
-            parent = (block.height(), block.hash(), execution.result);
+            (height, parent, own) = (block.height(), block.hash(), execution.result);
         }
     }
 }
@@ -235,22 +228,16 @@ impl Replica {
 /// the highest certificate by view and height and the highest commit certificate (R24).
 pub(super) fn new_view_contents(view: View, view_changes: &[Arc<ViewChange>]) -> Option<NewViewContents> {
     let highest = HighestCertificates::of(view_changes.iter().map(|v| &v.claims.payload))?;
-    let key = highest.key;
-    let proof = |of: &ViewChange| match key.kind {
-        AnchorKind::Prepared => of
-            .prepared
-            .clone()
-            .filter(|p| (Some(p.vote.view), p.vote.height, p.vote.block) == (key.view, key.height, key.block))
-            .map(KeyCertificate::Prepared),
-        AnchorKind::Committed => of
-            .committed
-            .clone()
-            .filter(|c| (Some(c.view), c.height, c.block_hash) == (key.view, key.height, key.block))
-            .map(KeyCertificate::Committed),
+    let certificates = |of: &Arc<ViewChange>| {
+        [
+            of.prepared.clone().map(KeyCertificate::Prepared),
+            of.committed.clone().map(KeyCertificate::Committed),
+        ]
     };
-    let key = match key.view {
+    let mut attached = view_changes.iter().flat_map(certificates).flatten();
+    let key = match highest.key.view {
         None => KeyCertificate::EpochStart,
-        Some(_) => view_changes.iter().find_map(|v| proof(v))?,
+        Some(_) => attached.find(|certificate| certificate.block() == Some(highest.key))?,
     };
     let committed = match highest.committed.view {
         None => None,

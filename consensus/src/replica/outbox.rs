@@ -52,6 +52,11 @@ impl Replica {
         self.out.push(Effect::Broadcast(Outgoing::Own(message)));
     }
 
+    /// Broadcasts a message that is already signed.
+    pub(super) fn relay(&mut self, message: Message) {
+        self.out.push(Effect::Broadcast(Outgoing::Signed(message)));
+    }
+
     pub(super) fn halt(&mut self, halt: Halt) {
         if self.halted.is_none() {
             self.halted = Some(halt);
@@ -86,9 +91,7 @@ impl Replica {
                 }
                 WithheldMessage::Ask(ask) => self.broadcast(Unsigned::Ask(ask)),
                 WithheldMessage::ViewChange(record) => self.broadcast_view_change(&record),
-                WithheldMessage::NewView(new_view) => {
-                    self.out.push(Effect::Broadcast(Outgoing::Signed(Message::NewView(new_view))));
-                }
+                WithheldMessage::NewView(new_view) => self.relay(Message::NewView(new_view)),
             }
         }
     }

@@ -10,7 +10,7 @@ use crate::evidence::Evidence;
 use crate::message::{AnchorKind, Proposal, SealedBlock, Signed};
 use crate::vote_log::Record;
 use quorate_types::certificate::{CommitVote, PrepareVote};
-use quorate_types::{BlockHash, Height, PreparedCertificate, ResultHash, TimestampMs};
+use quorate_types::{BlockHash, Header, Height, PreparedCertificate, ResultHash, TimestampMs};
 use std::sync::Arc;
 
 /// A block that the next proposal can extend, with the execution result that this replica obtained for it.
@@ -24,7 +24,7 @@ pub(super) struct Parent {
 impl Replica {
     /// Returns whether the replica buffers messages for this height, which must be above the tip
     /// and not too far ahead.
-    fn in_reach(&self, height: Height) -> bool {
+    pub(super) fn in_reach(&self, height: Height) -> bool {
         height > self.epoch.tip.height
             && height.0 <= self.epoch.tip.height.0 + self.settings.window + AHEAD_MAX
     }
@@ -119,9 +119,7 @@ impl Replica {
                 if ends_epoch && !has_bug!(self, ChildOfLastBlock) {
                     return None;
                 }
-                let header = entry.block.header();
-                let height = header.height;
-                let timestamp_ms = header.timestamp_ms;
+                let Header { height, timestamp_ms, .. } = *entry.block.header();
                 Some(Parent { height, block: *hash, timestamp_ms, result })
             }
             None if self.is_past_anchor() => Some(Parent {

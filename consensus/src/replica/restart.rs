@@ -4,7 +4,6 @@ use super::blocks::{ABANDONED_MAX, RequestState};
 use super::epoch_state::EpochState;
 use super::outbox::{OwnVote, WithheldMessage};
 use super::primary::ProposerState;
-use super::startup_vote_check::VoteLogAtStartup;
 use super::term_limit::Overdue;
 use super::view_change::OwnRequest;
 use super::view_state::ViewState;
@@ -190,7 +189,7 @@ impl Replica {
     /// Saves the vote log's contents for the startup check, which compares them with what peers have seen
     /// this replica sign (R47), and notes the other validators' signatures in its certificates (R42).
     fn recall_record(&mut self, durable: &DurableState) {
-        self.epoch.recorded = VoteLogAtStartup::of(durable);
+        self.epoch.recorded = durable.clone();
         if let Some(certificate) = &durable.highest_prepared {
             self.epoch.seen.prepared(certificate);
         }

@@ -160,7 +160,7 @@ impl Replica {
             self.view.proposals.values().filter(|p| self.is_primary() && p.view == self.view.number);
         let again: Vec<_> = own_proposals.map(|p| Message::Proposal(Arc::clone(p))).collect();
         for proposal in again {
-            self.out.push(Effect::Broadcast(Outgoing::Signed(proposal)));
+            self.relay(proposal);
         }
     }
 
@@ -201,8 +201,7 @@ impl Replica {
         } else {
             self.resend_votes();
             if let Some(new_view) = self.durable_new_view().filter(|_| self.is_primary() && waiting) {
-                let message = Message::NewView(new_view);
-                self.out.push(Effect::Broadcast(Outgoing::Signed(message)));
+                self.relay(Message::NewView(new_view));
             }
             if let Some(suspect) = self.view.own_suspect.filter(|_| !has_bug!(self, SuspectNotResent)) {
                 self.broadcast(Unsigned::Suspect(suspect));

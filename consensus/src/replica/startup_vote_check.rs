@@ -4,12 +4,10 @@
 use super::Replica;
 use super::effect::{Effect, Lost};
 use super::retransmission::ResponseKind;
-use crate::message::{
-    Message, Newest, NewestSigned, Outgoing, Recall, Signed, Unsigned, ViewChange, ViewChangeClaims,
-};
+use crate::message::{Message, Newest, NewestSigned, Outgoing, Recall, Signed, Unsigned, ViewChange};
 use crate::vote_log::{DurableState, Record};
-use quorate_types::certificate::{CommitVote, PrepareVote, Signatures};
-use quorate_types::{CommitCertificate, Height, PreparedCertificate, TimestampMs, ValidatorIndex, View};
+use quorate_types::certificate::Signatures;
+use quorate_types::{CommitCertificate, Height, PreparedCertificate, TimestampMs, ValidatorIndex};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A startup check in progress, which determines whether this replica's vote log (its record of own votes)
@@ -23,72 +21,39 @@ pub(super) struct StartupCheck {
     pub(super) answered: BTreeSet<ValidatorIndex>,
 }
 
-/// A copy of the vote log as it was at startup, unaffected by later records. It is kept until a quorum has
-/// responded to the request for what peers have seen this replica sign (`Recall`).
-#[derive(Clone, Debug, Default)]
-pub(super) struct VoteLogAtStartup {
-    pub(super) view: View,
-    pub(super) changing: Option<ViewChangeClaims>,
-    pub(super) lease: Height,
-    pub(super) prepares: BTreeMap<Height, PrepareVote>,
-    pub(super) commits: BTreeMap<Height, CommitVote>,
+/// Returns a description of a message in `seen` (what a peer has seen this replica sign) that is missing
+/// from the vote log as it was at startup, if there is one.
+fn missing_from(log: &DurableState, seen: &NewestSigned) -> Option<Lost> {
+    if let Some(Signed { payload: claim, .. }) = &seen.proposal
+        && (claim.view, claim.height) > (log.view, log.lease.unwrap_or(Height::ZERO))
+    {
+        return Some(Lost { view: claim.view, what: "proposal" });
+    }
+    if let Some(Signed { payload: vote, .. }) = &seen.prepare
+        && (vote.view > log.view || vote.view == log.view && lacks(&log.prepares, vote.height, vote))
+    {
+        return Some(Lost { view: vote.view, what: "Prepare" });
+    }
+    if let Some(Signed { payload: vote, .. }) = &seen.commit
+        && (vote.view > log.view || vote.view == log.view && lacks(&log.commits, vote.height, vote))
+    {
+        return Some(Lost { view: vote.view, what: "Commit" });
+    }
+    let logged = log.view_change.as_ref().map(|record| &record.claims);
+    let highest_view = logged.map_or(log.view, |own| own.target.max(log.view));
+    if let Some(Signed { payload: claims, .. }) = &seen.view_change
+        && (claims.target > highest_view
+            || logged.is_some_and(|own| own.target == claims.target && own != claims))
+    {
+        return Some(Lost { view: claims.target, what: "ViewChange" });
+    }
+    let view = seen.new_view.as_ref()?.contents.view;
+    (view > log.view).then_some(Lost { view, what: "NewView" })
 }
 
-impl VoteLogAtStartup {
-    pub(super) fn of(durable: &DurableState) -> Self {
-        Self {
-            view: durable.view,
-            changing: durable.view_change.as_ref().map(|record| record.claims),
-            lease: durable.lease.unwrap_or(Height::ZERO),
-            prepares: durable.prepares.clone(),
-            commits: durable.commits.clone(),
-        }
-    }
-
-    /// Returns a description of a message in `seen` (what a peer has seen this replica sign) that is missing
-    /// from the vote log, if there is one.
-    fn misses(&self, seen: &NewestSigned) -> Option<Lost> {
-        let asked = self.changing.as_ref().map_or(self.view, |claims| claims.target.max(self.view));
-        let proposal =
-            seen.proposal.as_ref().map(|c| c.payload).filter(|claim| {
-                claim.view > self.view || claim.view == self.view && claim.height > self.lease
-            });
-        let prepare = seen
-            .prepare
-            .as_ref()
-            .map(|v| v.payload)
-            .filter(|vote| self.is_unknown((vote.view, vote.height), vote, &self.prepares));
-        let commit = seen
-            .commit
-            .as_ref()
-            .map(|v| v.payload)
-            .filter(|vote| self.is_unknown((vote.view, vote.height), vote, &self.commits));
-        let view_change = seen.view_change.as_ref().map(|c| &c.payload).filter(|claims| {
-            let own = self.changing.as_ref();
-            claims.target > asked || own.is_some_and(|own| own.target == claims.target && own != *claims)
-        });
-        let new_view = seen.new_view.as_ref().filter(|n| n.contents.view > self.view);
-        proposal
-            .map(|claim| Lost { view: claim.view, what: "proposal" })
-            .or_else(|| prepare.map(|vote| Lost { view: vote.view, what: "Prepare" }))
-            .or_else(|| commit.map(|vote| Lost { view: vote.view, what: "Commit" }))
-            .or_else(|| view_change.map(|claims| Lost { view: claims.target, what: "ViewChange" }))
-            .or_else(|| new_view.map(|n| Lost { view: n.contents.view, what: "NewView" }))
-    }
-
-    /// Returns whether a vote is missing from the vote log, because it is from a later view, is
-    /// above all logged votes of its view, or differs from the logged one.
-    fn is_unknown<T: PartialEq>(
-        &self,
-        (view, height): (View, Height),
-        vote: &T,
-        recorded: &BTreeMap<Height, T>,
-    ) -> bool {
-        let known = recorded.get(&height);
-        let highest = recorded.last_key_value().map(|(height, _)| *height);
-        view > self.view
-            || view == self.view && (Some(height) > highest || known.is_some_and(|own| own != vote))
-    }
+/// Returns whether a vote is above all logged votes of its view, or differs from the one logged at its height.
+fn lacks<T: PartialEq>(logged: &BTreeMap<Height, T>, height: Height, vote: &T) -> bool {
+    Some(&height) > logged.keys().next_back() || logged.get(&height).is_some_and(|own| own != vote)
 }
 
 /// The newest messages that each validator of the epoch is known to have signed (R42).
@@ -133,8 +98,7 @@ impl SeenSignatures {
     }
 
     pub(super) fn committed(&mut self, certificate: &CommitCertificate) {
-        let vote: CommitVote = certificate.vote();
-        self.signatures(&vote, &certificate.signatures, NewestSigned::commit);
+        self.signatures(&certificate.vote(), &certificate.signatures, NewestSigned::commit);
     }
 }
 
@@ -174,7 +138,7 @@ impl Replica {
         let answers = self.epoch.recalling.as_ref().map(|recalling| recalling.answered.len());
         if answers.is_some_and(|answers| answers + 1 >= self.q()) {
             self.epoch.recalling = None;
-            self.epoch.recorded = VoteLogAtStartup::default();
+            self.epoch.recorded = DurableState::default();
         }
     }
 
@@ -220,7 +184,7 @@ impl Replica {
     /// as a NewView or a certificate (R47).
     pub(super) fn notice_loss(&mut self) {
         let Some(me) = self.epoch.me.filter(|_| self.epoch.recalling.is_some()) else { return };
-        if let Some(lost) = self.epoch.recorded.misses(self.epoch.seen.of(me)) {
+        if let Some(lost) = missing_from(&self.epoch.recorded, self.epoch.seen.of(me)) {
             self.lose_record(lost);
         }
     }
@@ -263,7 +227,7 @@ impl Replica {
             return;
         }
         recalling.answered.insert(newest.signer);
-        match self.epoch.recorded.misses(seen) {
+        match missing_from(&self.epoch.recorded, seen) {
             Some(lost) => self.lose_record(lost),
             None => {
                 self.settle_recall();

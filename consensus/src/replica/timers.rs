@@ -68,7 +68,7 @@ pub(super) fn take_due(timer: &mut Option<Time>, now: Time) -> bool {
 
 /// The adaptive view timeout (R31). Up to f consecutive failed views do not double it, as
 /// `docs/adr/0007` explains.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Timeout {
     base_ms: u64,
     max_ms: u64,
@@ -87,17 +87,7 @@ pub(super) struct Timeout {
 
 impl Timeout {
     pub(super) fn new(base_ms: u64, max_ms: u64, faulty_max: usize) -> Self {
-        Self {
-            base_ms,
-            max_ms,
-            faulty_max,
-            current_ms: base_ms,
-            backoff_ms: base_ms,
-            failures: 0,
-            latencies_ms: VecDeque::new(),
-            #[cfg(debug_assertions)]
-            never_doubles: false,
-        }
+        Self { base_ms, max_ms, faulty_max, current_ms: base_ms, backoff_ms: base_ms, ..Self::default() }
     }
 
     /// Applies a new minimum and maximum timeout that a governance proposal has set.

@@ -23,9 +23,9 @@ struct Slot {
 pub(super) struct Votes {
     /// The votes, indexed by height and then by validator index.
     slots: BTreeMap<Height, Vec<Slot>>,
-    #[cfg(debug_assertions)]
+    /// An injected bug: votes of different views add up to a certificate.
     pub(super) mixes_views: bool,
-    #[cfg(debug_assertions)]
+    /// An injected bug: the first vote counts twice.
     pub(super) counts_signer_twice: bool,
 }
 
@@ -82,21 +82,12 @@ impl Votes {
         }
     }
 
-    #[cfg(debug_assertions)]
-    fn mixes(&self, equal_but_for_view: impl FnOnce() -> bool) -> bool {
-        self.mixes_views && equal_but_for_view()
-    }
-
-    #[cfg(not(debug_assertions))]
-    fn mixes(&self, _: impl FnOnce() -> bool) -> bool {
-        false
-    }
-
     /// Returns a prepared certificate for exactly this vote, if a quorum has cast it (R2).
     pub(super) fn prepared(&self, vote: &PrepareVote, quorum: usize) -> Option<PreparedCertificate> {
         let votes = self.slots.get(&vote.height)?.iter().filter_map(|slot| slot.prepare.as_ref());
+        let mixes_views = cfg!(debug_assertions) && self.mixes_views;
         let counts = |v: &&Signed<PrepareVote>| {
-            v.payload == *vote || self.mixes(|| PrepareVote { view: vote.view, ..v.payload } == *vote)
+            v.payload == *vote || mixes_views && PrepareVote { view: vote.view, ..v.payload } == *vote
         };
         let signatures = self.signatures(votes.filter(counts), quorum)?;
         Some(PreparedCertificate { vote: *vote, signatures })
@@ -105,8 +96,9 @@ impl Votes {
     /// Returns a commit certificate for exactly this vote, if a quorum has cast it (R2).
     pub(super) fn committed(&self, vote: &CommitVote, quorum: usize) -> Option<CommitCertificate> {
         let votes = self.slots.get(&vote.height)?.iter().filter_map(|slot| slot.commit.as_ref());
+        let mixes_views = cfg!(debug_assertions) && self.mixes_views;
         let counts = |v: &&Signed<CommitVote>| {
-            v.payload == *vote || self.mixes(|| CommitVote { view: vote.view, ..v.payload } == *vote)
+            v.payload == *vote || mixes_views && CommitVote { view: vote.view, ..v.payload } == *vote
         };
         let signatures = self.signatures(votes.filter(counts), quorum)?;
         Some(CommitCertificate::new(*vote, signatures))
@@ -166,16 +158,9 @@ impl Votes {
         let slots = self.slots.get(&height).map(Vec::as_slice).unwrap_or_default();
         let prepares = slots.iter().filter_map(|slot| slot.prepare.as_ref());
         let commits = slots.iter().filter_map(|slot| slot.commit.as_ref());
-        (
-            prepares
-                .filter(|vote| (vote.payload.view, vote.payload.block) == (view, block))
-                .map(|v| v.signer)
-                .collect(),
-            commits
-                .filter(|vote| (vote.payload.view, vote.payload.block) == (view, block))
-                .map(|v| v.signer)
-                .collect(),
-        )
+        let prepares = prepares.filter(|vote| (vote.payload.view, vote.payload.block) == (view, block));
+        let commits = commits.filter(|vote| (vote.payload.view, vote.payload.block) == (view, block));
+        (prepares.map(|vote| vote.signer).collect(), commits.map(|vote| vote.signer).collect())
     }
 
     /// Collects the signatures of the given votes for a certificate. Returns `None` if there are too few.
@@ -184,22 +169,13 @@ impl Votes {
         votes: impl Iterator<Item = &'a Signed<T>> + Clone,
         quorum: usize,
     ) -> Option<Signatures> {
-        let twice = self.counted_twice(votes.clone().next());
+        let twice =
+            if cfg!(debug_assertions) && self.counts_signer_twice { votes.clone().next() } else { None };
         if votes.clone().count() + usize::from(twice.is_some()) < quorum {
             return None;
         }
         let one = |vote: &Signed<T>| ValidatorSignature { validator: vote.signer, signature: vote.signature };
         List::new(twice.into_iter().chain(votes).map(one).collect()).ok()
-    }
-
-    #[cfg(debug_assertions)]
-    fn counted_twice<T>(&self, vote: Option<T>) -> Option<T> {
-        vote.filter(|_| self.counts_signer_twice)
-    }
-
-    #[cfg(not(debug_assertions))]
-    fn counted_twice<T>(&self, _: Option<T>) -> Option<T> {
-        None
     }
 
     /// Returns the number of heights for which votes are stored.

@@ -11,10 +11,10 @@ use super::wire::{
 use super::{Error, Service, Storage, operation};
 use crate::message::{Message, Outgoing, SealedBlock, Unsigned, Verified};
 use crate::replica::{Effect, Hint, Input, OVERDUE_TIMEOUTS, Pending};
-use crate::vote_log::{PersistId, Record};
+use crate::vote_log::Record;
 use quorate_types::codec::{List, encode};
 use quorate_types::transaction::TRANSACTION_BYTES_BEFORE_V3;
-use quorate_types::{BlockHash, CertifiedHeader, CommitCertificate, Header, Nonce, merkle};
+use quorate_types::{CertifiedHeader, CommitCertificate, Header, Nonce, merkle};
 
 /// The number of vote log records after which the log is compacted into one snapshot record.
 pub(super) const SNAPSHOT_RECORDS: u64 = 4096;
@@ -63,8 +63,15 @@ impl<S: Service, D: Storage> Host<S, D> {
 
     pub(super) fn carry_out(&mut self, effect: Effect) -> Result<(), Error> {
         match effect {
-            Effect::Persist(id, record) => self.persist(id, record),
-            Effect::StoreBody(block) => self.store_body(block),
+            Effect::Persist(id, record) => {
+                self.append(record);
+                self.unsynced_record = Some(id);
+            }
+            Effect::StoreBody(block) => {
+                self.writes.push((Key::Body(block.hash()), encode(&block)));
+                self.unsynced_bodies.push(block.hash());
+                self.bodies.insert(block.hash(), block);
+            }
             Effect::Broadcast(outgoing) => {
                 let message = self.signed(outgoing);
                 self.broadcast(&Wire::Consensus(message));
@@ -147,20 +154,9 @@ impl<S: Service, D: Storage> Host<S, D> {
     }
 
     fn append(&mut self, record: Record) {
-        self.writes.push((Key::Record(self.records.1), encode(&record)));
-        self.records.1 += 1;
+        self.writes.push((Key::Record(self.records.end), encode(&record)));
+        self.records.end += 1;
         self.durable.apply(record);
-    }
-
-    fn persist(&mut self, id: PersistId, record: Record) {
-        self.append(record);
-        self.written.0 = Some(id);
-    }
-
-    fn store_body(&mut self, block: SealedBlock) {
-        self.writes.push((Key::Body(block.hash()), encode(&block)));
-        self.written.1.push(block.hash());
-        self.bodies.insert(block.hash(), block);
     }
 
     /// Makes all pending writes durable with a single sync.
@@ -168,18 +164,17 @@ impl<S: Service, D: Storage> Host<S, D> {
         if self.writes.is_empty() {
             return Ok(());
         }
-        if self.records.1 - self.records.0 >= SNAPSHOT_RECORDS {
+        if self.records.end - self.records.start >= SNAPSHOT_RECORDS {
             self.durable.forget(self.replica.tip().height);
-            let old = self.records.0..self.records.1;
-            self.records.0 = self.records.1;
+            let old = self.records.clone();
+            self.records.start = self.records.end;
             self.append(Record::Snapshot(Box::new(self.durable.clone())));
             self.removals.extend(old.map(Key::Record));
         }
         self.storage.put(&self.writes)?;
         self.writes.clear();
-        let (record, bodies) = std::mem::take(&mut self.written);
-        self.inputs.extend(record.map(Input::Persisted));
-        self.inputs.extend(bodies.into_iter().map(Input::BodyStored));
+        self.inputs.extend(self.unsynced_record.take().map(Input::Persisted));
+        self.inputs.extend(self.unsynced_bodies.drain(..).map(Input::BodyStored));
         if !self.removals.is_empty() {
             self.storage.remove(&std::mem::take(&mut self.removals))?;
         }
@@ -221,12 +216,8 @@ impl<S: Service, D: Storage> Host<S, D> {
         let tip = block.height();
         self.recent.insert(block.hash(), tip);
         self.recent.retain(|_, height| height.0 + RECENT_MAX as u64 > tip.0);
-        let settled: Vec<BlockHash> =
-            self.bodies.values().filter(|body| body.height() <= tip).map(SealedBlock::hash).collect();
-        for hash in settled {
-            self.bodies.remove(&hash);
-            self.removals.push(Key::Body(hash));
-        }
+        let obsolete = self.bodies.extract_if(.., |_, body| body.height() <= tip);
+        self.removals.extend(obsolete.map(|(hash, _)| Key::Body(hash)));
     }
 
     /// Emits the replies to those operations in a block that were submitted to this host.

@@ -17,6 +17,7 @@ use quorate_types::codec::List;
 use quorate_types::crypto::SecretKey;
 use quorate_types::{BlockHash, Height, Nonce, Transaction, ValidatorIndex, View};
 use std::collections::{BTreeMap, VecDeque};
+use std::ops::Range;
 
 /// A message to send or an event to handle, returned by [`Host::outputs`].
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -80,11 +81,14 @@ pub struct Host<S, D> {
 
     pub(super) storage: D,
     pub(super) durable: DurableState,
-    /// The sequence numbers of the first stored vote log record, and of the next one to write.
-    pub(super) records: (u64, u64),
+    /// The sequence numbers of the vote log records that are stored or wait in `writes`.
+    pub(super) records: Range<u64>,
     /// The entries to write in the next sync.
     pub(super) writes: Vec<(Key, Vec<u8>)>,
-    pub(super) written: (Option<PersistId>, Vec<BlockHash>),
+    /// The id of the last vote log record in `writes`, which is confirmed to the replica after the sync.
+    pub(super) unsynced_record: Option<PersistId>,
+    /// The hashes of the uncommitted blocks in `writes`, which are confirmed to the replica after the sync.
+    pub(super) unsynced_bodies: Vec<BlockHash>,
     /// The entries to delete after the next sync.
     pub(super) removals: Vec<Key>,
 

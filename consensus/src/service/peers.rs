@@ -66,7 +66,8 @@ impl<S: Service, D: Storage> Host<S, D> {
         let tip = self.replica.tip().height;
         let mut last: Option<Height> = None;
         let mut inputs = Vec::new();
-        for CertifiedBlock { block, path, certificate } in blocks {
+        for certified in blocks {
+            let CertifiedBlock { block, certificate, .. } = &certified;
             if last.is_some_and(|last| block.height() != last.next()) {
                 return Err(Error::Blocks(
                     "rejected blocks from another host, because their heights are not consecutive",
@@ -74,7 +75,6 @@ impl<S: Service, D: Storage> Host<S, D> {
             }
             last = Some(block.height());
             let one_epoch = block.header().epoch == Epoch::ZERO && certificate.epoch == Epoch::ZERO;
-            let certified = CertifiedBlock { block, path, certificate };
             if !one_epoch || !certified.leads_to_certificate() {
                 return Err(Error::Blocks(
                     "rejected a block from another host, because the commit certificate that came with it \
@@ -98,7 +98,7 @@ impl<S: Service, D: Storage> Host<S, D> {
     fn show_body(&mut self, to: ValidatorIndex, hash: BlockHash) -> Result<(), Error> {
         let body = match (self.bodies.get(&hash), self.recent.get(&hash)) {
             (Some(body), _) => Some(body.clone()),
-            (None, Some(height)) => self.stored_block(*height)?.map(|stored| stored.block),
+            (None, Some(height)) => read_block(&self.storage, *height)?.map(|stored| stored.block),
             (None, None) => None,
         };
         if let Some(body) = body.filter(|body| self.may_answer(to, body)) {
@@ -112,7 +112,7 @@ impl<S: Service, D: Storage> Host<S, D> {
         let mut bytes = 0;
         let mut height = above.next();
         while height <= self.replica.tip().height && blocks.len() < SYNC_BLOCKS_MAX {
-            let Some(stored) = self.stored_block(height)? else { break };
+            let Some(stored) = read_block(&self.storage, height)? else { break };
             bytes += encode(&stored).len();
             // One block always fits (`wire.rs`); the frame around them takes a few bytes.
             if bytes + 16 > MESSAGE_BYTES_MAX || !self.may_answer(to, &stored.block) {
@@ -137,10 +137,6 @@ impl<S: Service, D: Storage> Host<S, D> {
         }
         *bytes += length + 1024;
         *bytes <= ANSWER_BYTES_MAX
-    }
-
-    pub(super) fn stored_block(&self, height: Height) -> Result<Option<CertifiedBlock>, Error> {
-        read_block(&self.storage, height)
     }
 }
 

@@ -17,6 +17,7 @@ use quorate_types::codec::decode;
 use quorate_types::crypto::SecretKey;
 use quorate_types::{BlockHash, Epoch, Height, ResultHash, TimestampMs, ValidatorIndex, View};
 use std::collections::{BTreeMap, VecDeque};
+use std::ops::Range;
 
 impl<S: Service, D: Storage> Host<S, D> {
     /// Starts or restarts the host that has the consensus key `key`.
@@ -79,7 +80,8 @@ impl<S: Service, D: Storage> Host<S, D> {
             durable,
             records,
             writes: Vec::new(),
-            written: (None, Vec::new()),
+            unsynced_record: None,
+            unsynced_bodies: Vec::new(),
             removals,
             neighbours: BTreeMap::new(),
             inputs: VecDeque::new(),
@@ -153,21 +155,17 @@ fn replay<S: Service, D: Storage>(
 }
 
 /// The vote log and the uncommitted blocks, as read from the storage at startup.
+#[derive(Default)]
 struct Stored {
     durable: DurableState,
-    records: (u64, u64),
+    records: Range<u64>,
     bodies: BTreeMap<BlockHash, SealedBlock>,
     removals: Vec<Key>,
 }
 
 fn read<D: Storage>(storage: &D, tip: Height) -> Result<Stored, Error> {
     let damaged = |key: Key, why: String| Error::Damaged { what: format!("{key:?}"), why };
-    let mut stored = Stored {
-        durable: DurableState::default(),
-        records: (0, 0),
-        bodies: BTreeMap::new(),
-        removals: Vec::new(),
-    };
+    let mut stored = Stored::default();
     let mut first = None;
     for key in storage.keys()? {
         if matches!(key, Key::Owner | Key::Block(_)) {
@@ -181,7 +179,7 @@ fn read<D: Storage>(storage: &D, tip: Height) -> Result<Stored, Error> {
                 let record: Record = decode(&bytes).map_err(|error| damaged(key, error.to_string()))?;
                 stored.durable.apply(record);
                 first.get_or_insert(number);
-                stored.records.1 = number + 1;
+                stored.records.end = number + 1;
             }
             Key::Body(hash) => {
                 let body: SealedBlock = decode(&bytes).map_err(|error| damaged(key, error.to_string()))?;
@@ -197,6 +195,6 @@ fn read<D: Storage>(storage: &D, tip: Height) -> Result<Stored, Error> {
             Key::Owner | Key::Block(_) => {}
         }
     }
-    stored.records.0 = first.unwrap_or(0);
+    stored.records.start = first.unwrap_or(0);
     Ok(stored)
 }
