@@ -92,8 +92,7 @@ pub(crate) struct Names {
 impl Names {
     pub(crate) fn of(chain: &str) -> Result<Self, Error> {
         let protocol = |kind: &str| {
-            StreamProtocol::try_from_owned(format!("/quorate/{chain}/{kind}/1"))
-                .map_err(|error| Error::Setup(error.to_string()))
+            StreamProtocol::try_from_owned(format!("/quorate/{chain}/{kind}/1")).map_err(Error::setup)
         };
         Ok(Self {
             topic: IdentTopic::new(format!("/quorate/{chain}/transactions/1")),
@@ -145,7 +144,6 @@ impl Behaviour {
 /// Configures gossipsub to publish each batch to all peers directly, and to repair losses by lazy
 /// gossip. In a fully connected network, each batch then crosses each link once.
 fn gossip(names: &Names) -> Result<Gossip, Error> {
-    let setup = |error: &dyn std::fmt::Display| Error::Setup(error.to_string());
     let config = gossipsub::ConfigBuilder::default()
         .validation_mode(ValidationMode::Anonymous)
         .validate_messages()
@@ -163,13 +161,12 @@ fn gossip(names: &Names) -> Result<Gossip, Error> {
         .connection_handler_queue_len(GOSSIP_QUEUE_MAX)
         .max_transmit_size(GOSSIP_RPC_BYTES_MAX)
         .build()
-        .map_err(|error| setup(&error))?;
+        .map_err(Error::setup)?;
     let only = WhitelistSubscriptionFilter(HashSet::from([names.topic.hash()]));
     let author = MessageAuthenticity::Anonymous;
-    let mut gossip =
-        Gossip::new_with_subscription_filter(author, config, only).map_err(|error| setup(&error))?;
+    let mut gossip = Gossip::new_with_subscription_filter(author, config, only).map_err(Error::setup)?;
     gossip.with_peer_score(no_scores(), PeerScoreThresholds::default()).map_err(Error::Setup)?;
-    gossip.subscribe(&names.topic).map_err(|error| setup(&error))?;
+    gossip.subscribe(&names.topic).map_err(Error::setup)?;
     Ok(gossip)
 }
 

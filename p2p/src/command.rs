@@ -45,9 +45,3 @@ pub(crate) enum Command {
     },
     Stop,
 }
-
-impl std::fmt::Debug for Command {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str("Command")
-    }
-}

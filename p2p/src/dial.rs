@@ -150,9 +150,7 @@ impl Dialer {
         }
         due
     }
-}
 
-impl Dialer {
     /// Returns the configured address of a peer, if it has one.
     pub(crate) fn address(&self, key: NetworkKey) -> Option<&str> {
         self.targets.get(&key).map(|target| target.address.as_str())
@@ -182,8 +180,7 @@ pub(crate) fn root_cause(mut cause: &dyn Error) -> String {
 
 /// Resolves `host:port` to at most `ADDRESSES_MAX` addresses.
 pub(crate) async fn resolve(address: impl ToSocketAddrs) -> io::Result<Vec<Multiaddr>> {
-    let found = timeout(RESOLVE_TIMEOUT, tokio::net::lookup_host(address)).await;
-    let found = found.map_err(|_| io::Error::from(io::ErrorKind::TimedOut))??;
+    let found = timeout(RESOLVE_TIMEOUT, tokio::net::lookup_host(address)).await??;
     Ok(found.take(ADDRESSES_MAX).map(|address| multiaddr(&address)).collect())
 }
 

@@ -12,7 +12,6 @@ use crate::event::Event;
 use crate::key::NetworkKey;
 use crate::link::acknowledgements::Receiver;
 use crate::link::transport::urgently;
-use crate::peer_memory_limits::Budget;
 use crate::peers::{Member, Peers};
 use crate::send_queue::{FRAME_BYTES_MAX, Queue, Queued};
 use crate::stats::{Counters, add, count};
@@ -184,6 +183,7 @@ impl Sender {
 
 /// The task that accepts direct streams (each peer's ordered stream of messages) and reads their frames. A
 /// peer's new stream replaces its old one.
+#[derive(Clone)]
 pub(crate) struct Acceptor {
     pub(crate) peers: Peers,
     pub(crate) events: mpsc::Sender<Event>,
@@ -198,53 +198,32 @@ impl Acceptor {
         let mut readers: HashMap<PeerId, JoinHandle<()>> = HashMap::new();
         while let Some((peer, stream)) = incoming.next().await {
             readers.retain(|_, reader| !reader.is_finished());
-            let Some(Member { key, budget, .. }) = self.peers.member(&peer) else { continue };
-            let reader = Reader {
-                key,
-                budget,
-                peer,
-                peers: self.peers.clone(),
-                events: self.events.clone(),
-                commands: self.commands.clone(),
-                counters: Arc::clone(&self.counters),
-            };
+            let Some(member) = self.peers.member(&peer) else { continue };
             let old = readers.remove(&peer).inspect(JoinHandle::abort);
-            readers.insert(peer, tokio::spawn(reader.run(stream, old)));
+            readers.insert(peer, tokio::spawn(self.clone().receive(peer, member, stream, old)));
         }
     }
-}
 
-struct Reader {
-    key: NetworkKey,
-    peer: PeerId,
-    budget: Arc<Budget>,
-    peers: Peers,
-    events: mpsc::Sender<Event>,
-    commands: mpsc::Sender<Command>,
-    counters: Arc<Counters>,
-}
-
-impl Reader {
     /// Reads frames from a peer's stream. It first waits for the previous reader, `old`, to finish,
     /// so that no frame from the old stream arrives out of order.
-    async fn run(self, stream: Stream, old: Option<JoinHandle<()>>) {
+    async fn receive(self, peer: PeerId, member: Member, stream: Stream, old: Option<JoinHandle<()>>) {
         if let Some(old) = old {
             let _ = old.await;
         }
-        match self.read(stream).await {
+        match self.read(peer, &member, stream).await {
             Err(error) if error.kind() == io::ErrorKind::InvalidData => {
                 tracing::debug!(
-                    peer = %self.key,
+                    peer = %member.key,
                     %error,
                     "received invalid data on a peer's stream of consensus messages. Banning the peer \
                      temporarily"
                 );
                 let why = "the peer announced a message that exceeds the maximum message size";
-                drop(self.commands.send(Command::Refuse { peer: self.key, why }).await);
+                drop(self.commands.send(Command::Refuse { peer: member.key, why }).await);
             }
             Err(error) => {
                 tracing::debug!(
-                    peer = %self.key,
+                    peer = %member.key,
                     %error,
                     "a peer's incoming stream of consensus messages has closed"
                 );
@@ -253,23 +232,23 @@ impl Reader {
         }
     }
 
-    async fn read(&self, mut stream: Stream) -> io::Result<()> {
+    async fn read(&self, peer: PeerId, member: &Member, mut stream: Stream) -> io::Result<()> {
         stream.write_all(&[ACCEPTED]).await?;
         stream.flush().await?;
         let mut stream = BufReader::with_capacity(READ_BUFFER_BYTES, stream);
         loop {
             let length = read_length(&mut stream, FRAME_BYTES_MAX).await?;
             // Stop reading while the peer is over its memory budget. Yamux then makes the peer wait.
-            let share = self.budget.room(length).await;
+            let share = member.budget.room(length).await;
             let frame = share.keep(read_body(&mut stream, length).await?);
             count(&self.counters.frames_received);
             add(&self.counters.frame_bytes_received, frame.len());
             // A full event channel blocks this stream, and Yamux then makes the sender wait.
             let Ok(room) = self.events.reserve().await else { return Ok(()) };
-            if self.peers.key(&self.peer).is_none() {
+            if self.peers.key(&peer).is_none() {
                 return Ok(()); // The peer is no longer admitted, so drop its pending frames too.
             }
-            room.send(Event::Direct { from: self.key, frame });
+            room.send(Event::Direct { from: member.key, frame });
         }
     }
 }

@@ -51,6 +51,10 @@ pub enum Error {
 }
 
 impl Error {
+    pub(crate) fn setup(cause: impl ToString) -> Self {
+        Self::Setup(cause.to_string())
+    }
+
     /// Returns whether a retry, possibly with another peer, may succeed.
     #[must_use]
     pub const fn is_transient(&self) -> bool {

@@ -63,54 +63,38 @@ impl Event {
     }
 }
 
-/// The application's decision on whether a gossip batch is forwarded. Dropping it counts as
-/// ignoring the batch, which gossipsub would otherwise keep until it expires.
+/// The application's decision on whether a gossip batch is forwarded. Dropping it discards the batch
+/// without penalising its sender. gossipsub would otherwise keep the batch until it expires.
 #[derive(Debug)]
 pub struct GossipVerdict {
     message: MessageId,
     source: PeerId,
-    acceptance: Acceptance,
+    acceptance: MessageAcceptance,
     commands: mpsc::Sender<Command>,
-}
-
-#[derive(Clone, Copy, Debug)]
-enum Acceptance {
-    Accept,
-    Ignore,
-    Reject,
 }
 
 impl GossipVerdict {
     pub(crate) const fn new(message: MessageId, source: PeerId, commands: mpsc::Sender<Command>) -> Self {
-        Self { message, source, acceptance: Acceptance::Ignore, commands }
+        Self { message, source, acceptance: MessageAcceptance::Ignore, commands }
     }
 
     /// Marks the gossip batch as valid, so that it is advertised to other peers and forwarded to those that
     /// request it.
     pub fn accept(mut self) {
-        self.acceptance = Acceptance::Accept;
-    }
-
-    /// Discards the gossip batch without forwarding it or penalising its sender.
-    pub fn ignore(mut self) {
-        self.acceptance = Acceptance::Ignore;
+        self.acceptance = MessageAcceptance::Accept;
     }
 
     /// Discards a gossip batch that no honest peer would have forwarded. If a peer sends several
     /// such batches, its gossip is ignored for a minute.
     pub fn reject(mut self) {
-        self.acceptance = Acceptance::Reject;
+        self.acceptance = MessageAcceptance::Reject;
     }
 }
 
 impl Drop for GossipVerdict {
     fn drop(&mut self) {
-        let acceptance = match self.acceptance {
-            Acceptance::Accept => MessageAcceptance::Accept,
-            Acceptance::Ignore => MessageAcceptance::Ignore,
-            Acceptance::Reject => MessageAcceptance::Reject,
-        };
-        let verdict = Command::Verdict { message: self.message.clone(), source: self.source, acceptance };
+        let Self { source, acceptance, .. } = *self;
+        let verdict = Command::Verdict { message: self.message.clone(), source, acceptance };
         // If the command queue is full, the batch is simply not forwarded.
         drop(self.commands.try_send(verdict));
     }

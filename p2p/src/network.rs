@@ -23,7 +23,6 @@ use libp2p::Transport;
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::net::SocketAddr;
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 use tokio::net::TcpListener;
 use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::{mpsc, oneshot, watch};
@@ -55,7 +54,7 @@ pub struct Network {
     address: SocketAddr,
     pub(crate) peers: Peers,
     commands: mpsc::Sender<Command>,
-    wanted: Arc<watch::Sender<Vec<PeerAddress>>>,
+    wanted: watch::Sender<Vec<PeerAddress>>,
     connected: watch::Receiver<Vec<NetworkKey>>,
     on_other_chains: watch::Receiver<PeersOnOtherChains>,
     unreached: watch::Receiver<BTreeMap<NetworkKey, String>>,
@@ -155,13 +154,17 @@ async fn start_with(
         address,
         peers,
         commands: command_tx,
-        wanted: Arc::new(wanted_tx),
+        wanted: wanted_tx,
         connected,
         on_other_chains,
         unreached,
         counters,
     };
     Ok((network, events))
+}
+
+fn check_size(message: &[u8], max: usize) -> Result<(), Error> {
+    if message.len() > max { Err(Error::TooLarge { bytes: message.len(), max }) } else { Ok(()) }
 }
 
 impl Network {
@@ -185,9 +188,16 @@ impl Network {
     /// [`Error::Listen`] if another process took the port meanwhile, in which case no peer can
     /// dial this node, but it still dials them with the new key. Returns [`Error::Stopped`] if the network has shut down.
     pub async fn change_key(&self, secret: [u8; 32]) -> Result<(), Error> {
+        self.ask(|answer| Command::ChangeKey { secret: Zeroizing::new(secret), answer }).await
+    }
+
+    /// Sends a command to the swarm task, and waits for its result.
+    async fn ask<T>(
+        &self,
+        command: impl FnOnce(oneshot::Sender<Result<T, Error>>) -> Command,
+    ) -> Result<T, Error> {
         let (answer, answered) = oneshot::channel();
-        let command = Command::ChangeKey { secret: Zeroizing::new(secret), answer };
-        self.commands.send(command).await.map_err(|_| Error::Stopped)?;
+        self.commands.send(command(answer)).await.map_err(|_| Error::Stopped)?;
         answered.await.map_err(|_| Error::Stopped)?
     }
 
@@ -223,12 +233,8 @@ impl Network {
     /// Returns [`Error::TooLarge`] if the batch exceeds [`GOSSIP_BATCH_BYTES_MAX`], [`Error::Busy`]
     /// if too many commands are pending, and [`Error::Stopped`] if the network has shut down.
     pub fn publish(&self, batch: Bytes) -> Result<(), Error> {
-        let bytes = batch.len();
-        let max = GOSSIP_BATCH_BYTES_MAX;
-        if bytes > max {
-            return Err(Error::TooLarge { bytes, max });
-        }
-        self.peers.promise(bytes);
+        check_size(&batch, GOSSIP_BATCH_BYTES_MAX)?;
+        self.peers.promise(batch.len());
         self.commands.try_send(Command::Publish(batch)).map_err(|error| match error {
             TrySendError::Full(_) => Error::Busy,
             TrySendError::Closed(_) => Error::Stopped,
@@ -244,17 +250,8 @@ impl Network {
     /// - [`Error::Busy`] if too many requests are in progress.
     /// - [`Error::Stopped`] if the network has shut down.
     pub async fn request(&self, to: NetworkKey, request: Bytes) -> Result<Bytes, Error> {
-        let bytes = request.len();
-        let max = REQUEST_BYTES_MAX;
-        if bytes > max {
-            return Err(Error::TooLarge { bytes, max });
-        }
-        let (answer, answered) = oneshot::channel();
-        let command = Command::Request { to, request, answer };
-        let asking = async {
-            self.commands.send(command).await.map_err(|_| Error::Stopped)?;
-            answered.await.map_err(|_| Error::Stopped)?
-        };
+        check_size(&request, REQUEST_BYTES_MAX)?;
+        let asking = self.ask(|answer| Command::Request { to, request, answer });
         let asked = tokio::time::timeout(REQUEST_TIMEOUT, asking).await;
         asked.unwrap_or_else(|_| Err(Error::NoAnswer { peer: to, reason: "the request timed out".into() }))
     }
@@ -285,13 +282,13 @@ impl Network {
     /// Returns the number of connections between other peers that this node currently relays.
     #[must_use]
     pub fn circuits(&self) -> u64 {
-        self.counters.circuits.load(Ordering::Relaxed)
+        self.stats().circuits
     }
 
     /// Returns the bytes that this node has relayed between other peers since the network started.
     #[must_use]
     pub fn relayed_bytes(&self) -> u64 {
-        self.counters.relayed_bytes.load(Ordering::Relaxed)
+        self.stats().relayed_bytes
     }
 
     /// Returns the measurements of the connection to a peer.
@@ -366,7 +363,7 @@ impl Network {
     /// Returns the total number of bans since the network started.
     #[must_use]
     pub fn bans(&self) -> u64 {
-        self.counters.bans.load(Ordering::Relaxed)
+        self.stats().bans
     }
 
     /// Returns the largest number of bytes that any one peer's unprocessed messages occupy. The

@@ -40,8 +40,8 @@ pub(crate) type MakeSwarm =
 /// Derives the libp2p key pair from a seed, and erases the seed. The key pair erases its own copy
 /// when it is dropped.
 pub(crate) fn keypair(seed: &mut [u8; 32]) -> Result<(Keypair, NetworkKey), Error> {
-    let key = Keypair::ed25519_from_bytes(seed).map_err(|error| Error::Setup(error.to_string()))?;
-    let local = key.public().try_into_ed25519().map_err(|error| Error::Setup(error.to_string()))?;
+    let key = Keypair::ed25519_from_bytes(seed).map_err(Error::setup)?;
+    let local = key.public().try_into_ed25519().map_err(Error::setup)?;
     Ok((key, NetworkKey(local.to_bytes())))
 }
 
@@ -66,7 +66,6 @@ where
     T::Dial: Send,
     T::ListenerUpgrade: Send,
 {
-    let setup = |error: &dyn std::fmt::Display| Error::Setup(error.to_string());
     let behaviour = Behaviour::new(&key, names)?;
     let (circuits, inlet) = CircuitTransport::new(behaviour.streams.new_control(), names.relay.clone());
     let transport = |key: &Keypair| {
@@ -80,9 +79,9 @@ where
     let builder = SwarmBuilder::with_existing_identity(key)
         .with_tokio()
         .with_other_transport(transport)
-        .map_err(|error| setup(&error))?
+        .map_err(Error::setup)?
         .with_behaviour(|_| behaviour)
-        .map_err(|error| setup(&error))?;
+        .map_err(Error::setup)?;
     // A stream's first bytes follow its protocol name at once, which saves each request a round trip.
     let builder = builder.with_swarm_config(|config| {
         config

@@ -2,68 +2,53 @@
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
-/// A snapshot of the network's traffic counters.
+/// The network's traffic counters. With the default `T`, it is a snapshot of their values.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Stats {
+pub struct Stats<T = u64> {
     /// The number of frames (messages) written to the ordered direct streams to peers.
-    pub frames_sent: u64,
+    pub frames_sent: T,
     /// The total size of the frames written to direct streams, in bytes.
-    pub frame_bytes_sent: u64,
+    pub frame_bytes_sent: T,
     /// The number of frames (messages) read from the peers' ordered direct streams.
-    pub frames_received: u64,
+    pub frames_received: T,
     /// The total size of the frames read from direct streams, in bytes.
-    pub frame_bytes_received: u64,
+    pub frame_bytes_received: T,
     /// The number of frames that were dropped instead of sent, because they were too large, or the
     /// peer's queue was full, or the peer was not connected.
-    pub frames_dropped: u64,
+    pub frames_dropped: T,
     /// The number of gossip batches received, excluding duplicates.
-    pub gossip_received: u64,
+    pub gossip_received: T,
     /// The total size of the gossip batches received, excluding duplicates, in bytes.
-    pub gossip_bytes_received: u64,
+    pub gossip_bytes_received: T,
     /// The number of gossip batches that the application rejected, or that were too large.
-    pub gossip_rejected: u64,
+    pub gossip_rejected: T,
     /// The number of gossip batches and requests that were dropped because the application read events too
     /// slowly, or because their peer was over its memory budget.
-    pub events_dropped: u64,
+    pub events_dropped: T,
     /// The number of gossip batches that this node has published.
-    pub gossip_published: u64,
+    pub gossip_published: T,
     /// The total size of the published gossip batches, in bytes. Each peer is sent this amount.
-    pub gossip_bytes_published: u64,
+    pub gossip_bytes_published: T,
     /// The total size of the requests and responses sent, in bytes.
-    pub request_bytes_sent: u64,
+    pub request_bytes_sent: T,
     /// The total size of the requests and responses received, in bytes.
-    pub request_bytes_received: u64,
+    pub request_bytes_received: T,
     /// The number of gossip messages that were not sent to a peer because it reads too slowly.
-    pub gossip_dropped: u64,
+    pub gossip_dropped: T,
     /// The number of gossip batches that could not be published.
-    pub publish_failed: u64,
+    pub publish_failed: T,
     /// The number of connections established, including those that the peer then rejected.
-    pub connections: u64,
+    pub connections: T,
+    /// The number of temporary bans of peers.
+    pub bans: T,
+    /// The number of connections between other peers that this node currently relays.
+    pub circuits: T,
+    /// The total size of the data relayed between other peers, in bytes.
+    pub relayed_bytes: T,
 }
 
-#[derive(Debug, Default)]
-pub(crate) struct Counters {
-    pub(crate) frames_sent: AtomicU64,
-    pub(crate) frame_bytes_sent: AtomicU64,
-    pub(crate) frames_received: AtomicU64,
-    pub(crate) frame_bytes_received: AtomicU64,
-    pub(crate) frames_dropped: AtomicU64,
-    pub(crate) gossip_received: AtomicU64,
-    pub(crate) gossip_bytes_received: AtomicU64,
-    pub(crate) gossip_rejected: AtomicU64,
-    pub(crate) events_dropped: AtomicU64,
-    pub(crate) gossip_published: AtomicU64,
-    pub(crate) gossip_bytes_published: AtomicU64,
-    pub(crate) request_bytes_sent: AtomicU64,
-    pub(crate) request_bytes_received: AtomicU64,
-    pub(crate) gossip_dropped: AtomicU64,
-    pub(crate) publish_failed: AtomicU64,
-    pub(crate) connections: AtomicU64,
-    pub(crate) bans: AtomicU64,
-    /// The number of circuits that this node currently relays.
-    pub(crate) circuits: AtomicU64,
-    pub(crate) relayed_bytes: AtomicU64,
-}
+/// The live counters, which all tasks of a network share.
+pub(crate) type Counters = Stats<AtomicU64>;
 
 /// Increments a counter by one.
 pub(crate) fn count(counter: &AtomicU64) {
@@ -94,6 +79,9 @@ impl Counters {
             gossip_dropped: read(&self.gossip_dropped),
             publish_failed: read(&self.publish_failed),
             connections: read(&self.connections),
+            bans: read(&self.bans),
+            circuits: read(&self.circuits),
+            relayed_bytes: read(&self.relayed_bytes),
         }
     }
 }

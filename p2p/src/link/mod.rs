@@ -14,7 +14,7 @@ pub(crate) mod acknowledgements;
 pub(crate) mod transport;
 mod window;
 
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use parking_lot::Mutex;
 use std::task::{Context, Poll, Waker};
 use std::time::{Duration, Instant, UNIX_EPOCH};
 use tokio::sync::Notify;
@@ -125,13 +125,9 @@ impl Meter {
         Self { state: Mutex::new(state), ack_due: Notify::new() }
     }
 
-    fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     /// Returns the connection's measurements, unless the peer sends no acknowledgements.
     pub(crate) fn link(&self) -> Option<Link> {
-        let state = self.state();
+        let state = self.state.lock();
         let now = Instant::now();
         let window = &state.window;
         let acknowledged_at = state.acknowledged_at?;
@@ -154,14 +150,14 @@ impl Meter {
 
     /// Counts gossip that has been published and will be written soon against the connection's send window.
     pub(crate) fn promise(&self, bytes: usize) {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         let now = Instant::now();
         state.promised = (state.window.acknowledged + state.outstanding(now) + bytes as u64, now);
     }
 
     /// Returns how many of `wanted` bytes of bulk data may be written now.
     fn poll_room(&self, cx: &Context<'_>, wanted: usize) -> Poll<usize> {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         let room = state.window.size().saturating_sub(state.in_flight());
         if state.acknowledged_at.is_none() {
             Poll::Ready(wanted)
@@ -178,16 +174,16 @@ impl Meter {
 
     /// Counts against the send window the bulk data that a stream has passed to Yamux.
     fn granted(&self, bytes: usize) {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         state.granted = state.granted.max(state.window.written) + bytes as u64;
     }
 
     fn wrote(&self, bytes: usize) {
-        self.state().window.wrote(bytes, Instant::now());
+        self.state.lock().window.wrote(bytes, Instant::now());
     }
 
     fn read(&self, bytes: usize) {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         state.read = (state.read.0 + bytes as u64, Instant::now());
         if state.read.0 - state.reported >= if state.window.is_local() { LOCAL_ACK_BYTES } else { ACK_BYTES }
         {
@@ -197,7 +193,7 @@ impl Meter {
 
     /// Returns the next acknowledgement of received bytes for the peer.
     fn report(&self) -> Ack {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         let (position, at) = state.read;
         state.reported = position;
         Ack {
@@ -210,7 +206,7 @@ impl Meter {
     /// Processes the peer's acknowledgement. Returns `false` if it is inconsistent with the data
     /// that was sent.
     fn acknowledge(&self, ack: Ack) -> bool {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         let now = Instant::now();
         if !state.window.acknowledge(ack, now) {
             return false;
@@ -228,7 +224,7 @@ impl Meter {
 
     /// Stops making writers wait for the send window, because the peer will acknowledge no more data.
     fn release(&self) {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         state.acknowledged_at = None;
         state.waiting.drain(..).for_each(Waker::wake);
     }

@@ -35,9 +35,8 @@ impl Relaying {
         names: &Names,
         inlet: CircuitSender,
     ) -> Result<Self, Error> {
-        let mut accept = |protocol: &StreamProtocol| {
-            control.accept(protocol.clone()).map(requests).map_err(|error| Error::Setup(error.to_string()))
-        };
+        let mut accept =
+            |protocol: &StreamProtocol| control.accept(protocol.clone()).map(requests).map_err(Error::setup);
         let as_relay = accept(&names.relay)?.map(|request| (CircuitRole::Relay, request));
         let as_target = accept(&names.circuit)?.map(|request| (CircuitRole::Target, request));
         Ok(Self {

@@ -126,8 +126,7 @@ impl Task {
 
     /// Starts the tasks that accept incoming streams. They run for as long as the current swarm exists.
     pub(crate) fn accept(&mut self) -> Result<(), Error> {
-        let incoming = self.control.accept(self.names.direct.clone());
-        let incoming = incoming.map_err(|error| Error::Setup(error.to_string()))?;
+        let incoming = self.control.accept(self.names.direct.clone()).map_err(Error::setup)?;
         let acceptor = Acceptor {
             peers: self.peers.clone(),
             events: self.events.clone(),
@@ -136,7 +135,7 @@ impl Task {
         };
         tokio::spawn(acceptor.run(incoming));
         let incoming = self.control.accept(self.names.link.clone());
-        tokio::spawn(acknowledgements::serve(incoming.map_err(|error| Error::Setup(error.to_string()))?));
+        tokio::spawn(acknowledgements::serve(incoming.map_err(Error::setup)?));
         Ok(())
     }
 
@@ -270,12 +269,8 @@ impl Task {
                 self.on_chain(peer_id, connection_id, &info.protocol_version);
             }
             BehaviourEvent::Ping(ping::Event { peer, connection, result: Ok(_) }) => {
-                for other in self
-                    .peers
-                    .key(&peer)
-                    .map(|key| self.sessions.superfluous(key, connection))
-                    .unwrap_or_default()
-                {
+                let Some(key) = self.peers.key(&peer) else { return };
+                for other in self.sessions.superfluous(key, connection) {
                     self.swarm.close_connection(other);
                 }
             }

@@ -123,7 +123,6 @@ async fn only_what_is_accepted_is_passed_on() {
     drop(verdict);
     for (name, judge) in [
         ("rejected", GossipVerdict::reject as fn(GossipVerdict)),
-        ("ignored", GossipVerdict::ignore),
         ("dropped", drop),
         ("accepted", GossipVerdict::accept),
     ] {
