@@ -6,7 +6,7 @@ use quorate_genesis::Genesis;
 use quorate_rpc_client::Client;
 use quorate_rpc_client::types::board::Source;
 use quorate_rpc_client::types::node::{NetInfo, Status};
-use quorate_rpc_client::types::proposals::{self, Governance, Subject};
+use quorate_rpc_client::types::proposals::{Governance, Rows, Subject};
 use quorate_rpc_client::types::service::AvailableServices;
 use quorate_rpc_client::types::state::{
     ConsensusParams, Rules, RulesView, SeatOf, SeatView, StateCall, Validators,
@@ -24,9 +24,6 @@ use std::path::Path;
 /// it stayed up.
 const PEERS_NAMED: usize = 2;
 
-/// The names and values of a table that a command prints.
-pub type Rows = Vec<(&'static str, String)>;
-
 /// The current validator set, parameters and protocol version, as one node reports them.
 pub struct ChainState {
     /// The client for the node that was queried.
@@ -43,11 +40,6 @@ pub struct ChainState {
     pub set: ValidatorSet,
     /// The epoch and hash of the validator set, in the form of a trusted checkpoint.
     pub pin: TrustedCheckpoint,
-}
-
-/// Describes the quorum of a validator set and the number of faults that it tolerates.
-pub fn describe_quorum(set: &ValidatorSet) -> String {
-    proposals::describe_quorum(set)
 }
 
 /// Joins the names of validators with commas.
@@ -205,14 +197,8 @@ impl ChainState {
 
 /// Returns the address of a validator's node, or an empty string if it has none.
 pub fn validator_address(validator: &SeatView, genesis: &Genesis) -> String {
-    let first = genesis
-        .members()
-        .iter()
-        .find(|descriptor| descriptor.validator.identity == validator.seat.validator.identity);
-    validator
-        .address
-        .as_ref()
-        .or(first.map(|descriptor| &descriptor.address))
-        .map(|address| address.to_string())
-        .unwrap_or_default()
+    let identity = validator.seat.validator.identity;
+    let in_genesis = genesis.members().iter().find(|descriptor| descriptor.validator.identity == identity);
+    let address = validator.address.as_ref().or(in_genesis.map(|descriptor| &descriptor.address));
+    address.map(|address| address.to_string()).unwrap_or_default()
 }

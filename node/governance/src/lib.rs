@@ -13,7 +13,8 @@ pub mod evidence_files;
 mod quorum_check;
 mod trusted_checkpoint;
 
-pub use chain_state::{ChainState, Rows, describe_quorum, validator_address, validator_names};
+pub use chain_state::{ChainState, validator_address, validator_names};
 pub use error::GovernanceError;
+pub use quorate_rpc_client::types::proposals::{Rows, describe_quorum};
 pub use quorum_check::Reachability;
 pub use trusted_checkpoint::check_trust;

@@ -35,10 +35,8 @@ impl OpenKeys {
         let all = HotKeyFiles::all(&self.home)?;
         let mut open = BTreeMap::new();
         for stored in all.iter().map(HotKeyFiles::consensus) {
-            let key = match self.open.remove(&stored.public()) {
-                Some(key) => key,
-                None => VotingKey::open(stored, &self.pin)?,
-            };
+            let key =
+                self.open.remove(&stored.public()).map_or_else(|| VotingKey::open(stored, &self.pin), Ok)?;
             open.insert(stored.public(), key);
         }
         self.open = open;

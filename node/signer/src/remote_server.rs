@@ -100,11 +100,10 @@ impl SignerServer {
     pub async fn run(self) -> Result<(), SignerError> {
         let mut unauthenticated = VecDeque::new();
         loop {
-            match self.accept(&mut unauthenticated).await {
-                Err(error) if error.kind() != ErrorKind::ConnectionAborted => {
-                    return Err(SignerError::system("the signer cannot accept a connection")(error));
-                }
-                _ => {}
+            if let Err(error) = self.accept(&mut unauthenticated).await
+                && error.kind() != ErrorKind::ConnectionAborted
+            {
+                return Err(SignerError::system("the signer cannot accept a connection")(error));
             }
         }
     }

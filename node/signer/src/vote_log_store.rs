@@ -36,7 +36,7 @@ pub struct VoteJournal {
     markers: Vec<(PathBuf, Vec<u8>)>,
     /// Discards old votes before a compaction.
     forget: fn(&mut DurableState),
-    #[cfg(debug_assertions)]
+    /// An injected bug, which only builds with debug assertions can set.
     skips_sync: bool,
 }
 
@@ -80,7 +80,6 @@ impl VoteJournal {
             verification: Verification::default(),
             markers: Vec::new(),
             forget: forget_committed,
-            #[cfg(debug_assertions)]
             skips_sync: false,
         })
     }
@@ -254,8 +253,7 @@ impl VoteJournal {
 
     /// Makes all records durable, and compacts the log if that is due.
     pub(crate) fn sync(&mut self) -> Result<(), LedgerError> {
-        #[cfg(debug_assertions)]
-        if self.skips_sync {
+        if cfg!(debug_assertions) && self.skips_sync {
             return Ok(());
         }
         let synced = self.journal.sync();

@@ -244,13 +244,8 @@ impl Launch {
             staged.put(&name, None::<&[u8]>, 0)?;
             staged.digests.named.remove(&name);
         }
-        staged
-            .digests
-            .named
-            .keys()
-            .map(|name| staged.path().join(name))
-            .filter(|copy| copy.exists())
-            .try_for_each(|copy| self.sandbox.share(&copy, 0o440))
+        let copies = staged.digests.named.keys().map(|name| staged.path().join(name));
+        copies.filter(|copy| copy.exists()).try_for_each(|copy| self.sandbox.share(&copy, 0o440))
     }
 
     /// Reads a file unless the node is not allowed to, because the node may have linked it to one of the supervisor's secrets.

@@ -11,7 +11,7 @@
 
 use crate::error::SupervisorError;
 use quorate_config::{ConfigError, ConfigFile, Notice, Requirement, api_tokens, webhooks};
-use quorate_journal::FsDisk;
+use quorate_journal::{Disk, FsDisk};
 use quorate_platform::files::{read_optional_text, replace};
 use quorate_platform::output::quoted;
 use quorate_platform::{ErrorContext, PlatformError, leftovers};
@@ -117,12 +117,6 @@ pub(crate) fn called(name: &str) -> &str {
     }
 }
 
-fn sync(directory: &Path) -> Result<(), SupervisorError> {
-    File::open(directory)
-        .and_then(|directory| directory.sync_all())
-        .map_err(SupervisorError::file("sync", directory))
-}
-
 /// The supervisor's own directory, which holds its state and the trusted copies of the node's program and
 /// configuration.
 #[derive(Debug)]
@@ -144,11 +138,10 @@ impl Directory {
             )));
         }
         let made = FsDisk.create_dir_all_with_mode(&path.join("clean"), 0o700);
-        Ok(Self {
-            path: made
-                .and_then(|()| path.canonicalize())
-                .map_err(SupervisorError::file("create the directory", path))?,
-        })
+        let path = made
+            .and_then(|()| path.canonicalize())
+            .map_err(SupervisorError::file("create the directory", path))?;
+        Ok(Self { path })
     }
 
     /// Opens a directory in which a supervisor has run.
@@ -409,7 +402,7 @@ impl Staged<'_> {
                 fs::remove_file(&to).map_err(SupervisorError::file("remove", &to))?;
             }
         }
-        sync(&clean)?;
+        FsDisk.sync_dir(&clean).map_err(SupervisorError::file("sync", &clean))?;
         self.directory.write(DIGESTS, &self.digests).map(|()| self.changed)
     }
 }

@@ -42,20 +42,7 @@ pub fn sign_rotation(
     input: impl Read,
     now: TimestampMs,
 ) -> Result<Signature, SupervisorError> {
-    Ok(match checked(key.public(), input, now)? {
-        RotationMessage::Card(chain, descriptor) => key.sign(Domain::Card, chain, &*descriptor)?,
-        RotationMessage::Seat(chain, change) => key.sign(Domain::Seat, chain, &*change)?,
-    })
-}
-
-/// A message that the identity key may sign for a proactive recovery.
-enum RotationMessage {
-    Card(ChainId, Box<(Validator, Text<ADDRESS_BYTES_MAX>)>),
-    Seat(ChainId, Box<(Option<PublicKey>, Option<Card>, TimestampMs)>),
-}
-
-/// Reads a message, and rejects it unless it belongs to a key rotation of the validator with the identity key `own`.
-fn checked(own: PublicKey, input: impl Read, now: TimestampMs) -> Result<RotationMessage, SupervisorError> {
+    let own = key.public();
     let mut message = Vec::new();
     input
         .take(MESSAGE_BYTES)
@@ -66,7 +53,7 @@ fn checked(own: PublicKey, input: impl Read, now: TimestampMs) -> Result<Rotatio
         decode::<(ChainId, (Validator, Text<ADDRESS_BYTES_MAX>))>(of(Domain::Card))
         && descriptor.0.identity == own
     {
-        return Ok(RotationMessage::Card(chain, Box::new(descriptor)));
+        return Ok(key.sign(Domain::Card, chain, &descriptor)?);
     }
     let why = match decode::<(ChainId, Option<PublicKey>, Option<Card>, TimestampMs)>(of(Domain::Seat)) {
         Ok((_, _, _, time)) if time.0 > now.0.saturating_add(APPROVAL_AHEAD_MS) => {
@@ -79,7 +66,7 @@ fn checked(own: PublicKey, input: impl Read, now: TimestampMs) -> Result<Rotatio
         Ok((chain, Some(leaves), Some(descriptor), time))
             if leaves == own && descriptor.validator.identity == own =>
         {
-            return Ok(RotationMessage::Seat(chain, Box::new((Some(leaves), Some(descriptor), time))));
+            return Ok(key.sign(Domain::Seat, chain, &(Some(leaves), Some(descriptor), time))?);
         }
         _ => format!("the message is not a key rotation for the validator with the identity key {own}"),
     };

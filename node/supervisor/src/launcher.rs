@@ -6,21 +6,48 @@
 
 use crate::error::SupervisorError;
 use quorate_platform::ErrorContext;
+use serde::{Deserialize, Serialize};
 use std::ffi::OsString;
 use std::io::{self, IsTerminal, Read, Write};
 use std::os::unix::process::CommandExt;
 use std::process::Command;
+use std::str::FromStr;
 
 /// The hidden subcommand with which the supervisor starts a process. It takes `[--user UID:GID] -- PROGRAM ARGUMENTS...`.
 pub const COMMAND: &str = "supervised-launch";
 
+/// A user and group id, parsed from a user name or from `UID:GID`.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+pub struct User {
+    pub(crate) id: u32,
+    pub(crate) group: u32,
+}
+
+impl FromStr for User {
+    type Err = String;
+
+    /// Parses a user name, or `UID:GID`.
+    fn from_str(text: &str) -> Result<Self, String> {
+        let ask =
+            |what| String::from_utf8(Command::new("id").args([what, "--", text]).output().ok()?.stdout).ok();
+        let numbers = match text.split_once(':') {
+            Some((id, group)) => Some((id.to_owned(), group.to_owned())),
+            None => ask("-u").zip(ask("-g")),
+        };
+        let user = numbers.and_then(|(id, group)| {
+            Some(Self { id: id.trim().parse().ok()?, group: group.trim().parse().ok()? })
+        });
+        user.ok_or_else(|| "no such user. Specify a user name or UID:GID".to_owned())
+    }
+}
+
 /// Returns a command that runs `inner` in a new session, as the given user and group.
-pub(crate) fn detached(inner: &Command, user: Option<(u32, u32)>) -> io::Result<Command> {
+pub(crate) fn detached(inner: &Command, user: Option<User>) -> io::Result<Command> {
     // This path names the running program even after an upgrade has replaced its file.
     let mut command = Command::new("/proc/self/exe");
     command.arg0("quorate").arg(COMMAND);
-    if let Some((user, group)) = user {
-        command.arg("--user").arg(format!("{user}:{group}"));
+    if let Some(User { id, group }) = user {
+        command.arg("--user").arg(format!("{id}:{group}"));
     }
     command.arg("--").arg(inner.get_program()).args(inner.get_args());
     if io::stderr().is_terminal() {
@@ -42,8 +69,9 @@ fn relay(mut log: impl Read, mut terminal: impl Write) {
     }
 }
 
-/// Starts a new session and replaces this process with `command`. It returns only if that fails.
-pub(crate) fn launch(command: &[OsString], user: Option<(u32, u32)>) -> SupervisorError {
+/// Runs the hidden subcommand [`LAUNCH_COMMAND`](crate::LAUNCH_COMMAND), which starts a new session and replaces
+/// this process with `command`. It returns only if that fails.
+pub fn run_launcher(command: &[OsString], user: Option<User>) -> SupervisorError {
     let [program, arguments @ ..] = command else {
         return SupervisorError::Invalid("the launcher was not given a program to start".to_owned());
     };
@@ -53,8 +81,8 @@ pub(crate) fn launch(command: &[OsString], user: Option<(u32, u32)>) -> Supervis
         );
     }
     let mut command = Command::new(program);
-    if let Some((user, group)) = user {
-        command.uid(user).gid(group);
+    if let Some(User { id, group }) = user {
+        command.uid(id).gid(group);
     }
     SupervisorError::file("start", program.as_ref())(command.args(arguments).exec())
 }

@@ -39,35 +39,33 @@ pub(crate) enum MaintenanceTask {
 
 /// Runs the maintenance operation that standard input describes, and returns its result.
 pub fn work(home: &Path, clean: &Path) -> Result<Value, SupervisorError> {
-    let task = serde_json::from_reader(std::io::stdin().lock());
-    Ok(
-        match task.map_err(|error| {
-            SupervisorError::Invalid(format!(
-                "this program does not support the supervisor's maintenance request: {error}"
-            ))
-        })? {
-            MaintenanceTask::Trial => {
-                ConfigFile::load(clean)?.validate()?;
-                api_tokens::load(clean)?;
-                webhooks::load(clean)?;
-                load_genesis(clean)?;
-                json!(true)
-            }
-            MaintenanceTask::Tidy => json!(clean_home(home, clean)?),
-            MaintenanceTask::Mend(suspected) => json!(repair_ledger(home, clean, suspected)?),
-            MaintenanceTask::MakeKeys => {
-                let keys = HotKeys::make(home)?;
-                json!([*keys.consensus().secret().seed(), *keys.network()?.secret().seed()])
-            }
-            MaintenanceTask::Settle(descriptor, before) => {
-                replace(&member::card_path(home), &member::card_json(&descriptor)?)?;
-                let is_other = |keys: &&HotKeys| {
-                    ![descriptor.validator.consensus, before].contains(&keys.consensus().public())
-                };
-                HotKeys::found(home)?.iter().filter(is_other).try_for_each(HotKeys::erase)?;
-                crate::home_cleanup::remove_orphaned_network_keys(home)?;
-                Value::Null
-            }
-        },
-    )
+    let task = serde_json::from_reader(std::io::stdin().lock()).map_err(|error| {
+        SupervisorError::Invalid(format!(
+            "this program does not support the supervisor's maintenance request: {error}"
+        ))
+    })?;
+    Ok(match task {
+        MaintenanceTask::Trial => {
+            ConfigFile::load(clean)?.validate()?;
+            api_tokens::load(clean)?;
+            webhooks::load(clean)?;
+            load_genesis(clean)?;
+            json!(true)
+        }
+        MaintenanceTask::Tidy => json!(clean_home(home, clean)?),
+        MaintenanceTask::Mend(suspected) => json!(repair_ledger(home, clean, suspected)?),
+        MaintenanceTask::MakeKeys => {
+            let keys = HotKeys::make(home)?;
+            json!([*keys.consensus().secret().seed(), *keys.network()?.secret().seed()])
+        }
+        MaintenanceTask::Settle(descriptor, before) => {
+            replace(&member::card_path(home), &member::card_json(&descriptor)?)?;
+            let is_other = |keys: &&HotKeys| {
+                ![descriptor.validator.consensus, before].contains(&keys.consensus().public())
+            };
+            HotKeys::found(home)?.iter().filter(is_other).try_for_each(HotKeys::erase)?;
+            crate::home_cleanup::remove_orphaned_network_keys(home)?;
+            Value::Null
+        }
+    })
 }

@@ -3,17 +3,16 @@
 
 use crate::clean_copies::{Directory, PROGRAM};
 use crate::error::SupervisorError;
-use crate::launcher;
+use crate::launcher::{self, User};
 use quorate_platform::ErrorContext;
 use rustix::process::geteuid;
 use serde::{Deserialize, Serialize};
-use std::ffi::{OsStr, OsString};
+use std::ffi::OsStr;
 use std::fs::{self, Permissions};
 use std::os::fd::AsRawFd;
 use std::os::unix::fs::{MetadataExt, PermissionsExt, chown};
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::str::FromStr;
 
 /// The prefixes of the environment variables that the node inherits. Other variables are withheld, because
 /// they may hold what the signing command needs.
@@ -37,31 +36,6 @@ const INSIDE: [&str; 2] = ["/quorate/home", "/quorate/clean"];
 /// The top-level directories that the sandbox does not take from the operator's root directory.
 const NOT_TAKEN: [&str; 6] = ["dev", "proc", "quorate", "run", "sys", "tmp"];
 
-/// A user and group id, parsed from a user name or from `UID:GID`.
-#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
-pub struct User {
-    id: u32,
-    group: u32,
-}
-
-impl FromStr for User {
-    type Err = String;
-
-    /// Parses a user name, or `UID:GID`.
-    fn from_str(text: &str) -> Result<Self, String> {
-        let ask =
-            |what| String::from_utf8(Command::new("id").args([what, "--", text]).output().ok()?.stdout).ok();
-        let numbers = match text.split_once(':') {
-            Some((id, group)) => Some((id.to_owned(), group.to_owned())),
-            None => ask("-u").zip(ask("-g")),
-        };
-        let user = numbers.and_then(|(id, group)| {
-            Some(Self { id: id.trim().parse().ok()?, group: group.trim().parse().ok()? })
-        });
-        user.ok_or_else(|| "no such user. Specify a user name or UID:GID".to_owned())
-    }
-}
-
 impl User {
     /// Returns the first component of a path that this user could change or replace.
     fn reaches(self, path: &Path) -> Option<&Path> {
@@ -74,11 +48,6 @@ impl User {
             })
         })
     }
-}
-
-/// Runs the hidden subcommand [`LAUNCH_COMMAND`](crate::LAUNCH_COMMAND). It returns only if the program cannot be started.
-pub fn run_launcher(command: &[OsString], user: Option<User>) -> SupervisorError {
-    launcher::launch(command, user.map(|user| (user.id, user.group)))
 }
 
 /// The home directory, user and root directory of a supervised node.
@@ -223,7 +192,7 @@ impl Sandbox {
             None => (Command::new(copies.join(PROGRAM)), [self.home.clone(), copies.to_owned()]),
         };
         inner.args(arguments).arg("--home").arg(home).arg("--clean").arg(clean);
-        let mut command = launcher::detached(&inner, self.other_user().map(|user| (user.id, user.group)))
+        let mut command = launcher::detached(&inner, self.other_user())
             .map_err(SupervisorError::system("cannot forward the node's log to the terminal"))?;
         let is_inherited =
             |name: &str| INHERITED.iter().any(|start| name.starts_with(start)) && !WITHHELD.contains(&name);

@@ -45,7 +45,7 @@ impl SavedState {
         home: &Path,
         genesis: &Genesis,
     ) -> Result<Self, SupervisorError> {
-        if let Some(state) = Self::read(directory)? {
+        if let Some(state) = directory.read(FILE)? {
             return Ok(state);
         }
         let descriptor = member::load_card(&member::card_path(home)).map_err(|error| {
@@ -74,10 +74,6 @@ impl SavedState {
         state.keep(directory).map(|()| state)
     }
 
-    fn read(directory: &Directory) -> Result<Option<Self>, SupervisorError> {
-        directory.read(FILE)
-    }
-
     pub(crate) fn keep(&self, directory: &Directory) -> Result<(), SupervisorError> {
         directory.write(FILE, self)
     }
@@ -98,7 +94,7 @@ mod tests {
             "trust": checkpoint, "since_ms": 7, "peers": [], "identity_was_here": true, "unfinished": null, "last": null,
         });
         std::fs::write(temporary.path().join("memory.json"), saved.to_string()).unwrap();
-        let state = SavedState::read(&directory).unwrap().unwrap();
+        let state = directory.read::<SavedState>(FILE).unwrap().unwrap();
         assert_eq!(state.trust, Some(checkpoint.parse().unwrap()));
         assert_eq!(serde_json::to_value(state).unwrap(), saved);
     }

@@ -30,7 +30,7 @@ impl LedgerHost {
     ) -> Self {
         let genesis = Box::new(genesis);
         let is_current = Box::new(is_current);
-        Self { reader, genesis, is_current, audit: Box::new(unrecorded) }
+        Self { reader, genesis, is_current, audit: Box::new(|_| Box::pin(async { true })) }
     }
 
     /// Sets the function that implements [`Host::record_transfer`].
@@ -41,10 +41,6 @@ impl LedgerHost {
     ) -> Self {
         Self { audit: Box::new(audit), ..self }
     }
-}
-
-fn unrecorded(_: Transfer) -> BoxFuture<'static, bool> {
-    Box::pin(async { true })
 }
 
 fn unreadable(error: LedgerError) -> StateError {

@@ -9,13 +9,14 @@ use crate::protocol::{Request, Response};
 use crate::transport::{Peer, Transport, Unreachable};
 use borsh::{BorshDeserialize, BorshSerialize};
 use futures::future::BoxFuture;
+use parking_lot::Mutex;
 use quorate_p2p::{Config, Event, Network, NetworkKey, PeerAddress};
 use quorate_types::codec::{decode, encode};
 use quorate_types::crypto::SecretKey;
 use quorate_types::{ChainId, PublicKey};
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Instant;
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinSet;
@@ -55,7 +56,7 @@ struct Waiting<'a>(&'a Connections, (NetworkKey, u64));
 
 impl Drop for Waiting<'_> {
     fn drop(&mut self) {
-        self.0.state().waiting.remove(&self.1);
+        self.0.state.lock().waiting.remove(&self.1);
     }
 }
 
@@ -84,11 +85,7 @@ impl Connections {
 
     /// Returns whether a peer is admitted only to relay. Its requests are not answered.
     fn is_only_relay(&self, peer: NetworkKey) -> bool {
-        self.relays.contains_key(&PublicKey(peer.0)) && !self.state().vaults.contains(&peer)
-    }
-
-    fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        self.relays.contains_key(&PublicKey(peer.0)) && !self.state.lock().vaults.contains(&peer)
     }
 
     async fn fetch(&self, to: NetworkKey, request: &Request) -> Result<Response, Unreachable> {
@@ -99,7 +96,7 @@ impl Connections {
     async fn exchange_frames(&self, to: NetworkKey, request: Request) -> Result<Response, Unreachable> {
         let (sender, response) = oneshot::channel();
         let number = {
-            let mut state = self.state();
+            let mut state = self.state.lock();
             state.last_number += 1;
             let number = state.last_number;
             state.waiting.insert((to, number), sender);
@@ -137,7 +134,7 @@ impl Connections {
                         });
                     }
                     Ok(Frame::Response(number, response)) => {
-                        let caller = self.state().waiting.remove(&(from, number));
+                        let caller = self.state.lock().waiting.remove(&(from, number));
                         let _ = caller.map(|caller| caller.send(response));
                     }
                 },
@@ -149,7 +146,7 @@ impl Connections {
                         drop(bytes);
                     });
                 }
-                Event::Disconnected(key) => self.state().waiting.retain(|(to, _), _| *to != key),
+                Event::Disconnected(key) => self.state.lock().waiting.retain(|(to, _), _| *to != key),
                 Event::Gossip { verdict, .. } => verdict.reject(),
                 Event::Connected(_) => {}
             }
@@ -179,7 +176,7 @@ impl Transport for Connections {
             address: Some(address.clone()),
         };
         let wanted: Vec<_> = vaults.chain(&self.relays).map(entry).collect();
-        self.state().vaults = peers.iter().map(|peer| NetworkKey(peer.key.0)).collect();
+        self.state.lock().vaults = peers.iter().map(|peer| NetworkKey(peer.key.0)).collect();
         if wanted != self.network.admitted() {
             self.network.set_peers(wanted);
         }

@@ -5,9 +5,10 @@ use crate::error::{Result, VaultError};
 use crate::protocol::{Offer, Refusal, Request, Response};
 use crate::shared::Shared;
 use futures::future::BoxFuture;
+use parking_lot::Mutex;
 use quorate_types::PublicKey;
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use tokio::sync::Semaphore;
 
 /// Maximum number of requests from one peer vault that are under way. An organisation has at most four
@@ -32,7 +33,7 @@ pub(crate) struct Allowances(Mutex<BTreeMap<PublicKey, Arc<Allowance>>>);
 
 impl Allowances {
     fn of(&self, key: PublicKey) -> Arc<Allowance> {
-        let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut all = self.0.lock();
         if !all.contains_key(&key) {
             all.retain(|_, allowance| Arc::strong_count(allowance) > 1);
         }
@@ -94,9 +95,7 @@ async fn take_offer(
     from: PublicKey,
     mut offer: Offer,
 ) -> Result<Response> {
-    let claim = offer.claim;
-    let writer = offer.writer;
-    let bytes = offer.bytes;
+    let Offer { claim, writer, bytes, .. } = offer;
     let verify =
         |encoded: &[u8]| CheckedContents::verify(claim.collection, writer, claim.commitment, encoded);
     let (contents, _turn) = match offer.contents.take() {

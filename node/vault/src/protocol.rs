@@ -9,7 +9,6 @@ use quorate_types::private::{
     ErasureConsent, MEMBERS_MAX, StorageClaim, Terms, VaultDescriptor, VaultSignature,
 };
 use quorate_types::{ChainId, CollectionId, Commitment, Digest, Height, OrganisationId, TimestampMs};
-use std::fmt;
 
 /// Maximum size of a record's contents that are sent inline with the request to store it (an offer). The
 /// receiver fetches larger contents.
@@ -22,7 +21,8 @@ pub const FETCH_RECORDS_MAX: usize = 256;
 pub const REPORTED_ERASURES_MAX: usize = 100;
 
 /// A private record's encoded contents, or a part of them. `Debug` output omits the bytes.
-#[derive(Clone, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+#[derive(Clone, derive_more::Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+#[debug("Payload(..)")]
 pub struct Payload<const MAX: usize>(pub Bytes<MAX>);
 
 impl<const MAX: usize> Payload<MAX> {
@@ -30,12 +30,6 @@ impl<const MAX: usize> Payload<MAX> {
     #[must_use]
     pub fn of(bytes: &[u8]) -> Option<Self> {
         (bytes.len() <= MAX).then(|| Bytes::new(bytes.to_vec()).ok().map(Self))?
-    }
-}
-
-impl<const MAX: usize> fmt::Debug for Payload<MAX> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Payload(..)")
     }
 }
 

@@ -216,14 +216,11 @@ impl Repair<'_> {
             return Vec::new();
         }
         let restore = move |worker: &mut Worker| -> Result<Vec<_>> {
-            let one = |(contents, time_ms): &(CheckedContents, _)| {
-                Ok((
-                    contents.commitment(),
-                    contents.writer(),
-                    worker.restore(contents, Source::Vault(&view), *time_ms)?,
-                ))
+            let one = |(contents, time_ms): (CheckedContents, _)| {
+                let outcome = worker.restore(&contents, Source::Vault(&view), time_ms)?;
+                Ok((contents.commitment(), contents.writer(), outcome))
             };
-            records.iter().map(one).collect()
+            records.into_iter().map(one).collect()
         };
         let mut settled = Vec::new();
         for (commitment, writer, outcome) in self.shared.write(restore).await.unwrap_or_default() {

@@ -7,9 +7,8 @@ use crate::settings::Settings;
 use crate::shared::Shared;
 use crate::transport::Transport;
 use crate::vault::Vault;
-use crate::worker::{Message, Signals, TICKS_PER_SECOND, Worker};
+use crate::worker::{Message, TICKS_PER_SECOND, Worker};
 use crate::{repair, status};
-use quorate_types::{ChainId, OrganisationId, PublicKey};
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
@@ -31,26 +30,6 @@ pub struct RunningVault {
     worker_ended: Option<oneshot::Receiver<()>>,
 }
 
-/// A vault whose files are open, but which has no transport yet.
-struct Opened {
-    worker: Worker,
-    chain: ChainId,
-    organisation: OrganisationId,
-    key: PublicKey,
-    signals: Signals,
-}
-
-impl Opened {
-    fn new(settings: Settings, host: Arc<dyn Host>) -> Result<Self> {
-        let chain = host.chain();
-        let organisation = settings.organisation;
-        let key = settings.key.public();
-        let signals = Signals::default();
-        let worker = Worker::open(settings, host, signals.clone())?;
-        Ok(Self { worker, chain, organisation, key, signals })
-    }
-}
-
 impl RunningVault {
     /// Opens the vault's files and listens for other vaults. The tasks run on the current tokio runtime.
     ///
@@ -62,7 +41,7 @@ impl RunningVault {
         let key = settings.key.clone();
         let chain = host.chain();
         let relays = settings.relays.clone();
-        let opening = tokio::task::spawn_blocking(move || Opened::new(settings, host));
+        let opening = tokio::task::spawn_blocking(move || Worker::open(settings, host));
         let opened = opening.await.map_err(|error| failed(&error))??;
         let (connections, events) = Connections::listen(&key, chain, listen, relays).await?;
         let connections = Arc::new(connections);
@@ -90,7 +69,7 @@ impl RunningVault {
     /// # Errors
     /// Returns [`VaultError::Start`] if the files cannot be opened.
     pub fn start_on(settings: Settings, host: Arc<dyn Host>, transport: Arc<dyn Transport>) -> Result<Self> {
-        let (mut running, worker) = Self::assemble(Opened::new(settings, host)?, transport);
+        let (mut running, worker) = Self::assemble(Worker::open(settings, host)?, transport);
         running.tasks.spawn(worker);
         running.spawn_tasks();
         Ok(running)
@@ -98,17 +77,23 @@ impl RunningVault {
 
     /// Returns the vault's owner, and the worker's main loop, which the caller must run.
     fn assemble(
-        opened: Opened,
+        worker: Worker,
         transport: Arc<dyn Transport>,
     ) -> (Self, impl Future<Output = ()> + Send + 'static) {
-        let Opened { worker, chain, organisation, key, signals } = opened;
         let (messages, received) = mpsc::channel(QUEUE_JOBS);
+        let vault = Vault::new(Shared {
+            chain: worker.chain,
+            organisation: worker.directory.own,
+            key: worker.directory.key,
+            messages,
+            signals: worker.signals.clone(),
+            transport,
+        });
         let (ended, worker_ended) = oneshot::channel::<()>();
         let run = async move {
             worker.run(received, &ended).await;
             drop(ended);
         };
-        let vault = Vault::new(Shared { chain, organisation, key, messages, signals, transport });
         (Self { vault, tasks: JoinSet::new(), connections: None, worker_ended: Some(worker_ended) }, run)
     }
 

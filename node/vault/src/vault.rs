@@ -17,7 +17,6 @@ use quorate_rpc_types::private::{
 use quorate_types::codec::decode;
 use quorate_types::private::{CONTENTS_BYTES_MAX, Contents};
 use quorate_types::{CollectionId, OrganisationId, PublicKey};
-use std::fmt;
 use std::sync::Arc;
 use tokio::sync::{Semaphore, SemaphorePermit};
 
@@ -28,6 +27,7 @@ const READS_MAX: usize = 4;
 /// Maximum bytes of the records that clients are writing at a time.
 const WRITING_BYTES_MAX: usize = 4 * CONTENTS_BYTES_MAX;
 
+/// The state behind every clone of a [`Vault`]. The semaphores enforce the three limits above.
 pub(crate) struct Inner {
     pub(crate) shared: Shared,
     pub(crate) polled: PolledStatus,
@@ -42,14 +42,9 @@ pub(crate) struct Inner {
 ///
 /// Every call on records fails with [`VaultError::CatchingUp`], [`VaultError::Busy`], [`VaultError::Storage`]
 /// or [`VaultError::Stopped`] while the vault cannot work. `min_height` in a request is left to the caller.
-#[derive(Clone)]
+#[derive(Clone, derive_more::Debug)]
+#[debug("Vault {{ key: {:?}, .. }}", self.key())]
 pub struct Vault(pub(crate) Arc<Inner>);
-
-impl fmt::Debug for Vault {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Vault").field("key", &self.key()).finish_non_exhaustive()
-    }
-}
 
 impl Vault {
     pub(crate) fn new(shared: Shared) -> Self {
@@ -153,11 +148,8 @@ impl Vault {
         let _call = self.admit_read().await?;
         let collection = call.collection;
         let check = |record: ExportedRecord| {
-            let checked = CheckedContents::new(
-                collection,
-                record.writer,
-                &record.fields.into_contents(record.seed.0).ok()?,
-            );
+            let contents = record.fields.into_contents(record.seed.0).ok()?;
+            let checked = CheckedContents::new(collection, record.writer, &contents);
             let (view, time_ms): (View, _) = decode(&record.origin).ok()?;
             (checked.commitment() == record.commitment).then_some((checked, view, time_ms))
         };

@@ -85,17 +85,13 @@ async fn collect_receipts(shared: &Shared, plan: &WritePlan, offer: Offer) -> Re
     let mut offers = FuturesUnordered::new();
     let mut silent = BTreeMap::new();
     for member in &plan.members {
-        silent.insert(
-            member.id,
-            member.silent(if member.known.is_active { NO_VAULT } else { "it is frozen or closed" }),
-        );
+        let reason = if member.known.is_active { NO_VAULT } else { "it is frozen or closed" };
+        silent.insert(member.id, member.silent(reason));
         for key in member.keys().filter(|key| member.known.is_active && *key != shared.key) {
             let request = &request;
             offers.push(async move {
-                (
-                    member,
-                    receipt(shared, member, &plan.claim, shared.ask_with_retries(key, request, wait).await),
-                )
+                let response = shared.ask_with_retries(key, request, wait).await;
+                (member, receipt(shared, member, &plan.claim, response))
             });
         }
     }

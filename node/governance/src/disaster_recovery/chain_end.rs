@@ -2,6 +2,7 @@
 //! validators have signed a statement of their last blocks to make that certain (R49).
 
 use super::inputs::{Inputs, OldChain};
+use crate::chain_state::validator_names;
 use crate::epoch;
 use crate::error::GovernanceError;
 use quorate_consensus::disaster_recovery::{FinalBlocks, FinalStatementError, StatementCount, Survivors};
@@ -176,11 +177,8 @@ impl SealPolicy {
         if count.is_enough() || self.too_few {
             return Ok(());
         }
-        let others = set
-            .enumerate()
-            .filter(|(validator, _)| !count.sealed.contains(validator))
-            .map(|(_, validator)| &*validator.name);
-        let others = Some(others.collect::<Vec<_>>().join(", ")).filter(|names| !names.is_empty());
+        let others = set.enumerate().filter(|(index, _)| !count.sealed.contains(index));
+        let others = validator_names(others.map(|(_, validator)| validator));
         let byzantine =
             if self.byzantine > 0 { format!(" (--liars {})", self.byzantine) } else { String::new() };
         Err(GovernanceError::Invalid(format!(
@@ -195,7 +193,7 @@ impl SealPolicy {
             set.quorum().n(),
             count.epoch,
             count.needed,
-            others.as_deref().unwrap_or("none"),
+            if others.is_empty() { "none" } else { &others },
         )))
     }
 }

@@ -81,15 +81,16 @@ fn open(path: &Path) -> Result<File, GovernanceError> {
     File::open(path).map_err(GovernanceError::file("read", path))
 }
 
-fn beginning(path: &Path, length: u64) -> Result<Vec<u8>, GovernanceError> {
-    let mut bytes = Vec::new();
-    open(path)?.take(length).read_to_end(&mut bytes).map_err(GovernanceError::file("read", path))?;
-    Ok(bytes)
-}
-
 /// Checks whether a regular file starts with `magic`. A pipe is never read, because it can be read only once.
 pub(super) fn begins_with(path: &Path, magic: &[u8]) -> Result<bool, GovernanceError> {
-    Ok(path.is_file() && beginning(path, magic.len() as u64)? == magic)
+    let mut start = Vec::new();
+    if path.is_file() {
+        open(path)?
+            .take(magic.len() as u64)
+            .read_to_end(&mut start)
+            .map_err(GovernanceError::file("read", path))?;
+    }
+    Ok(start == magic)
 }
 
 pub(super) fn read_seal(path: &Path) -> Result<FinalStatement, GovernanceError> {

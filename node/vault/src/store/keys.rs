@@ -75,18 +75,16 @@ impl KeyFile {
     pub(super) fn replace_from(&self, first_slot: i64) -> Result<()> {
         let length = self.0.metadata()?.len();
         for at in (offset(first_slot)..length).step_by(OVERWRITE_BYTES) {
-            self.write_random(
-                at,
-                usize::try_from(length - at).map_or(OVERWRITE_BYTES, |rest| rest.min(OVERWRITE_BYTES)),
-            )?;
+            self.write_random(at, (length - at).min(OVERWRITE_BYTES as u64) as usize)?;
         }
         Ok(self.0.sync_all()?)
     }
 
-    fn read(&self, slot: i64) -> Result<Zeroizing<[u8; 32]>> {
+    /// Reads the key of a slot. `ring` calls it "less safe" because the caller chooses the nonces.
+    fn read(&self, slot: i64) -> Result<LessSafeKey> {
         let mut key = Zeroizing::new([0; 32]);
         self.0.read_exact_at(&mut *key, offset(slot))?;
-        Ok(key)
+        Ok(LessSafeKey::new(UnboundKey::new(&CHACHA20_POLY1305, &*key).map_err(unusable)?))
     }
 
     fn write_random(&self, at: u64, bytes: usize) -> Result<()> {
@@ -105,13 +103,12 @@ impl KeyFile {
     /// authenticated, but not stored.
     pub(super) fn seal(&self, slot: i64, label: &[u8], contents: &[u8]) -> Result<Vec<u8>> {
         self.write_random(offset(slot), 32)?;
-        let key = UnboundKey::new(&CHACHA20_POLY1305, &*self.read(slot)?).map_err(unusable)?;
+        let key = self.read(slot)?;
         let mut nonce = [0; NONCE_LEN];
         getrandom::fill(&mut nonce)?;
         let mut sealed = Vec::with_capacity(contents.len() + CHACHA20_POLY1305.tag_len() + NONCE_LEN);
         sealed.extend_from_slice(contents);
-        LessSafeKey::new(key)
-            .seal_in_place_append_tag(Nonce::assume_unique_for_key(nonce), Aad::from(label), &mut sealed)
+        key.seal_in_place_append_tag(Nonce::assume_unique_for_key(nonce), Aad::from(label), &mut sealed)
             .map_err(unusable)?;
         sealed.extend_from_slice(&nonce);
         Ok(sealed)
@@ -124,8 +121,7 @@ impl KeyFile {
         label: &[u8],
         sealed: Vec<u8>,
     ) -> Result<Option<Zeroizing<Vec<u8>>>> {
-        let key =
-            LessSafeKey::new(UnboundKey::new(&CHACHA20_POLY1305, &*self.read(slot)?).map_err(unusable)?);
+        let key = self.read(slot)?;
         let mut bytes = Zeroizing::new(sealed);
         let Some((encrypted, nonce)) = bytes.split_last_chunk_mut::<NONCE_LEN>() else { return Ok(None) };
         let opened = key.open_in_place(Nonce::assume_unique_for_key(*nonce), Aad::from(label), encrypted);

@@ -102,13 +102,9 @@ impl Worker {
 
     /// Updates the gauges. After a storage failure, the counts keep their last values.
     pub(super) fn publish_metrics(&self) {
-        let counts = self.store.totals().and_then(|totals| {
-            Ok((
-                totals,
-                self.store.totals_of_largest_writer()?,
-                self.store.to_delete(None, self.tip.time_ms)?,
-            ))
-        });
+        let totals = self.store.totals();
+        let largest = self.store.totals_of_largest_writer();
+        let due = self.store.to_delete(None, self.tip.time_ms);
         let memberships =
             self.directory.collections.values().filter(|one| self.directory.is_member(&one.terms));
         self.signals.figures.send_modify(|figures| {
@@ -116,7 +112,7 @@ impl Worker {
             figures.key_published = self.directory.own_descriptor().is_ok();
             figures.height = self.height.unwrap_or_default();
             figures.collections = memberships.count() as u64;
-            let Ok((totals, largest, (to_delete, oldest))) = counts else { return };
+            let (Ok(totals), Ok(largest), Ok((to_delete, oldest))) = (totals, largest, due) else { return };
             (figures.stored, figures.stored_bytes, figures.pending) =
                 (totals.stored, totals.bytes, totals.pending);
             (figures.missing, figures.retained, figures.to_delete) =

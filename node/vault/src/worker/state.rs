@@ -39,10 +39,10 @@ impl Signals {
 pub(crate) struct Worker {
     pub(super) settings: Settings,
     pub(super) host: Arc<dyn Host>,
-    pub(super) chain: ChainId,
+    pub(crate) chain: ChainId,
     pub(super) store: Store,
-    pub(super) signals: Signals,
-    pub(super) directory: Directory,
+    pub(crate) signals: Signals,
+    pub(crate) directory: Directory,
     /// The last block that was applied, or `None` until the vault has searched the chain state for its
     /// organisation's collections.
     pub(super) height: Option<Height>,
@@ -66,7 +66,7 @@ pub(crate) struct Worker {
 
 impl Worker {
     /// Opens the vault's files.
-    pub(crate) fn open(settings: Settings, host: Arc<dyn Host>, signals: Signals) -> Result<Self> {
+    pub(crate) fn open(settings: Settings, host: Arc<dyn Host>) -> Result<Self> {
         let path = settings.directory.clone();
         let opened = Store::open(&path).and_then(|store| {
             let mut worker = Self {
@@ -76,7 +76,7 @@ impl Worker {
                 settings,
                 host,
                 store,
-                signals,
+                signals: Signals::default(),
                 height: None,
                 applied_ms: TimestampMs::ZERO,
                 is_level: false,
