@@ -1,6 +1,5 @@
-//! Encrypts file contents with the external program `age` before they leave this machine. Using that program
-//! adds support for SSH keys and hardware tokens, and keeps the ciphers out of the binary that validators
-//! run.
+//! Encrypts file contents with the external program `age` before they leave this machine. Using that program adds
+//! support for SSH keys and hardware tokens, and keeps the ciphers out of the binary that validators run.
 
 use crate::error::{FileError, Result};
 use std::ffi::OsString;
@@ -106,6 +105,7 @@ pub(crate) fn count_recipients(stored: &[u8]) -> usize {
     kinds.filter(|kind| !kind.ends_with(b"-grease")).count()
 }
 
+/// Runs `age` on `input` and returns its output. A second thread writes the input, so that neither pipe can fill up.
 fn run(arguments: impl IntoIterator<Item = OsString>, input: &[u8]) -> Result<Vec<u8>> {
     let failed = |cause: &dyn std::fmt::Display| FileError::Encrypted(cause.to_string());
     let (mut age, mut stdin) =

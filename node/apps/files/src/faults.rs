@@ -1,4 +1,5 @@
-//! Bugs that `tests/files/model.py` injects, to show that its model check detects them.
+//! Bugs that can be put back into the shared folder's relay, to show that the model test `tests/files/model.py` detects
+//! them.
 //!
 //! Only a build with debug assertions reads `QUORATE_FILES_FAULT`. In a release build, every check is the constant `false`.
 

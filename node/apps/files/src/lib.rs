@@ -1,5 +1,6 @@
-//! A shared folder on a Quorate chain, modelled on Castro and Liskov's BFS. A *relay* on the user's machine
-//! verifies all data against proofs, and presents it as files to file managers and other programs.
+//! A shared folder on a Quorate chain, modelled on Castro and Liskov's Byzantine-fault-tolerant file system (BFS). A
+//! *relay* on the user's machine verifies all data against proofs, and presents it as files to file managers and other
+//! programs.
 //!
 //! This crate is internal to Quorate and has no stable API.
 //!

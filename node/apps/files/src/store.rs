@@ -117,7 +117,8 @@ pub trait Store: Send + Sync + std::fmt::Debug {
     }
 }
 
-/// Fills the gaps in `known` by calling `fetch` once with the keys whose values are missing.
+/// Fills the gaps in `known` by calling `fetch` once with their keys. In `known`, the outer `None` is a gap, and the
+/// inner one means that the value does not exist.
 pub(crate) fn complete<K: Copy, V>(
     known: Vec<Option<Option<V>>>,
     keys: &[K],

@@ -1,4 +1,5 @@
-//! A pool of reusable threads. Starting a new thread would cost a tenth of the commit of a small file.
+//! A pool of reusable threads. Starting a new thread for each task would add a tenth to the time that the commit of a
+//! small file takes.
 
 use quorate_system::blocking_pool::keep_a_blocking_thread;
 use std::sync::LazyLock;

@@ -1,5 +1,6 @@
-//! A cache of the shared folder's data entries that proofs have verified. A node's change events are not
-//! proven, so they can only invalidate entries.
+//! A cache of a shared folder's data entries (key-value pairs on the chain) that proofs have verified. A node's change
+//! events are not proven, so they can only invalidate entries. Every change of an inode or a directory also rewrites
+//! the folder's marker entry, so a proof of the marker shows whether an event was missed.
 
 use crate::store::Step;
 use hashlink::LruCache;
@@ -13,7 +14,7 @@ pub(crate) const CACHED_ENTRIES_MAX: usize = 16 * 1024;
 pub(crate) const CACHED_CHUNKS_MAX: usize = 4 * 1024;
 /// The maximum number of this file relay's transactions that are remembered while their change events may
 /// still arrive.
-const OWN: usize = 256;
+const OWN_TRANSACTIONS: usize = 256;
 
 #[derive(Debug)]
 pub(super) struct Cache {
@@ -23,15 +24,15 @@ pub(super) struct Cache {
     pub(super) chunks: LruCache<Digest, Vec<u8>>,
     /// The time of each block, or `None` if no node can prove it any longer.
     pub(super) times: LruCache<Height, Option<TimestampMs>>,
+    /// This relay's transactions whose change events have not arrived yet.
     own: LruCache<TransactionId, ()>,
     /// This file relay's latest transaction that succeeded and causes a change event.
     pub(super) last_own: Option<TransactionId>,
     /// The highest height for which a proof was received. No later read uses an older state.
     pub(super) floor: Height,
-    /// The height of the last change that an event has reported. `heard_of_others` counts only other writers'
-    /// changes.
-    apply_event: Height,
-    heard_of_others: Height,
+    /// The height of the last change that an event has reported. `last_foreign_event` counts only other writers.
+    last_event: Height,
+    last_foreign_event: Height,
     /// The height at or after which a cached entry must have been current to be used. Older entries are
     /// fetched again.
     valid_from: Height,
@@ -45,11 +46,11 @@ impl Default for Cache {
             entries: LruCache::new(CACHED_ENTRIES_MAX),
             chunks: LruCache::new(CACHED_CHUNKS_MAX),
             times: LruCache::new(CACHED_ENTRIES_MAX),
-            own: LruCache::new(OWN),
+            own: LruCache::new(OWN_TRANSACTIONS),
             last_own: None,
             floor: Height::ZERO,
-            apply_event: Height::ZERO,
-            heard_of_others: Height::ZERO,
+            last_event: Height::ZERO,
+            last_foreign_event: Height::ZERO,
             valid_from: Height::ZERO,
             checked: Height::ZERO,
         }
@@ -80,7 +81,7 @@ impl Cache {
         height: Height,
         entries: impl Iterator<Item = (Key, &'a Option<Entry>)>,
     ) {
-        if height >= self.floor.max(self.heard_of_others) {
+        if height >= self.floor.max(self.last_foreign_event) {
             for (key, entry) in entries.filter(|(key, _)| is_kept(*key)) {
                 self.entries.insert(key, (entry.clone(), height));
             }
@@ -112,7 +113,7 @@ impl Cache {
     pub(super) fn committed(&mut self, height: Height, time: TimestampMs, steps: &[Step], has_effect: bool) {
         self.floor = self.floor.max(height);
         self.times.insert(height, Some(time));
-        let is_current = has_effect && self.heard_of_others < height;
+        let is_current = has_effect && self.last_foreign_event < height;
         for step in steps {
             let entry = match step {
                 Step::Require(..) if has_effect => continue,
@@ -134,17 +135,17 @@ impl Cache {
     /// Handles the event of a transaction that changed `keys`. It invalidates their cached entries unless
     /// this file relay sent the transaction.
     pub(super) fn apply_event(&mut self, id: TransactionId, height: Height, keys: impl Iterator<Item = Key>) {
-        self.apply_event = height;
+        self.last_event = height;
         if self.own.remove(&id).is_none() {
-            self.heard_of_others = height;
+            self.last_foreign_event = height;
             self.forget(keys);
         }
     }
 
     /// Records a proof at `height` that the folder was last changed at height `changed`. All older cached
     /// entries are invalidated, unless `trusts_events` is set and events have already reported that change.
-    pub(super) fn marked(&mut self, height: Height, changed: Height, trusts_events: bool) {
-        if !trusts_events || self.apply_event < changed {
+    pub(super) fn marker_proven(&mut self, height: Height, changed: Height, trusts_events: bool) {
+        if !trusts_events || self.last_event < changed {
             self.valid_from = self.valid_from.max(changed);
             self.checked = self.checked.max(height);
         }
@@ -204,12 +205,12 @@ mod tests {
         let mut cache = Cache::default();
         read_at(&mut cache, 4);
         cache.apply_event(OTHER_ID, Height(5), std::iter::empty());
-        cache.marked(Height(9), Height(5), true);
+        cache.marker_proven(Height(9), Height(5), true);
         assert!(cache.entry(KEY).is_some() && !cache.holds_at(Height(9)));
-        cache.marked(Height(9), Height(5), false);
+        cache.marker_proven(Height(9), Height(5), false);
         assert!(cache.entry(KEY).is_none() && cache.holds_at(Height(9)));
         read_at(&mut cache, 9);
-        cache.marked(Height(12), Height(10), true);
+        cache.marker_proven(Height(12), Height(10), true);
         assert_eq!(cache.entry(KEY), None);
     }
 

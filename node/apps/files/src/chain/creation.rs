@@ -59,10 +59,12 @@ impl Writers {
 }
 
 impl Nodes {
-    fn transact(&self, key: &SecretKey, instructions: &[Instruction], otherwise: &str) -> Result<()> {
+    /// Commits instructions from the account of `key`, and signs again if another transaction takes the nonce. An error
+    /// message starts with `context`.
+    fn transact(&self, key: &SecretKey, instructions: &[Instruction], context: &str) -> Result<()> {
         let account = AccountId::from(key.public());
         let deadline = Instant::now() + self.patience;
-        let failed = |why: &dyn std::fmt::Display| FileError::Node(format!("{otherwise}: {why}"));
+        let failed = |why: &dyn std::fmt::Display| FileError::Node(format!("{context}: {why}"));
         while Instant::now() < deadline {
             let found = self.once(|node| node.client.account(account)).map_err(|error| failed(&error))?;
             let nonce = Nonces::starting_at(found.nonce).reserve().nonce;

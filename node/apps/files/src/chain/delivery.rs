@@ -1,4 +1,5 @@
-//! Delivers a relay's transactions by the rules of the SDK, and verifies their outcomes.
+//! Submits a shared folder's transactions with the SDK's retry logic (`quorate_sdk::delivery`), and verifies their
+//! outcomes.
 //!
 //! Every change has conditions, so none takes effect twice even if no node can prove what became of it.
 
@@ -21,7 +22,7 @@ use std::sync::mpsc;
 use std::time::{Duration, Instant};
 
 /// The time after which a write that is still uncommitted is logged as a warning.
-const TELL_AFTER: Duration = Duration::from_secs(2);
+const WARN_AFTER: Duration = Duration::from_secs(2);
 /// The size of the transactions in one request, in bytes. It keeps the request below a node's default limit of 1 MiB.
 const BATCH_BYTES: usize = 720 * 1024;
 
@@ -119,6 +120,7 @@ impl Transport for Route<'_> {
         self.started.elapsed()
     }
 
+    /// Records why the delivery moves on from a node.
     fn leave(&mut self, node: usize, error: &ClientError) {
         log_invalid_response(&self.nodes.all[node], error);
         self.failures.insert(node, self.nodes.all[node].describe(error));
@@ -129,23 +131,24 @@ impl Transport for Route<'_> {
         let largest = self.earlier.iter().map(|one| one.bytes().len()).max().unwrap_or(1);
         for batch in self.earlier.chunks(BATCH_BYTES / largest) {
             let many = self.nodes.all[node].for_commits.broadcast_many(&encode(batch))?;
-            // The last transaction can follow whichever transactions have these nonces.
+            // If a nonce is already taken, the delivered transaction can follow whichever transaction took it.
             let (filled, refused): (Vec<_>, Vec<_>) =
                 many.refused.into_iter().map(|one| one.error).partition(is_nonce_conflict);
             *may_exist |= many.taken > 0 || !filled.is_empty();
+            // A nonce conflict is no error here, but any other rejection is.
             refused.into_iter().next().map_or(Ok(()), Err)?;
         }
         Ok(())
     }
 }
 
-/// Logs a warning about an uncommitted transaction after `TELL_AFTER`, unless the returned guard is dropped
+/// Logs a warning about an uncommitted transaction after `WARN_AFTER`, unless the returned guard is dropped
 /// first.
 fn warn_if_slow(transaction: &Transaction) -> mpsc::Sender<()> {
     let (done, waits) = mpsc::channel::<()>();
     let id = transaction.id();
     spawn_on_pool(move || {
-        if waits.recv_timeout(TELL_AFTER) == Err(mpsc::RecvTimeoutError::Timeout) {
+        if waits.recv_timeout(WARN_AFTER) == Err(mpsc::RecvTimeoutError::Timeout) {
             tracing::warn!(
                 transaction = %id,
                 "a write is still waiting to be committed. Run `quorate why` to check that the chain is \

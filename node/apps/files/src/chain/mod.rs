@@ -50,7 +50,7 @@ use std::time::{Duration, Instant};
 
 /// How long to wait for the node's event for this file relay's own change. If it does not arrive, the whole
 /// cache is invalidated.
-const EVENT_PATIENCE: Duration = Duration::from_millis(30);
+const EVENT_TIMEOUT: Duration = Duration::from_millis(30);
 
 /// The settings for opening a shared folder: its account, the nodes to use and the signing keys.
 #[derive(Debug)]
@@ -79,7 +79,7 @@ pub struct Chain {
     keys: Vec<SecretKey>,
     strict: bool,
     cache: Mutex<Cache>,
-    standing: Mutex<AccountLimits>,
+    limits: Mutex<AccountLimits>,
     sender: Sender,
     /// The transaction size limit of the highest protocol version that a node has proven.
     transaction_bytes_max: AtomicUsize,
@@ -101,7 +101,7 @@ impl Chain {
     pub fn open(settings: Settings) -> Result<Arc<Self>> {
         let Settings { folder, nodes, trusted, keys, strict, patience } = settings;
         let nodes = Nodes::new(nodes, trusted, patience)?;
-        let standing =
+        let limits =
             Mutex::new(AccountLimits { signers: Err(FileError::NotWriter), space: Space::default() });
         let transaction_bytes_max = AtomicUsize::new(TRANSACTION_BYTES_BEFORE_V3);
         let chain = Arc::new(Self {
@@ -110,7 +110,7 @@ impl Chain {
             keys,
             strict,
             cache: Mutex::default(),
-            standing,
+            limits,
             sender: Sender::default(),
             transaction_bytes_max,
         });
@@ -134,6 +134,7 @@ impl Chain {
         Ok(chain)
     }
 
+    /// Builds the request for some entries, at a height no lower than any that was proven before.
     fn call(&self, keys: impl Iterator<Item = Key>) -> Result<DataMany, ClientError> {
         let keys = List::new(keys.map(Key::bytes).collect()).map_err(|error| ProofError::Other(error.0))?;
         Ok(DataMany { min_height: Some(self.cache.lock().floor), ..DataMany::new(self.folder, keys) })
@@ -164,7 +165,7 @@ impl Chain {
             call = DataMany { height, min_height: None, ..call };
         }
         let unproven = node.client.ask(&call)?.value.entries;
-        Ok(fitting(wanted, unproven.into_iter().map(|one| one.map(|one| one.value.to_vec()))))
+        Ok(matching_chunks(wanted, unproven.into_iter().map(|one| one.map(|one| one.value.to_vec()))))
     }
 
     /// Fetches file chunks, and a proof for those that the node says are missing.
@@ -179,7 +180,7 @@ impl Chain {
             return Ok(unproven);
         }
         let (_, entries) = self.proven(node, &keys)?;
-        let proven = fitting(wanted, entries.into_iter().map(|one| one.map(|one| one.value)));
+        let proven = matching_chunks(wanted, entries.into_iter().map(|one| one.map(|one| one.value)));
         if proven.iter().zip(&unproven).any(|(proven, unproven)| proven.is_some() && unproven.is_none()) {
             let cause = "file chunks that differ from those that the node sent";
             return Err(ProofError::Other(cause.to_owned()).into());
@@ -201,12 +202,12 @@ impl Chain {
         let space =
             Space { used, total: parameters.map_or(0, |parameters| parameters.account_state_bytes_max) };
         let signers = account.map_or(Err(FileError::NotWriter), |account| signers(&account, &self.keys));
-        *self.standing.lock() = AccountLimits { signers, space };
-        self.look_at_protocol_version()
+        *self.limits.lock() = AccountLimits { signers, space };
+        self.refresh_size_limit()
     }
 
     /// Raises a writer's transaction size limit once the chain's protocol version allows that.
-    fn look_at_protocol_version(&self) -> Result<()> {
+    fn refresh_size_limit(&self) -> Result<()> {
         if self.keys.is_empty() || self.transaction_bytes_max() == TRANSACTION_BYTES_MAX {
             return Ok(());
         }
@@ -221,7 +222,10 @@ impl Chain {
 }
 
 /// Keeps the fetched file chunks that have the wanted digests.
-fn fitting(wanted: &[(Key, Digest)], values: impl Iterator<Item = Option<Vec<u8>>>) -> Vec<Option<Vec<u8>>> {
+fn matching_chunks(
+    wanted: &[(Key, Digest)],
+    values: impl Iterator<Item = Option<Vec<u8>>>,
+) -> Vec<Option<Vec<u8>>> {
     let values = values.chain(std::iter::repeat(None));
     wanted.iter().zip(values).map(|((_, one), bytes)| bytes.filter(|bytes| digest(bytes) == *one)).collect()
 }
@@ -234,6 +238,7 @@ fn signers(account: &AccountView, keys: &[SecretKey]) -> Result<Vec<PublicKey>> 
     }
     let mut known: Vec<_> = account.keys.iter().map(|one| (one.key, u32::from(one.weight))).collect();
     if known.is_empty() {
+        // An account without a list of keys is controlled by the key that is its address.
         known.push((PublicKey(account.address.0), u32::MAX));
     }
     known.retain(|(public, _)| keys.iter().any(|key| key.public() == *public));
@@ -295,7 +300,7 @@ impl Store for Chain {
     fn earlier_chunks(&self, wanted: &[(Key, Digest)]) -> Result<Vec<Option<Vec<u8>>>> {
         let mut found = vec![None; wanted.len()];
         let floor = self.cache.lock().floor;
-        // Nodes keep the latest 32 states by default.
+        // Nodes keep the latest 32 states by default. Try a few of them, ever further back.
         for height in [1, 2, 4, 8, 16, 30].map(|back| Height(floor.0.saturating_sub(back))) {
             found = fill(found.into_iter().map(|bytes| bytes.map(Some)).collect(), wanted, |some| {
                 let ask = |node: &Node| self.unproven_chunks(node, some, At::Height(height));
@@ -306,23 +311,24 @@ impl Store for Chain {
     }
 
     fn await_earlier_changes(&self) {
-        let deadline = Instant::now() + EVENT_PATIENCE;
+        let deadline = Instant::now() + EVENT_TIMEOUT;
         while !self.cache.lock().has_seen_own_changes() {
             if Instant::now() >= deadline {
                 let mut cache = self.cache.lock();
                 let floor = cache.floor;
-                return cache.marked(floor, floor, false);
+                // Treat the highest proven height as a change, which invalidates all older entries.
+                return cache.marker_proven(floor, floor, false);
             }
             std::thread::sleep(Duration::from_micros(200));
         }
     }
 
     fn may_write(&self) -> Result<()> {
-        self.standing.lock().signers.clone().map(drop)
+        self.limits.lock().signers.clone().map(drop)
     }
 
     fn space(&self) -> Space {
-        self.standing.lock().space
+        self.limits.lock().space
     }
 
     fn forget(&self, keys: &[Key]) {
@@ -338,7 +344,8 @@ impl Store for Chain {
     }
 }
 
-/// Fetches the values that are not known, in as few calls as a node's limit allows.
+/// Fetches the values that `known` lacks, in as few calls as a node's limit allows. In `known`, the outer `None` means
+/// that a value is unknown, and the inner one that it does not exist.
 fn fill<K: Copy, V>(
     known: Vec<Option<Option<V>>>,
     keys: &[K],

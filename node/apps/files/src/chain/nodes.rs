@@ -64,6 +64,7 @@ pub(super) struct Nodes {
     current: AtomicUsize,
     /// The light client with the most recent validator set that any response has proven.
     trusted: Mutex<Arc<LightClient>>,
+    /// How long an operation keeps retrying.
     pub(super) patience: Duration,
 }
 
@@ -83,6 +84,7 @@ impl Nodes {
         self.trusted().chain()
     }
 
+    /// Runs `call` with a client that verifies a node's responses, and keeps any newer validator set that it learns.
     pub(super) fn verifying<T>(
         &self,
         node: &Node,

@@ -17,16 +17,17 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-/// The maximum number of transactions in flight, each of up to 60 kB. They delay other clients' transactions,
-/// so `WINDOW_SHARED` applies for `GIVE_WAY_FOR` after another client was seen.
+/// The maximum number of transactions in flight, each of up to 60 kB. They delay other clients' transactions, so the
+/// smaller `WINDOW_SHARED` applies for the time `SHARED_FOR` after another client was seen.
 const WINDOW_ALONE: usize = 48;
 const WINDOW_SHARED: usize = 3;
-const GIVE_WAY_FOR: Duration = Duration::from_secs(1);
+const SHARED_FOR: Duration = Duration::from_secs(1);
 
 #[derive(Debug, Default)]
 pub(super) struct Sender {
     /// Only the holder of this lock may send transactions.
-    turn: Mutex<SenderState>,
+    state: Mutex<SenderState>,
+    /// When another client's transaction was last seen in a block.
     others_seen: Mutex<Option<Instant>>,
 }
 
@@ -48,7 +49,7 @@ struct Executed {
 
 impl Sender {
     pub(super) fn window(&self) -> usize {
-        let is_shared = self.others_seen.lock().is_some_and(|at| at.elapsed() < GIVE_WAY_FOR);
+        let is_shared = self.others_seen.lock().is_some_and(|at| at.elapsed() < SHARED_FOR);
         if is_shared { WINDOW_SHARED } else { WINDOW_ALONE }
     }
 }
@@ -61,12 +62,12 @@ impl Chain {
     /// Sends the folder's changes together and returns the outcome of each, or one error for all of them.
     pub(super) fn send(&self, changes: &[Change]) -> Result<Vec<Result<()>>> {
         let deadline = Instant::now() + self.nodes.patience;
-        let mut turn = self.sender.turn.lock();
+        let mut state = self.sender.state.lock();
         let before = self.cache.lock().floor;
         while Instant::now() < deadline && !changes.is_empty() {
-            let known = turn.next.take();
+            let known = state.next.take();
             let mut reserved = Vec::new();
-            let (transactions, sender) = match turn.unsettled.take_if(|(sent, _)| sent == changes) {
+            let (transactions, sender) = match state.unsettled.take_if(|(sent, _)| sent == changes) {
                 Some((_, transactions)) => (transactions, None),
                 None => {
                     let keys = self.signing_keys()?;
@@ -83,7 +84,7 @@ impl Chain {
                 Err(error) => {
                     self.cache.lock().forget_own_changes(&changes.concat());
                     if matches!(error, FileError::Unknown(_)) {
-                        turn.unsettled = Some((changes.to_vec(), transactions));
+                        state.unsettled = Some((changes.to_vec(), transactions));
                     }
                     return Err(error);
                 }
@@ -94,7 +95,7 @@ impl Chain {
             }
             if let (Some(Some(_)), Some(last)) = (executed.last(), reserved.pop()) {
                 last.committed(Some(Duration::ZERO));
-                turn.next = sender;
+                state.next = sender;
             }
             let outcomes = changes.iter().zip(&transactions).zip(executed);
             let outcomes =
@@ -107,7 +108,8 @@ impl Chain {
         Err(FileError::Waiting)
     }
 
-    /// Returns the result of each transaction, or `None` if another transaction took its nonce.
+    /// Returns the result of each transaction, or `None` if another transaction took its nonce. It submits them all,
+    /// waits for the last, and then works backwards. `may_exist` says whether they were submitted before.
     fn settle(
         &self,
         changes: &[Change],
@@ -119,7 +121,9 @@ impl Chain {
         let mut required = BTreeSet::new();
         let mut later_success = None;
         for (place, change) in changes.iter().enumerate().rev() {
-            // A part of an upload needs no proof of its own if a later success has required the slot that it wrote.
+            // Each transaction of an upload increments a counter in the upload's tracking entry (`Key::Loose`), and the
+            // next one requires that value. So the success of a later one proves that of this one, which needs no proof
+            // of its own.
             let is_implied = !is_marked(change)
                 && change.iter().any(|step| {
                     matches!(step, Step::Put(slot @ Key::Loose(_), value) if required.contains(&(*slot, digest(value))))
@@ -172,7 +176,7 @@ impl Chain {
     }
 
     fn signing_keys(&self) -> Result<Vec<&SecretKey>> {
-        let signers = self.standing.lock().signers.clone()?;
+        let signers = self.limits.lock().signers.clone()?;
         Ok(self.keys.iter().filter(|key| signers.contains(&key.public())).collect())
     }
 

@@ -72,6 +72,7 @@ impl Chain {
         Ok(())
     }
 
+    /// Asks all nodes for their heights once, and returns whether the cache is now as recent as a quorum of validators.
     fn has_reached_quorum(&self) -> bool {
         let challenge = Digest(rand::random());
         let trusted = self.nodes.trusted();

@@ -21,7 +21,7 @@ fn chain(node: &ScriptedNode, patience: Duration) -> Chain {
         keys: vec![payer()],
         strict: false,
         cache: Mutex::default(),
-        standing: Mutex::new(AccountLimits { signers: Ok(vec![payer().public()]), space: Space::default() }),
+        limits: Mutex::new(AccountLimits { signers: Ok(vec![payer().public()]), space: Space::default() }),
         sender: Sender::default(),
         transaction_bytes_max: AtomicUsize::new(30_000),
     }

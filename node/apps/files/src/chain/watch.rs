@@ -1,5 +1,5 @@
-//! Keeps the cache up to date with one thread that follows events and one that polls. Both end when the
-//! `Chain` is dropped.
+//! Keeps the cache of a shared folder's entries up to date, with one thread that follows a node's change events and one
+//! that polls for missed changes. Both end when the `Chain` is dropped.
 
 use super::Chain;
 use quorate_rpc_client::{ClientError, Events};
@@ -13,7 +13,7 @@ use std::time::Duration;
 
 /// The polling interval. A change can go unnoticed for this long while the first node, which supplies the
 /// events, is down.
-const LOOK_EVERY: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 pub(super) fn start(chain: &Arc<Chain>, height: Height) -> std::io::Result<()> {
     let listener = Arc::downgrade(chain);
@@ -24,7 +24,7 @@ pub(super) fn start(chain: &Arc<Chain>, height: Height) -> std::io::Result<()> {
 
 fn poll(chain: &Weak<Chain>) {
     loop {
-        sleep(LOOK_EVERY);
+        sleep(POLL_INTERVAL);
         let Some(chain) = chain.upgrade() else { return };
         // While no node responds, the cache is used as it is.
         let _ = chain.nodes.once(|node| chain.read_mark(node, true)).and_then(|_| chain.refresh_account());
@@ -44,12 +44,12 @@ fn listen(chain: &Weak<Chain>, mut height: Height) {
             });
             chain.cache.lock().apply_event(found.committed.id, found.committed.height, changed);
         }
-        sleep(LOOK_EVERY);
+        sleep(POLL_INTERVAL);
         // The subscription cannot resume at its cursor. Events may have been missed, so invalidate the cache.
         if let Some(chain) = chain.upgrade() {
             let mut cache = chain.cache.lock();
             height = cache.floor;
-            cache.marked(height, height, false);
+            cache.marker_proven(height, height, false);
         }
     }
 }
@@ -66,7 +66,7 @@ impl Chain {
     pub(super) fn read_mark(&self, node: &super::Node, trusts_events: bool) -> Result<Height, ClientError> {
         let (height, mark) = self.proven(node, &[Key::Mark])?;
         let changed = mark.into_iter().flatten().next().map_or(height, |mark| mark.written);
-        self.cache.lock().marked(height, changed, trusts_events);
+        self.cache.lock().marker_proven(height, changed, trusts_events);
         Ok(height)
     }
 }

@@ -1,6 +1,6 @@
 //! Downloads and uploads of file contents, as the `dav-server` library's `DavFile` objects.
 
-use super::request::{Facts, Request};
+use super::request::{Request, RequestState};
 use crate::error::Result;
 use crate::folder::Attributes;
 use crate::relay::{Handle, Upload};
@@ -13,14 +13,17 @@ use std::io::SeekFrom;
 use std::sync::Arc;
 use std::time::SystemTime;
 
-/// A file's attributes, and whether its entity tag needs quotes. `dav-server` adds quotes in headers, but not
-/// in `getetag`.
+/// A file's attributes in the form that `dav-server` reads.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Meta(Attributes, bool);
+pub(super) struct Meta {
+    attributes: Attributes,
+    /// Whether the entity tag needs quotes. `dav-server` adds them in headers, but not in the property `getetag`.
+    quotes_tag: bool,
+}
 
 impl Meta {
-    pub(super) fn new(attributes: Attributes, request: &Facts) -> Self {
-        Self(attributes, request.method == "PROPFIND")
+    pub(super) fn new(attributes: Attributes, request: &RequestState) -> Self {
+        Self { attributes, quotes_tag: request.method == "PROPFIND" }
     }
 
     pub(super) fn boxed(self) -> Box<dyn DavMetaData> {
@@ -30,28 +33,28 @@ impl Meta {
 
 impl DavMetaData for Meta {
     fn len(&self) -> u64 {
-        self.0.size
+        self.attributes.size
     }
 
     fn modified(&self) -> FsResult<SystemTime> {
-        Ok(system_time(self.0.modified_ms))
+        Ok(system_time(self.attributes.modified_ms))
     }
 
     fn is_dir(&self) -> bool {
-        self.0.kind == Kind::Directory
+        self.attributes.kind == Kind::Directory
     }
 
     fn is_symlink(&self) -> bool {
-        self.0.kind == Kind::Link
+        self.attributes.kind == Kind::Link
     }
 
     fn etag(&self) -> Option<String> {
-        let quote = if self.1 { "\"" } else { "" };
-        Some(format!("{quote}{:016x}{quote}", self.0.tag))
+        let quote = if self.quotes_tag { "\"" } else { "" };
+        Some(format!("{quote}{:016x}{quote}", self.attributes.tag))
     }
 
     fn status_changed(&self) -> FsResult<SystemTime> {
-        Ok(system_time(self.0.changed_ms))
+        Ok(system_time(self.attributes.changed_ms))
     }
 }
 
@@ -131,6 +134,7 @@ pub(super) struct Put {
     /// arrived.
     announced: Option<u64>,
     received: u64,
+    /// The file's attributes, once the upload is committed.
     done: Option<Attributes>,
 }
 
@@ -177,7 +181,7 @@ impl DavFile for Put {
             if let Some(mut upload) =
                 self.upload.take().filter(|_| self.announced.is_none_or(|all| all == self.received))
             {
-                let finish = move |request: &Facts| {
+                let finish = move |request: &RequestState| {
                     upload.set_time(request.modified_ms).and_then(|()| upload.finish())
                 };
                 self.done = Some(self.request.run(finish).await?);

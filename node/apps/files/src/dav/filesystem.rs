@@ -1,8 +1,9 @@
 //! Implements the path-based file system interface of `dav-server`. It shows only committed versions of
 //! files.
 //!
-//! For COPY and MOVE, `dav-server` would first delete the target. Those calls do nothing here, and the first
-//! call that would create something carries out the whole request.
+//! For COPY and MOVE, `dav-server` would first delete the target, which a later failure could not undo. During such a
+//! request, removals therefore do nothing, and the first call that would create something carries out the whole request.
+//! `is_injected` is true only in tests that put a known bug back.
 
 use super::file::{Download, Meta, Put};
 use super::request::{Request, names};
@@ -25,7 +26,7 @@ impl Request {
     fn properties(&self, path: &DavPath) -> FsFuture<'_, Vec<Property>> {
         self.at(path, |request, number| {
             let inode = request.relay.folder().inode(number)?;
-            Ok(inode.properties.into_inner().into_iter().filter(is_plain).collect())
+            Ok(inode.properties.into_inner().into_iter().filter(is_xml_safe).collect())
         })
     }
 
@@ -77,7 +78,7 @@ fn property(given: &DavProp) -> Result<Property> {
 
 /// Checks that a property's name and namespace are safe in XML. `dav-server` writes them unescaped, and any
 /// writer can have stored arbitrary bytes.
-fn is_plain(property: &Property) -> bool {
+fn is_xml_safe(property: &Property) -> bool {
     !property.name.iter().any(|byte| byte.is_ascii_whitespace() || b"<>&\"'/=".contains(byte))
         && !property.namespace.iter().any(|byte| b"<>\"".contains(byte))
 }

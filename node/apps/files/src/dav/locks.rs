@@ -1,7 +1,7 @@
 //! WebDAV locks, which are stored on the chain as leases (locks on a path that expire unless they are
 //! renewed).
 
-use super::request::{Facts, Request, joined, names};
+use super::request::{Request, RequestState, joined, names};
 use crate::error::{FileError, Result};
 use crate::folder::{Lease, Unlocked};
 use crate::now;
@@ -19,6 +19,7 @@ const TIMEOUT_MAX: Duration = Duration::from_secs(600);
 const OWNER_CHARS_MAX: usize = 128;
 const SCHEME: &str = "opaquelocktoken:";
 
+/// Formats a lock token as WebDAV's URI with a UUID.
 fn token_text(token: u128) -> String {
     let hex = format!("{token:032x}");
     format!("{SCHEME}{}-{}-{}-{}-{}", &hex[..8], &hex[8..12], &hex[12..16], &hex[16..20], &hex[20..])
@@ -41,7 +42,8 @@ fn owner_text(owner: &Element) -> String {
     text.unwrap_or_default().chars().take(OWNER_CHARS_MAX).collect()
 }
 
-fn shown(lease: &Lease, asked: &DavPath) -> DavLock {
+/// Converts a lease. The path `asked` stands in if the lease's own path is not valid in WebDAV.
+fn to_dav_lock(lease: &Lease, asked: &DavPath) -> DavLock {
     let names = lease.path.split('/').map(|name| utf8_percent_encode(name, NON_ALPHANUMERIC).to_string());
     let path = DavPath::new(&names.collect::<Vec<_>>().join("/")).or_else(|_| DavPath::new("/"));
     let mut owner = Element::new("owner");
@@ -66,7 +68,7 @@ fn no_lease() -> Lease {
     Lease { is_exclusive: true, ends_ms: now(), ..Lease::default() }
 }
 
-impl Facts {
+impl RequestState {
     fn is_directory(&self, names: &[Name]) -> bool {
         self.show(names).is_ok_and(|found| found.kind == Kind::Directory)
     }
@@ -83,7 +85,7 @@ impl Request {
     fn with_names<T: Send + 'static>(
         &self,
         path: &DavPath,
-        work: impl FnOnce(&Facts, &[Name]) -> Result<T> + Send + 'static,
+        work: impl FnOnce(&RequestState, &[Name]) -> Result<T> + Send + 'static,
     ) -> LsFuture<'_, Option<T>> {
         let names = names(path);
         self.run(move |request| work(request, &names?).inspect_err(|error| request.fail(error.clone())))
@@ -117,12 +119,12 @@ impl DavLockSystem for Request {
             };
             Ok(request.relay.folder().take_lease(&lease)?.map_or(Ok(lease), Err))
         });
-        let shown = move |taken: Option<Result<Lease, Lease>>| match taken.unwrap_or_else(|| Err(no_lease()))
-        {
-            Ok(lease) => Ok(DavLock { deep: is_deep, ..shown(&lease, &asked) }),
-            Err(rival) => Err(shown(&rival, &asked)),
-        };
-        taken.map(shown).boxed()
+        let convert =
+            move |taken: Option<Result<Lease, Lease>>| match taken.unwrap_or_else(|| Err(no_lease())) {
+                Ok(lease) => Ok(DavLock { deep: is_deep, ..to_dav_lock(&lease, &asked) }),
+                Err(rival) => Err(to_dav_lock(&rival, &asked)),
+            };
+        taken.map(convert).boxed()
     }
 
     fn unlock(&self, path: &DavPath, token: &str) -> LsFuture<'_, Result<(), ()>> {
@@ -147,7 +149,7 @@ impl DavLockSystem for Request {
             let lease = Lease { ends_ms: end_of(timeout), ..lease };
             Ok(request.relay.folder().take_lease(&lease)?.is_none().then_some(lease))
         });
-        renewed.map(move |lease| lease.flatten().map(|lease| shown(&lease, &asked)).ok_or(())).boxed()
+        renewed.map(move |lease| lease.flatten().map(|lease| to_dav_lock(&lease, &asked)).ok_or(())).boxed()
     }
 
     /// Checks the locks on a path. `dav-server` sets `is_condition` when it evaluates a token in an `If`
@@ -177,7 +179,7 @@ impl DavLockSystem for Request {
             folder.blocking_lease(&unlocked)
         });
         let verdict = move |rival: Option<Option<Lease>>| match rival.unwrap_or_else(|| Some(no_lease())) {
-            Some(rival) => Err(shown(&rival, &asked)),
+            Some(rival) => Err(to_dav_lock(&rival, &asked)),
             None => Ok(()),
         };
         rival.map(verdict).boxed()
@@ -187,7 +189,7 @@ impl DavLockSystem for Request {
         let all =
             self.with_names(path, |request, names| request.relay.folder().leases(&joined(names), false));
         let asked = path.clone();
-        all.map(move |all| all.iter().flatten().map(|lease| shown(lease, &asked)).collect()).boxed()
+        all.map(move |all| all.iter().flatten().map(|lease| to_dav_lock(lease, &asked)).collect()).boxed()
     }
 
     /// Releases the locks on the path that the request has deleted or moved away. The target of a copy or

@@ -77,6 +77,7 @@ pub async fn bind(
 }
 
 impl Server {
+    /// Returns the response for a client that may not use the server, or `None` if it may.
     fn refusal(&self, headers: &HeaderMap) -> Option<Response> {
         let text = |name| headers.get(name).and_then(|value: &HeaderValue| value.to_str().ok());
         let Some(password) = self.password else {
@@ -103,6 +104,7 @@ impl Server {
     }
 }
 
+/// Buffers a whole response body.
 async fn complete(body: Body) -> Result<Body, FileError> {
     let bytes = axum::body::to_bytes(body, RESPONSE_BYTES_MAX).await;
     bytes.map(Body::from).map_err(|error| FileError::Node(format!("cannot complete the response: {error}")))
@@ -135,7 +137,7 @@ async fn answer(State(server): State<Server>, request: Request) -> Response {
     } else if state.method == Method::PUT && state.modified_ms.is_some() && response.status().is_success() {
         response.headers_mut().insert("x-oc-mtime", HeaderValue::from_static("accepted"));
     }
-    // Other members' scripts must not run on this origin, where they could write with this relay's keys.
+    // Scripts in files that others have stored must not run on this origin, where they could write with our keys.
     let headers = response.headers_mut();
     headers
         .entry(header::CONTENT_SECURITY_POLICY)

@@ -16,10 +16,10 @@ use quorate_types::TimestampMs;
 use std::sync::Arc;
 
 #[derive(Clone, Debug)]
-pub(super) struct Request(Arc<Facts>);
+pub(super) struct Request(Arc<RequestState>);
 
 #[derive(Debug)]
-pub(super) struct Facts {
+pub(super) struct RequestState {
     pub(super) relay: Relay,
     pub(super) method: Method,
     /// The components of the path in the request line. The list is empty if the path is invalid.
@@ -32,14 +32,16 @@ pub(super) struct Facts {
     pub(super) is_shallow: bool,
     /// The modification time in `X-OC-Mtime`, which rclone and Nextcloud's clients send.
     pub(super) modified_ms: Option<TimestampMs>,
-    state: Mutex<State>,
+    state: Mutex<Recorded>,
 }
 
+/// What a request has recorded while `dav-server` handled it.
 #[derive(Debug, Default)]
-struct State {
+struct Recorded {
     /// The first error that `dav-server` cannot report, or would ignore.
     failure: Option<FileError>,
-    shown: Vec<ReportedState>,
+    reported: Vec<ReportedState>,
+    /// The lock checks that `dav-server` has made, which the transaction repeats.
     unlocked: Vec<Unlocked>,
 }
 
@@ -53,9 +55,9 @@ struct ReportedState {
 }
 
 impl std::ops::Deref for Request {
-    type Target = Facts;
+    type Target = RequestState;
 
-    fn deref(&self) -> &Facts {
+    fn deref(&self) -> &RequestState {
         &self.0
     }
 }
@@ -75,7 +77,7 @@ impl Request {
         let conditions = [header::IF_MATCH, header::IF_NONE_MATCH, header::IF_UNMODIFIED_SINCE];
         let seconds =
             text("x-oc-mtime").and_then(|text| text.parse::<f64>().ok()).filter(|seconds| *seconds >= 0.0);
-        Self(Arc::new(Facts {
+        Self(Arc::new(RequestState {
             relay,
             method: method.clone(),
             names: DavPath::from_uri(uri).ok().and_then(|path| names(&path).ok()).unwrap_or_default(),
@@ -88,9 +90,10 @@ impl Request {
         }))
     }
 
+    /// Runs `work` on a blocking thread.
     pub(super) async fn run<T: Send + 'static>(
         &self,
-        work: impl FnOnce(&Facts) -> Result<T> + Send + 'static,
+        work: impl FnOnce(&RequestState) -> Result<T> + Send + 'static,
     ) -> FsResult<T> {
         let request = self.clone();
         let done = tokio::task::spawn_blocking(move || work(&request)).await;
@@ -104,7 +107,7 @@ impl Request {
     pub(super) fn at<T: Send + 'static>(
         &self,
         path: &DavPath,
-        work: impl Fn(&Facts, InodeNumber) -> Result<T> + Send + 'static,
+        work: impl Fn(&RequestState, InodeNumber) -> Result<T> + Send + 'static,
     ) -> FsFuture<'_, T> {
         let names = names(path);
         self.run(move |request| request.with_inode(&names?, |number| work(request, number))).boxed()
@@ -114,14 +117,14 @@ impl Request {
     pub(super) fn named<T: Send + 'static>(
         &self,
         path: &DavPath,
-        work: impl FnOnce(&Facts, &NameInDirectory) -> Result<T> + Send + 'static,
+        work: impl FnOnce(&RequestState, &NameInDirectory) -> Result<T> + Send + 'static,
     ) -> FsFuture<'_, T> {
         let names = names(path);
         self.run(move |request| work(request, &request.place(&names?)?)).boxed()
     }
 }
 
-impl Facts {
+impl RequestState {
     pub(super) fn is_transfer(&self) -> bool {
         matches!(self.method.as_str(), "COPY" | "MOVE")
     }
@@ -146,8 +149,8 @@ impl Facts {
     /// Returns the attributes of a path, which stay the same throughout the request. A request that changes
     /// anything fetches them from a node instead of the cache.
     pub(super) fn show(&self, names: &[Name]) -> Result<Attributes> {
-        if let Some(shown) = self.state.lock().shown.iter().find(|shown| shown.names == names) {
-            return shown.attributes.ok_or(FileError::NotFound);
+        if let Some(reported) = self.state.lock().reported.iter().find(|reported| reported.names == names) {
+            return reported.attributes.ok_or(FileError::NotFound);
         } else if !self.only_reads() {
             self.relay.folder().refresh_path(names)?;
         }
@@ -156,7 +159,7 @@ impl Facts {
             Err(FileError::NotFound) => None,
             attributes => Some(attributes?),
         };
-        self.state.lock().shown.push(ReportedState { names: names.to_vec(), place, attributes });
+        self.state.lock().reported.push(ReportedState { names: names.to_vec(), place, attributes });
         attributes.ok_or(FileError::NotFound)
     }
 
@@ -171,9 +174,9 @@ impl Facts {
         state.failure.clone().map_or(Ok(()), Err)?;
         let identity = |one: Attributes| (one.number, if one.kind == Kind::Directory { 0 } else { one.tag });
         let names = state
-            .shown
+            .reported
             .iter()
-            .filter_map(|shown| Some((shown.place.clone()?, shown.attributes.map(identity))));
+            .filter_map(|reported| Some((reported.place.clone()?, reported.attributes.map(identity))));
         let needs_names = self.is_conditional || self.is_transfer() || self.method == Method::DELETE;
         Ok(Conditions { names: names.filter(|_| needs_names).collect(), unlocked: state.unlocked.clone() })
     }
@@ -183,6 +186,7 @@ impl Facts {
         self.state.lock().failure.get_or_insert(error);
     }
 
+    /// Converts an error for `dav-server`, and records it if that library has no equivalent.
     pub(super) fn failed(&self, error: FileError) -> FsError {
         match error {
             FileError::NotFound | FileError::NotADirectory => FsError::NotFound,

@@ -1,14 +1,14 @@
 //! Implements WebDAV's COPY and MOVE. One transaction replaces the target, which stays unchanged if anything
 //! fails before that.
 
-use super::request::Facts;
+use super::request::RequestState;
 use crate::error::{FileError, Result};
 use crate::folder::{
     Attributes, Conditions, Content, Durability, ModeAndTime, Move, NameInDirectory, Target,
 };
 use quorate_rpc_types::folder::{InodeNumber, Kind, Name};
 
-impl Facts {
+impl RequestState {
     /// Copies or moves the request's path to the path `to`.
     pub(super) fn transfer(&self, to: &[Name]) -> Result<()> {
         if to.starts_with(&self.names) || self.names.starts_with(to) {
@@ -21,6 +21,7 @@ impl Facts {
         })
     }
 
+    /// Moves `source`, or copies it. A directory is copied under a temporary name, which then replaces the target.
     fn transfer_inode(&self, source: Attributes, to: &[Name]) -> Result<()> {
         let place = self.place(to)?;
         let target = match self.show(to) {

@@ -11,11 +11,12 @@ use quorate_rpc_types::folder::{
 use quorate_types::codec::encode;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The key of the entry that lists the folder's `age` recipients. It uses inode 0, which no file has.
+/// The key of the entry that lists the public keys for which the folder's files are encrypted with `age`. It uses inode
+/// 0, which no file has.
 pub(super) const RECIPIENTS: Key = Key::Inode(InodeNumber(0));
 /// How often an operation is run before apparent damage to the folder is reported. Data entries read at
 /// different heights can look inconsistent although they are not.
-const LOOKS: u32 = 3;
+const READ_ATTEMPTS: u32 = 3;
 
 pub(super) struct Attempt<'a> {
     view: View<'a>,
@@ -38,11 +39,11 @@ impl<'a> Attempt<'a> {
 
     /// Runs `work`, and again with fresh data entries if the folder appears to be damaged.
     pub(super) fn run<T>(view: View<'a>, mut work: impl FnMut(&mut Attempt<'_>) -> Result<T>) -> Result<T> {
-        let mut looks = 1;
+        let mut attempts = 1;
         loop {
             let mut attempt = Self::new(view);
             match work(&mut attempt) {
-                Err(FileError::Damaged(_)) if looks < LOOKS => looks += 1,
+                Err(FileError::Damaged(_)) if attempts < READ_ATTEMPTS => attempts += 1,
                 done => return done,
             }
             attempt.forget();
@@ -86,7 +87,8 @@ impl<'a> Attempt<'a> {
             Some(value) => Step::Put(*key, value.clone()),
             None => Step::Delete(*key),
         }));
-        // Other relays subscribe to this one key, so uploads do not reach them.
+        // Other relays subscribe to changes of the marker entry. Only changes of inodes and directories rewrite it, so
+        // the chunks of an upload cause no events.
         if self.written.keys().any(|key| matches!(key, Key::Inode(_) | Key::Bucket(..))) {
             steps.push(Step::Put(Key::Mark, mark_for(will_be_encrypted).to_vec()));
         }
@@ -101,6 +103,7 @@ impl<'a> Attempt<'a> {
     }
 
     pub(super) fn directory(&mut self, number: InodeNumber) -> Result<Inode> {
+        // Bucket 1 is the root of the trie that holds the directory's names.
         self.prefetch(&[Key::Inode(number), Key::Bucket(number, 1)])?;
         let (inode, _) = self.inode(number)?.ok_or(FileError::NotFound)?;
         if inode.kind == Kind::Directory { Ok(inode) } else { Err(FileError::NotADirectory) }

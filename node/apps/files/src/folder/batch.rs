@@ -7,11 +7,13 @@ use quorate_types::instruction::INSTRUCTIONS_MAX;
 use quorate_types::transaction::WITNESSES_MAX;
 use std::collections::BTreeMap;
 
-/// The size of a transaction without its instructions if it has the maximum number of signatures, in bytes.
+/// An upper bound of a transaction's size without its instructions, in bytes: 64 for its other fields, and 97 for each
+/// public key with its signature.
 const ENVELOPE_BYTES: usize = 64 + WITNESSES_MAX * 97;
 
 /// Returns an upper bound of the size of these conditions and writes in a transaction.
 pub(super) fn encoded_bytes(steps: &[Step]) -> usize {
+    // An instruction has up to 74 bytes of fixed fields, a key of up to 21 bytes, and a value or an optional digest.
     steps.iter().map(|step| 74 + 21 + if let Step::Put(_, value) = step { value.len() } else { 33 }).sum()
 }
 

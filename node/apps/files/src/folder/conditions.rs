@@ -31,10 +31,12 @@ impl NameInDirectory {
 pub(crate) struct Conditions {
     /// The names to check, each with the file version that it must refer to, or `None` if it must be free.
     pub(crate) names: Vec<(NameInDirectory, Option<Identity>)>,
+    /// The paths that no other client may have locked.
     pub(crate) unlocked: Vec<Unlocked>,
 }
 
 impl Conditions {
+    /// Returns these conditions with one more name to check.
     pub(crate) fn and(&self, place: &NameInDirectory, identity: Option<Identity>) -> Self {
         let mut more = self.clone();
         more.names.push((place.clone(), identity));

@@ -11,9 +11,9 @@ use std::sync::Arc;
 /// The contents of a file that is being edited. Clones share the chunks, so a clone is a cheap snapshot.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Content {
+    /// The stored version under the edits, or `None` for a new file.
     pub(super) base: Option<Version>,
-    /// The length of the prefix of the stored version under the edits that has survived truncation. Unwritten
-    /// bytes beyond it are zero.
+    /// The number of leading bytes of `base` that no truncation has cut off. Unwritten bytes beyond them are zero.
     kept: usize,
     len: usize,
     /// The written chunks by index. Bytes beyond the end of a short chunk are zero.

@@ -1,4 +1,5 @@
-//! Decides for whom a file is encrypted. If the folder lists recipients, that list applies to every writer.
+//! Decides for whom a shared folder's files are encrypted with the program `age`. A recipient is a public key that can
+//! decrypt a file. If the folder lists recipients, that list applies to every writer.
 
 use super::Folder;
 use super::attempt::{Attempt, RECIPIENTS};
@@ -112,6 +113,7 @@ impl Folder {
         self.encrypts_with(&self.recipients()?, old)
     }
 
+    /// Works as [`Self::encrypts`] does, for a folder with these recipients.
     pub(super) fn encrypts_with(&self, recipients: &[String], old: Option<&Version>) -> Result<bool> {
         if !recipients.is_empty() {
             let age = self.keys.age("folder")?;
@@ -128,6 +130,8 @@ impl Folder {
         Ok(self.keys.age.is_some())
     }
 
+    /// Encrypts for the folder's recipients, or else for this relay's own. It refuses to leave a file with fewer
+    /// recipients than its version `old` has.
     pub(super) fn encrypt(
         &self,
         plain: &[u8],

@@ -19,6 +19,7 @@ use std::collections::BTreeMap;
 const NAME: &[u8] = b"blake3 subtrees";
 /// The file size up to which no subtree hashes are stored, because reading the whole file is cheap.
 const FILE_BYTES_MIN: u64 = 4 * CHUNK_BYTES as u64;
+/// The equal subtrees have at least this size, and there are at most `SUBTREES` of them.
 const SUBTREE_BYTES_MIN: u64 = 128 * 1024;
 const SUBTREES: u64 = 64;
 
@@ -45,11 +46,13 @@ fn spans(size: u64) -> Vec<Span> {
     all
 }
 
+/// Returns the hashes of the two children of a node in the BLAKE3 tree.
 fn halves(known: &SubtreeHashes, (start, end): Span, read: Read<'_>) -> Result<[ChainingValue; 2]> {
     let middle = start + left_subtree_len(end - start);
     Ok([subtree(known, (start, middle), read)?, subtree(known, (middle, end), read)?])
 }
 
+/// Returns the hash of a subtree. It reads only the bytes that no hash in `known` covers.
 fn subtree(known: &SubtreeHashes, (start, end): Span, read: Read<'_>) -> Result<ChainingValue> {
     if let Some(value) = known.get(&(start, end)) {
         return Ok(*value);

@@ -1,5 +1,5 @@
-//! File locks that hold across all machines that use a shared folder. Such a lock, called a lease, covers a
-//! path, and ends by itself unless its holder renews it.
+//! File locks that hold across all machines that use a shared folder. Such a lock, called a lease, covers a path, and
+//! ends by itself unless its holder renews it. Leases are stored on the chain in a few data entries, called tables.
 //!
 //! Each file relay compares the end of a lease with its own clock. Contents never depend on that, because
 //! every write has its own conditions.
@@ -38,6 +38,7 @@ pub(crate) struct Unlocked {
     pub(crate) path: String,
     /// Whether the condition includes everything below the path.
     pub(crate) is_deep: bool,
+    /// The tokens of the leases that the writer holds.
     pub(crate) tokens: Vec<u128>,
 }
 
@@ -101,6 +102,7 @@ impl Attempt<'_> {
         Ok(all.iter().find(|lease| !is_held(lease) && !is_shared_with_writer(lease)).cloned())
     }
 
+    /// Removes the stored lease with this one's token, and stores this one instead if `keeps` is set.
     fn replace_lease(&mut self, lease: &Lease, keeps: bool) -> Result<()> {
         let key = table(&lease.path, lease.is_deep);
         let mut all = self.table(key)?;
@@ -150,6 +152,7 @@ impl Folder {
     }
 
     pub(crate) fn blocking_lease(&self, unlocked: &Unlocked) -> Result<Option<Lease>> {
+        // The cache may still show a released lease, so ask a node before the write is refused.
         if self.reading(|attempt| attempt.blocking_lease(unlocked))?.is_none() {
             return Ok(None);
         }

@@ -1,6 +1,6 @@
-//! Tracks and deletes chunks that no file refers to. The chain cannot list keys, so a *slot* entry records
-//! such chunks from before the first is written until the last is deleted. If a file relay dies, any other
-//! can then free the space.
+//! Tracks and deletes loose chunks, which are file chunks on the chain that no file refers to. The chain cannot list
+//! keys, so one of a folder's 256 cleanup slots (data entries) records such chunks from before the first is written
+//! until the last is deleted. If a relay dies, any other can then free the space, which is called a sweep.
 
 use super::Folder;
 use super::attempt::Attempt;
@@ -46,13 +46,14 @@ pub(super) enum LooseKind {
 /// The chunks that a change leaves to be removed after its commit: the cleanup slot that names them, its
 /// value, and their keys.
 #[derive(Debug, Default)]
-pub(super) struct Dropped(Option<(Key, Loose, Vec<Key>)>);
+pub(super) struct Orphans(Option<(Key, Loose, Vec<Key>)>);
 
-impl Dropped {
+impl Orphans {
     pub(super) const fn is_empty(&self) -> bool {
         self.0.is_none()
     }
 
+    /// Deletes all chunks of a file version, as [`Self::some`] does.
     pub(super) fn all(attempt: &mut Attempt<'_>, inode: InodeNumber, old: &Contents) -> Result<Self> {
         let keys = attempt.keys_of(inode, old)?;
         Self::some(attempt, inode, old, keys, None)
@@ -85,6 +86,7 @@ impl Attempt<'_> {
     pub(super) fn free_slot(&mut self) -> Result<Key> {
         let first: u8 = rand::random();
         let slots: Vec<_> = (0..=u8::MAX).map(|count| Key::Loose(first.wrapping_add(count))).collect();
+        // Most slots are free, so fetch the first one alone.
         for some in slots[..1].chunks(1).chain(slots[1..].chunks(SLOTS_AT_ONCE.into())) {
             self.prefetch(some)?;
             for slot in some {
@@ -151,7 +153,7 @@ impl Attempt<'_> {
 impl Folder {
     /// Deletes the chunks that a committed change has orphaned. A failure is only logged, because the change
     /// has already taken effect.
-    pub(super) fn finish(&self, dropped: Dropped) {
+    pub(super) fn finish(&self, dropped: Orphans) {
         let Some((slot, loose, keys)) = dropped.0 else { return };
         let deleted = match self.delete_all(slot, &loose, &keys, None) {
             Err(FileError::Stale) => self.sweep_slot(slot, |_| false),

@@ -48,7 +48,7 @@ use crate::now;
 use crate::store::{Change, Step, Store};
 use crate::threads::spawn_on_pool;
 use attempt::Attempt;
-use loose::Dropped;
+use loose::Orphans;
 use overlay::PENDING;
 use queue::{Mode, Queue};
 use quorate_rpc_types::folder::{
@@ -143,6 +143,7 @@ impl Folder {
         &*self.store
     }
 
+    /// Runs `work` on the committed entries and the acknowledged changes, without writing.
     fn reading<T>(&self, work: impl FnMut(&mut Attempt<'_>) -> Result<T>) -> Result<T> {
         Attempt::run(self.queue.view(), work)
     }
@@ -188,7 +189,7 @@ impl Folder {
     fn commit(
         &self,
         durability: &Durability,
-        work: impl Fn(&mut Attempt<'_>) -> Result<Dropped> + Send + 'static,
+        work: impl Fn(&mut Attempt<'_>) -> Result<Orphans> + Send + 'static,
     ) -> Result<()> {
         // A member who cannot read an encrypted folder's files must not remove them either.
         self.may_write_files()?;
@@ -257,6 +258,7 @@ impl Folder {
         let mut tag = inode.contents.generation;
         let mut modified_ms = inode.modified_ms;
         if inode.kind == Kind::Directory {
+            // Every change of a directory's names rewrites bucket 1, the root of their trie.
             let top = Key::Bucket(number, 1);
             let names_height = attempt.get(top)?.ok_or(FileError::Damaged(top))?.written;
             // A time that was set holds until the names change.
@@ -313,7 +315,8 @@ impl Folder {
         self.commit(durability, move |attempt| {
             let (mut before, height) = attempt.inode(number)?.ok_or(FileError::NotFound)?;
             attempt.check(&conditions)?;
-            // An older relay leaves a directory's time in place when its names change, although it no longer counts.
+            // A time that was set on a directory holds only until its names change, which rewrites bucket 1. Relays of
+            // earlier releases leave the outdated time in the inode, so clear it here.
             let top =
                 (before.kind == Kind::Directory).then(|| attempt.get(Key::Bucket(number, 1))).transpose()?;
             if top.flatten().is_some_and(|top| top.written > height) {
@@ -327,10 +330,11 @@ impl Folder {
             }
             if inode != before {
                 let is_timed = inode.kind == Kind::Directory && inode.modified_ms != before.modified_ms;
+                // `contents_height` keeps the block that wrote the contents. A directory's new time counts from now instead.
                 inode.contents_height = Some(height).filter(|height| !is_timed && *height != PENDING);
                 attempt.put(Key::Inode(number), &inode);
             }
-            Ok(Dropped::default())
+            Ok(Orphans::default())
         })
     }
 }

@@ -1,7 +1,10 @@
 //! Creates, moves and removes directory entries, each in one transaction.
+//!
+//! A directory's names are in a binary trie of data entries, called buckets. Bucket 1 is the root, and the children of
+//! bucket `b` are `2b` and `2b + 1`, so `b ^ 1` is its sibling. Only the leaves hold names.
 
 use super::attempt::Attempt;
-use super::loose::Dropped;
+use super::loose::Orphans;
 use super::overlay::PENDING;
 use super::{Conditions, Durability, Folder, NameInDirectory, new_number};
 use crate::error::{FileError, Result};
@@ -14,18 +17,15 @@ use quorate_types::codec::{List, encode};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-/// The size above which a directory bucket (a data entry with some of a directory's names) is split. Two
-/// sibling buckets are merged if together they fit into `MERGE_BYTES`.
+/// The size above which a bucket is split. Two siblings are merged if together they fit into `MERGE_BYTES`.
 const SPLIT_BYTES: usize = BUCKET_BYTES_MAX / 2;
 const MERGE_BYTES: usize = BUCKET_BYTES_MAX / 8;
-/// The maximum number of levels in a directory's trie of name buckets that one removal merges. Each takes
-/// five of a transaction's 64 instructions.
+/// The maximum number of trie levels that one removal merges. Each takes five of a transaction's 64 instructions.
 const MERGES: usize = 3;
 /// The maximum depth to which a directory can be moved. The transaction needs a condition for each ancestor
 /// of the destination.
 pub(crate) const MOVE_DEPTH_MAX: usize = 24;
-/// The maximum number of name buckets (data entries of a directory) that are deleted in the same transaction
-/// as their empty directory.
+/// The maximum number of buckets that are deleted in the same transaction as their empty directory.
 const EMPTY_BUCKETS: usize = 3;
 
 const FULL: FileError =
@@ -88,8 +88,7 @@ impl Attempt<'_> {
         self.put_leaf(directory, leaf)
     }
 
-    /// Returns the numbers of all name buckets (data entries) of an empty directory, deepest last. Fails if
-    /// the directory is not empty.
+    /// Returns the numbers of all buckets of an empty directory, deepest last. Fails if the directory is not empty.
     fn empty_buckets(&mut self, directory: InodeNumber) -> Result<Vec<u32>> {
         let mut numbers = vec![1];
         let mut next = 0;
@@ -106,7 +105,7 @@ impl Attempt<'_> {
 
     /// Deletes an inode with its directory buckets or file chunks. A missing inode is no error, so that its
     /// name can still be removed.
-    fn destroy(&mut self, child: &Child) -> Result<Dropped> {
+    fn destroy(&mut self, child: &Child) -> Result<Orphans> {
         let number = child.inode;
         if child.kind == Kind::Directory {
             let buckets = self.empty_buckets(number)?;
@@ -117,15 +116,15 @@ impl Attempt<'_> {
         }
         let Some(entry) = self.get(Key::Inode(number))? else {
             self.require(Key::Inode(number));
-            return Ok(Dropped::default());
+            return Ok(Orphans::default());
         };
         self.delete(Key::Inode(number));
         let inode = Inode::from_bytes(&entry.value);
-        inode.map_or(Ok(Dropped::default()), |inode| Dropped::all(self, number, &inode.contents))
+        inode.map_or(Ok(Orphans::default()), |inode| Orphans::all(self, number, &inode.contents))
     }
 
-    /// Merges two name buckets (data entries) of an empty directory if it has more than one transaction can
-    /// delete. Returns whether it merged any.
+    /// Merges two buckets of an empty directory that has too many for one transaction to delete. Returns whether it
+    /// did.
     fn shrink(&mut self, place: &NameInDirectory) -> Result<bool> {
         let child = self.child(place.directory, &place.name)?;
         let Some(number) = child.filter(|child| child.kind == Kind::Directory).map(|child| child.inode)
@@ -188,7 +187,7 @@ impl Move {
         let conditions = Conditions::default();
         Self { from: from.clone(), to: to.clone(), moved, may_replace: false, aside: None, conditions }
     }
-    fn apply(&self, attempt: &mut Attempt<'_>) -> Result<Dropped> {
+    fn apply(&self, attempt: &mut Attempt<'_>) -> Result<Orphans> {
         let Self { from, to, .. } = self;
         let moved = attempt.child(from.directory, &from.name)?.filter(|child| child.inode == self.moved);
         let moved = moved.ok_or(FileError::NotFound)?;
@@ -207,10 +206,10 @@ impl Move {
             attempt.put(key, &Inode { parent: to.directory, contents_height, ..inode });
         }
         let dropped = match (replaced, &self.aside) {
-            (None, _) => Dropped::default(),
+            (None, _) => Orphans::default(),
             (Some(replaced), Some(name)) => {
                 attempt.link(to.directory, Child { name: name.clone(), ..replaced })?;
-                Dropped::default()
+                Orphans::default()
             }
             (Some(replaced), None) => {
                 check_kind(&replaced, moved.kind == Kind::Directory)?;
@@ -239,12 +238,13 @@ impl Folder {
         let behind = durability.clone();
         let other_name =
             matches!(durability, Durability::Behind(_)).then(|| place.for_copy("conflict copy").name);
+        // The closure runs again after each conflict. A taken name is an error only until the change is acknowledged.
         let is_queued = Arc::new(AtomicBool::new(false));
         let was_queued = Arc::clone(&is_queued);
         self.commit(durability, move |attempt| {
             let name = match (attempt.child(parent, &name)?, &other_name, &behind) {
                 (None, ..) => &name,
-                (Some(own), ..) if own.inode == number => return Ok(Dropped::default()),
+                (Some(own), ..) if own.inode == number => return Ok(Orphans::default()),
                 (Some(_), Some(other), Durability::Behind(failed)) if was_queued.load(Ordering::Relaxed) => {
                     failed(FileError::Exists);
                     other
@@ -255,7 +255,7 @@ impl Folder {
             attempt.put(Key::Inode(number), &Inode { parent, ..Inode::new(Kind::Directory, mode, now()) });
             attempt.put(Key::Bucket(number, 1), &Bucket::Names(List::default()));
             attempt.link(parent, Child { name: name.clone(), inode: number, kind: Kind::Directory })?;
-            Ok(Dropped::default())
+            Ok(Orphans::default())
         })?;
         is_queued.store(true, Ordering::Relaxed);
         Ok(number)

@@ -1,4 +1,4 @@
-//! The data entries that pending changes will write, laid over the committed ones.
+//! The data entries of a shared folder that its queued, uncommitted changes will write, laid over the committed ones.
 
 use crate::error::Result;
 use crate::store::{Change, Step, Store, complete};
@@ -53,6 +53,8 @@ pub(super) struct View<'a> {
 }
 
 impl View<'_> {
+    /// Returns the latest visible pending value of each key. The outer `None` means that there is none, and the inner
+    /// one that the entry is deleted.
     fn pending(&self, keys: impl Iterator<Item = Key>) -> Vec<Option<Option<Vec<u8>>>> {
         let overlay = self.overlay.lock();
         let is_seen = |(id, _): &&Written| self.sees_all || *id <= overlay.acknowledged;

@@ -1,5 +1,8 @@
-//! Cuts a new file version into pieces (chunks and chunk lists), and finds those that the previous version
-//! already has.
+//! Cuts a new file version into pieces, and finds those that the previous version already has.
+//!
+//! A piece is a data entry on the chain: either a chunk of the file's bytes, or a list of references to
+//! `PIECES_IN_LIST` chunks. The inode of a small file refers directly to its chunks, and that of a large one to chunk
+//! lists.
 
 use super::content::Content;
 use super::read::Version;
@@ -12,6 +15,7 @@ use std::sync::Arc;
 /// The key and bytes of a chunk or chunk list that must be uploaded.
 pub(super) type NewPiece = (Key, Arc<Vec<u8>>);
 
+/// A new file version, with the pieces to upload and to delete when it replaces the previous one.
 pub(super) struct Plan {
     pub(super) version: Version,
     /// The chunks and chunk lists that the file's previous version does not have.
@@ -21,11 +25,14 @@ pub(super) struct Plan {
 }
 
 impl Plan {
-    /// Plans the storing of `content` as the replacement of file version `old`. The stored version on which
-    /// `content` is based must be `old`, or absent.
+    /// Plans the storing of `content` in inode `number`, as the replacement of the version `old`. The stored version
+    /// on which `content` is based must be `old`, or absent.
+    ///
+    /// `generation` is the new version's random id. If `content` is encrypted, `plain_size` is its size after decryption.
     pub(super) fn new(
         folder: &Folder,
-        (number, generation): (InodeNumber, u64),
+        number: InodeNumber,
+        generation: u64,
         content: &Content,
         plain_size: Option<u64>,
         old: Option<&Version>,
@@ -35,6 +42,8 @@ impl Plan {
             Contents { generation, size: content.len(), digest, plain_size, pieces: List::default() };
         let has_lists = contents.has_lists();
         let count = contents.chunks();
+        // The hashes of BLAKE3 subtrees let the next edit compute the digest without reading unchanged bytes.
+        // Encryption changes every byte each time, so an encrypted file does not store them.
         let tree = if plain_size.is_some() { Vec::new() } else { tree };
         let mut plan =
             Self { version: Version { number, contents, tree }, fresh: Vec::new(), dropped: Vec::new() };
@@ -42,6 +51,8 @@ impl Plan {
             old.filter(|old| old.contents.has_lists()).map_or(&[][..], |old| &old.contents.pieces);
         let mut pieces = Vec::new();
         let mut dropped_lists = Vec::new();
+        // Each round covers the chunks of one list, up to the end of the longer version. `pieces` collects what the
+        // inode will refer to.
         for at in 0..count.max(old.map_or(0, |old| old.contents.chunks())).div_ceil(PIECES_IN_LIST) {
             let first = at * PIECES_IN_LIST;
             let old_list = old_lists.get(at).copied();
@@ -90,6 +101,7 @@ impl Plan {
         Ok(after)
     }
 
+    /// Returns `old` if it has these bytes. Otherwise it adds a new piece to those that must be uploaded.
     fn piece(&mut self, bytes: Arc<Vec<u8>>, old: Option<Piece>, key_of: impl Fn(Piece) -> Key) -> Piece {
         let new = Piece { generation: self.version.contents.generation, digest: digest(&bytes) };
         old.filter(|old| old.digest == new.digest).unwrap_or_else(|| {

@@ -44,6 +44,7 @@ trait Operation: Send {
     fn finish(self: Box<Self>, outcome: Result<()>);
 }
 
+/// The only [`Operation`]. `work` builds the change, and `finish` receives the `value` of its last run.
 struct Typed<W, F, T> {
     work: W,
     finish: F,
@@ -66,6 +67,7 @@ where
     }
 }
 
+/// A change that is queued and not committed yet.
 struct Pending {
     id: u64,
     operation: Box<dyn Operation>,
@@ -84,6 +86,7 @@ struct State {
     last_id: u64,
     /// The id of the latest change that a caller is waiting for.
     urgent: u64,
+    /// Whether the committing thread is running.
     is_running: bool,
     /// The number of commit rounds that have timed out, and the latest one's error.
     stalls: u64,
@@ -260,6 +263,7 @@ impl Queue {
         let bytes_max = self.store.transaction_bytes_max();
         let mut counts = Vec::new();
         let mut batches = Vec::<Batch>::new();
+        // Whether the last batch may take further changes.
         let mut is_open = false;
         for one in state.pending.iter().take_while(|one| !one.change.is_empty()) {
             let may_share = one.tries < SHARED_TRIES && one.mode != Mode::Upload;
@@ -291,6 +295,7 @@ impl Queue {
         for (place, one) in state.pending.iter_mut().enumerate().filter(|(_, one)| one.mode == Mode::Awaited)
         {
             let error = if place < sent { error.clone() } else { FileError::Waiting };
+            // Fail the waiting caller now, and keep its place in the queue with an operation that does nothing.
             let released =
                 Box::new(Typed { work: |_: &mut Attempt<'_>| Ok(()), finish: drop, value: Ok(()) });
             std::mem::replace::<Box<dyn Operation>>(&mut one.operation, released).finish(Err(error.clone()));
@@ -304,8 +309,8 @@ impl Queue {
         true
     }
 
-    /// Finishes the changes that have succeeded or cannot succeed, and builds the others again on the present
-    /// data entries.
+    /// Finishes the changes that have succeeded or cannot succeed, and builds the others again on the present data
+    /// entries. `counts` and `outcomes` have the number of changes in each sent transaction, and its result.
     fn rebuild(&self, state: &mut State, counts: &[usize], outcomes: Vec<Result<()>>) {
         let is_stall = |error: &FileError| error.is_transient() && *error != FileError::Stale;
         let mut stall = outcomes.iter().find_map(|outcome| outcome.clone().err().filter(is_stall));
@@ -314,20 +319,20 @@ impl Queue {
         let overlay = Mutex::<Overlay>::default();
         let mut finished = Vec::new();
         let view = View { overlay: &overlay, ..self.writers_view() };
-        let mut unreadable = None;
+        let mut read_timeout = None;
         for mut one in std::mem::take(&mut state.pending) {
             match outcomes.next() {
                 Some((Ok(()), _)) => {
                     finished.push((one.operation, Ok(())));
                     continue;
                 }
-                Some((Err(error), was_shared)) => one.fail(error, was_shared),
+                Some((Err(error), shared_transaction)) => one.fail(error, shared_transaction),
                 None => {}
             }
             if one.failure.is_none() {
                 // After one read has timed out, the other changes need not wait for the same.
                 let built =
-                    unreadable.clone().map_or_else(|| build(view, &mut *one.operation, one.tries), Err);
+                    read_timeout.clone().map_or_else(|| build(view, &mut *one.operation, one.tries), Err);
                 one.change = match built {
                     Ok(change) if change.is_empty() => {
                         finished.push((one.operation, Ok(())));
@@ -335,7 +340,7 @@ impl Queue {
                     }
                     Ok(change) => change,
                     Err(error) if is_stall(&error) => {
-                        (unreadable, stall) = (Some(error.clone()), Some(error.clone()));
+                        (read_timeout, stall) = (Some(error.clone()), Some(error.clone()));
                         one.fail(error, false);
                         overlay.lock().add(one.id, &one.change);
                         Change::new()
@@ -368,16 +373,16 @@ impl Queue {
 
 impl Pending {
     /// Counts a failed attempt to commit this change, and abandons the change unless a retry can succeed.
-    fn fail(&mut self, error: FileError, was_shared: bool) {
+    fn fail(&mut self, error: FileError, shared_transaction: bool) {
         self.tries += 1;
-        let may_pass = if error.is_transient() {
+        let may_retry = if error.is_transient() {
             error == FileError::Stale || self.mode == Mode::Behind
         } else {
             // The fault may be in another change of the same transaction.
             self.tries = self.tries.max(SHARED_TRIES);
-            was_shared
+            shared_transaction
         };
-        if !may_pass || self.tries >= ATTEMPTS_MAX {
+        if !may_retry || self.tries >= ATTEMPTS_MAX {
             self.failure = Some(error);
         }
     }

@@ -1,4 +1,5 @@
-//! Reads the bytes of a file. The inode is proven, and has the digests of everything that is read here.
+//! Reads the bytes of a file in a shared folder. The file's inode was verified with a proof, and has the digests of its
+//! chunks. A large file's inode has the digests of chunk lists instead, which have those of the chunks.
 
 use super::Folder;
 use crate::error::{FileError, Result};
@@ -85,6 +86,7 @@ impl Folder {
         Ok(all[places.start % PIECES_IN_LIST..][..places.len()].to_vec())
     }
 
+    /// Reads a range of a version's bytes as they are stored, without decrypting them.
     pub(super) fn stored(
         &self,
         version: &Version,

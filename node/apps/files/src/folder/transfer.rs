@@ -30,6 +30,7 @@ const CHUNK_ROOM: usize = CHUNK_BYTES + 640;
 pub(crate) struct Transfer {
     folder: Folder,
     pub(super) number: InodeNumber,
+    /// The random id of the new file version, which is part of its chunks' keys.
     pub(super) generation: u64,
     /// The cleanup slot (a data entry) that tracks this upload's chunks, with its value after the latest
     /// queued transaction.
@@ -105,10 +106,12 @@ impl Transfer {
         is_useful && self.failure().is_none()
     }
 
-    /// Queues the upload of chunks and chunk lists of a file version that has at least `chunks` chunks.
+    /// Queues the upload of chunks and chunk lists of a file version that has at least `chunks` chunks. If they are not
+    /// encrypted (`is_plain`), the upload fails once the folder requires encryption.
     pub(super) fn send(&mut self, fresh: &[NewPiece], chunks: usize, is_plain: bool) -> Result<()> {
-        // Only the first transaction has a condition on the folder's marker, because one that is full of
-        // chunks has no space for it.
+        // Only the first transaction has a condition on the folder's marker entry, which says whether files must be
+        // encrypted. It carries one chunk, because a transaction that is full of chunks has no space for that
+        // condition.
         let (first, rest) = fresh.split_at(usize::from(self.slot.is_none()).min(fresh.len()));
         for some in first.chunks(1).chain(rest.chunks(self.chunks_at_once())) {
             self.failure().map_or(Ok(()), Err)?;

@@ -3,7 +3,7 @@
 
 use super::attempt::Attempt;
 use super::content::Content;
-use super::loose::{Dropped, Loose};
+use super::loose::{Loose, Orphans};
 use super::plan::Plan;
 use super::read::Version;
 use super::transfer::Transfer;
@@ -46,18 +46,18 @@ pub(crate) struct Target {
     pub(crate) place: Option<NameInDirectory>,
     /// The only version that may be replaced, or `None` for a new file.
     pub(crate) old: Option<Version>,
-    pub(crate) marks: ModeAndTime,
+    pub(crate) metadata: ModeAndTime,
     pub(crate) conditions: Conditions,
 }
 
 impl Target {
-    pub(crate) fn new_file(place: &NameInDirectory, marks: ModeAndTime) -> Self {
+    pub(crate) fn new_file(place: &NameInDirectory, metadata: ModeAndTime) -> Self {
         Self {
             number: super::new_number(),
             kind: Kind::File,
             place: Some(place.clone()),
             old: None,
-            marks,
+            metadata,
             conditions: Conditions::default(),
         }
     }
@@ -68,7 +68,7 @@ impl Target {
             kind: Kind::File,
             place,
             old: Some(old),
-            marks: ModeAndTime::default(),
+            metadata: ModeAndTime::default(),
             conditions: Conditions::default(),
         }
     }
@@ -106,14 +106,14 @@ struct Publication {
 }
 
 impl Publication {
-    fn apply(&self, attempt: &mut Attempt<'_>) -> Result<Dropped> {
-        let &Target { number, marks, kind, .. } = &self.target;
+    fn apply(&self, attempt: &mut Attempt<'_>) -> Result<Orphans> {
+        let &Target { number, metadata, kind, .. } = &self.target;
         let version = &self.plan.version;
-        // A node may have denied a transaction that it has committed.
+        // An earlier try may have been committed although a node reported that it was rejected.
         if attempt.tries > 0
             && attempt.inode(number)?.is_some_and(|(inode, _)| inode.contents == version.contents)
         {
-            return Ok(Dropped::default());
+            return Ok(Orphans::default());
         }
         let before = self.target.check(attempt, &self.recipients)?;
         match &self.slot {
@@ -127,11 +127,11 @@ impl Publication {
             attempt.link(place.directory, Child { name: place.name.clone(), inode: number, kind })?;
         }
         let own_slot = self.slot.as_ref().map(|(slot, _)| *slot);
-        let dropped = Dropped::some(attempt, number, &before.contents, self.plan.dropped.clone(), own_slot)?;
+        let dropped = Orphans::some(attempt, number, &before.contents, self.plan.dropped.clone(), own_slot)?;
         let mut inode = Inode {
-            mode: marks.mode.unwrap_or(before.mode),
+            mode: metadata.mode.unwrap_or(before.mode),
             clock_ms: self.clock_ms,
-            modified_ms: marks.modified_ms,
+            modified_ms: metadata.modified_ms,
             contents_height: None,
             contents: version.contents.clone(),
             ..before
@@ -170,7 +170,7 @@ impl Folder {
         let mut streamed = streamed.filter(|transfer| transfer.number == target.number);
         for _ in 0..UPLOADS_MAX {
             let mut transfer = streamed.take().unwrap_or_else(|| Transfer::new(self, target.number));
-            let mut plan = Plan::new(self, (target.number, transfer.generation), &stored, plain_size, old)?;
+            let mut plan = Plan::new(self, target.number, transfer.generation, &stored, plain_size, old)?;
             if !transfer.skip_sent(&mut plan.fresh) {
                 transfer.abandon();
                 continue;
@@ -183,6 +183,8 @@ impl Folder {
                 let publication = Publication { target, plan, recipients, slot, clock_ms: now() };
                 self.commit(durability, move |attempt| publication.apply(attempt))
             });
+            // If an upload's transaction fails, the publication only sees a stale counter, so prefer the upload's own
+            // error.
             let cause = |error| transfer.failure().filter(|_| error == FileError::Stale).unwrap_or(error);
             match outcome.map_err(cause) {
                 Ok(()) => {

@@ -19,6 +19,7 @@ pub(super) const LEASE: Duration = Duration::from_secs(30);
 /// The maximum number of locked ranges of one file.
 const RANGES_MAX: usize = 4_096;
 
+/// A local lock on the bytes from `first` to `last`, inclusive.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Range {
     pub(super) owner: u64,
@@ -143,6 +144,7 @@ impl FileLocks {
     /// committing what was written under it.
     pub(super) fn reduce_lease(&self, relay: &Relay, handle: &Handle) -> Result<()> {
         let mut held = self.lease.lock();
+        // The order `None < Some(false) < Some(true)` stands for no lock, a shared lock and an exclusive lock.
         let needed = self.ranges.lock().iter().map(|range| range.is_exclusive).max();
         let Some(lease) = held.clone().filter(|lease| Some(lease.is_exclusive) > needed) else {
             return Ok(());

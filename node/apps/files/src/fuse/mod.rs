@@ -42,7 +42,10 @@ const BLOCK_BYTES: u32 = 128 * 1024;
 
 /// A mounted folder. Dropping it unmounts the folder.
 #[derive(Debug)]
-pub struct Mounted(BackgroundSession, Arc<AtomicBool>);
+pub struct Mounted {
+    session: BackgroundSession,
+    ended: Arc<AtomicBool>,
+}
 
 /// Mounts the folder at `place`, accessible only to the current user.
 ///
@@ -77,7 +80,7 @@ pub fn mount(relay: Relay, place: &Path) -> std::io::Result<Mounted> {
     let _ = mount.id.set(opener::mount_id(place));
     let mount = Arc::downgrade(&mount);
     std::thread::Builder::new().name("mount".into()).spawn(move || watch(&mount))?;
-    Ok(Mounted(session, ended))
+    Ok(Mounted { session, ended })
 }
 
 /// Fails the waiting FUSE requests that are interrupted or block other programs, and renews the file locks on
@@ -85,7 +88,7 @@ pub fn mount(relay: Relay, place: &Path) -> std::io::Result<Mounted> {
 fn watch(mount: &Weak<Mount>) {
     let mut renewed = Instant::now();
     while let Some(mount) = mount.upgrade() {
-        mount.waiting.release_some();
+        mount.waiting.fail_stuck();
         if renewed.elapsed() >= locks::LEASE / 3 {
             renewed = Instant::now();
             mount.locks.renew(&mount.relay);
@@ -99,7 +102,7 @@ impl Mounted {
     /// Returns whether another process has unmounted the folder.
     #[must_use]
     pub fn has_ended(&self) -> bool {
-        self.1.load(Ordering::Relaxed)
+        self.ended.load(Ordering::Relaxed)
     }
 
     /// Unmounts the folder.
@@ -107,10 +110,11 @@ impl Mounted {
     /// # Errors
     /// Fails if the folder is still in use after some seconds. It is detached even then.
     pub fn unmount(self) -> std::io::Result<()> {
-        if self.has_ended() { Ok(()) } else { self.0.umount_and_join() }
+        if self.has_ended() { Ok(()) } else { self.session.umount_and_join() }
     }
 }
 
+/// A file that a program has opened.
 struct Open {
     handle: Handle,
     node: INodeNo,
@@ -119,7 +123,8 @@ struct Open {
     opener: u32,
     /// Whether a `close` or `fsync` has tried to commit the file since the last write.
     is_settled: AtomicBool,
-    /// The value of [`Handle::moves`] at the first read since the file was opened or locked.
+    /// How often a lock had switched the file to another version ([`Handle::moves`]) when this descriptor first read
+    /// it, since it was opened or locked.
     read_at: Mutex<Option<u64>>,
 }
 
@@ -175,8 +180,10 @@ struct Mount {
     nodes: Arc<Mutex<nodes::Nodes>>,
     locks: locks::Locks,
     waiting: waiting::Waiting,
-    /// When each process last got `ESTALE` for an open, or for a rename to this name.
+    /// When each process last got `ESTALE` for an open, or for a rename to this name. The kernel repeats such a request
+    /// once, and this identifies the repetition.
     refused: Mutex<LruCache<u32, (Instant, Option<NameInDirectory>)>>,
+    /// The last number that was issued for an open file or directory.
     last: AtomicU64,
     /// The kernel's mount id, as `/proc` shows it for open descriptors.
     id: OnceLock<Option<u64>>,

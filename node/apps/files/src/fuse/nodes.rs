@@ -7,7 +7,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 /// The bit that marks the node ids of additional open versions. No inode number of a folder has it.
-const FURTHER: u64 = 1 << 63;
+const EXTRA_NODE: u64 = 1 << 63;
 
 #[derive(Debug)]
 struct Node {
@@ -23,7 +23,8 @@ pub(super) struct Nodes {
     all: HashMap<u64, Node>,
     /// The node that a lookup of each inode returns.
     latest: HashMap<InodeNumber, u64>,
-    further: u64,
+    /// The counter from which the ids with [`EXTRA_NODE`] are made.
+    extra_nodes: u64,
 }
 
 impl Nodes {
@@ -42,8 +43,8 @@ impl Nodes {
     /// Counts a kernel lookup and returns its FUSE node id, which is a new one if the latest is `outdated`.
     pub(super) fn count_lookup(&mut self, number: InodeNumber, outdated: Option<u64>) -> u64 {
         let id = self.latest(number).filter(|id| Some(*id) != outdated).unwrap_or_else(|| {
-            self.further += 1;
-            if self.all.contains_key(&number.0) { FURTHER | self.further } else { number.0 }
+            self.extra_nodes += 1;
+            if self.all.contains_key(&number.0) { EXTRA_NODE | self.extra_nodes } else { number.0 }
         });
         self.latest.insert(number, id);
         self.all.entry(id).or_insert(Node { number, lookups: 0, open: None }).lookups += 1;

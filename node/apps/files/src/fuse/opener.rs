@@ -13,7 +13,7 @@ use std::time::Duration;
 const DESCRIPTORS: usize = 256;
 /// The time limit for inspecting a process's descriptors. If it closes a file during `exec`, they may be
 /// unreadable until that close is answered.
-const PATIENCE: Duration = Duration::from_millis(200);
+const TIMEOUT: Duration = Duration::from_millis(200);
 
 /// Returns the kernel's number for the mount at a path.
 pub(super) fn mount_id(place: &Path) -> Option<u64> {
@@ -30,9 +30,11 @@ pub(super) fn still_writes(process: u32, mount: Option<u64>, numbers: [u64; 2]) 
         let mut all = all.take(DESCRIPTORS).filter_map(|one| fs::read_to_string(one.path()).ok());
         let _ = answer.send(all.any(|info| writes(&info, mount, numbers)));
     });
-    answered.recv_timeout(PATIENCE) == Ok(true)
+    answered.recv_timeout(TIMEOUT) == Ok(true)
 }
 
+/// Checks whether the text of a `/proc/PID/fdinfo` file describes a descriptor that writes to the inode. Its flags are
+/// octal, and their lowest two bits are 0 for read-only access.
 fn writes(info: &str, mount: Option<u64>, numbers: [u64; 2]) -> bool {
     let field = |name: &str, radix| {
         u64::from_str_radix(info.lines().find_map(|line| line.strip_prefix(name))?.trim(), radix).ok()

@@ -1,4 +1,5 @@
-//! Carries out the kernel's requests. Other modules decode and answer them.
+//! Carries out the kernel's FUSE requests, which other modules decode and answer. A node is an inode as the kernel
+//! knows it. Each open version of a file has a node of its own.
 
 use super::locks::{FileLocks, Range};
 use super::waiting::Waiter;
@@ -179,10 +180,10 @@ impl Mount {
         handle: FileHandle,
         offset: u64,
     ) -> Result<Arc<Vec<Child>>> {
-        let (mut children, is_outdated) =
+        let (mut children, was_listed) =
             self.listings.lock().get(&handle.0).cloned().ok_or(FileError::Stale)?;
         if offset == 0 {
-            is_outdated.then(|| self.relay.folder().catch_up()).transpose()?;
+            was_listed.then(|| self.relay.folder().catch_up()).transpose()?;
             children = Arc::new(self.relay.list(number)?);
         }
         self.listings.lock().insert(handle.0, (Arc::clone(&children), true));

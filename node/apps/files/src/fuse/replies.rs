@@ -29,10 +29,12 @@ pub(super) fn has(flags: OpenFlags, flag: OFlags) -> bool {
     flags.0.cast_unsigned() & flag.bits() != 0
 }
 
+/// Replies with success. Like `entry` and `attributes`, it has the form of the `answer` that `Mount::defer` takes.
 pub(super) fn ok(_: &Mount, reply: ReplyEmpty, (): ()) {
     reply.ok();
 }
 
+/// Replies to a lookup. `outdated` is the FUSE node that must not be reused, because it has an older version open.
 pub(super) fn entry(mount: &Mount, reply: ReplyEntry, (found, outdated): (Attributes, Option<u64>)) {
     let keep = keep_for(found.kind);
     reply.entry_with_ttls(&keep, &keep, &mount.lookup_reply(&found, outdated), Generation(0));
@@ -73,7 +75,7 @@ impl Requests {
         let work = move |mount: &Mount, _: &_| {
             place.and_then(|place| Ok((make(mount, &place)?, None))).map_err(errno)
         };
-        self.0.later(request, &[parent.0], reply, work, entry);
+        self.0.defer(request, &[parent.0], reply, work, entry);
     }
 
     pub(super) fn remove(
@@ -90,7 +92,7 @@ impl Requests {
                 .and_then(|place| mount.relay.remove(place.directory, &place.name, is_directory))
                 .map_err(errno)
         };
-        self.0.later(request, &[parent.0], reply, work, ok);
+        self.0.defer(request, &[parent.0], reply, work, ok);
     }
 
     pub(super) fn set_lock(
@@ -109,11 +111,11 @@ impl Requests {
                 reply.ok();
             };
             let work = move |mount: &Mount, waiter: &_| mount.take_lock(&open, range, waits, waiter);
-            return self.0.later(request, &[], reply, work, answer);
+            return self.0.defer(request, &[], reply, work, answer);
         }
         let file = self.0.locks.of(open.handle.number());
         file.unlock(&range);
         let work = move |mount: &Mount, _: &_| file.reduce_lease(&mount.relay, &open.handle).map_err(errno);
-        self.0.later(request, &[], reply, work, ok);
+        self.0.defer(request, &[], reply, work, ok);
     }
 }

@@ -1,4 +1,7 @@
-//! Decodes and answers the kernel's requests. The kernel caches no bytes and no sizes of files.
+//! Decodes and answers the kernel's FUSE requests. The kernel caches no bytes and no sizes of files.
+//!
+//! A request that may wait for a commit goes to `Mount::defer`, which runs its `work` on another thread and then
+//! replies. Its second argument lists the inodes that the kernel keeps locked until then.
 
 use super::locks::Range;
 use super::replies::{attributes, data, entry, has, ok, place, range, stale};
@@ -65,8 +68,8 @@ impl Filesystem for Requests {
     }
 
     fn getattr(&self, _: &Request, node: INodeNo, _: Option<FileHandle>, reply: ReplyAttr) {
-        // The kernel checks the permissions of a directory before it takes its lock.
-        self.0.waiting.wants(node.0);
+        // The kernel reads a directory's permissions before it locks the directory, so a program may now block on it.
+        self.0.waiting.directory_needed(node.0);
         match self.0.attributes(node) {
             Ok(found) => attributes(&self.0, reply, found),
             Err(error) => reply.error(stale(error)),
@@ -90,7 +93,7 @@ impl Filesystem for Requests {
         let amendment = Amendment { mode: changes.mode.map(|mode| mode.bits()), modified_ms, size };
         let locked = if size.is_none() { &[node.0][..] } else { &[] };
         let work = move |mount: &Mount, _: &_| mount.amend(node, handle, amendment).map_err(stale);
-        self.0.later(request, locked, reply, work, attributes);
+        self.0.defer(request, locked, reply, work, attributes);
     }
 
     fn readlink(&self, _: &Request, node: INodeNo, reply: ReplyData) {
@@ -113,9 +116,9 @@ impl Filesystem for Requests {
         if kind != FileType::RegularFile {
             return reply.error(Errno::EPERM);
         }
-        let marks = ModeAndTime::with_mode(mode.bits() & 0o777);
+        let metadata = ModeAndTime::with_mode(mode.bits() & 0o777);
         self.make(request, (parent, text), reply, move |mount, place| {
-            mount.relay.attributes(mount.relay.create_committed(place, marks)?)
+            mount.relay.attributes(mount.relay.create_committed(place, metadata)?)
         });
     }
 
@@ -176,7 +179,7 @@ impl Filesystem for Requests {
         let work = move |mount: &Mount, _: &_| {
             places.and_then(|(from, to)| mount.rename(&from, &to, flags.is_empty(), process)).map_err(errno)
         };
-        self.0.later(request, &[from.0, to.0], reply, work, ok);
+        self.0.defer(request, &[from.0, to.0], reply, work, ok);
     }
 
     fn link(&self, _: &Request, _: INodeNo, _: INodeNo, _: &OsStr, reply: ReplyEntry) {
@@ -228,7 +231,7 @@ impl Filesystem for Requests {
                 Err(error) => reply.error(errno(error)),
             }
         };
-        self.0.later(request, &[parent.0], reply, move |mount, _| create(mount).map_err(refusal), answer);
+        self.0.defer(request, &[parent.0], reply, move |mount, _| create(mount).map_err(refusal), answer);
     }
 
     fn open(&self, request: &Request, node: INodeNo, flags: OpenFlags, _: bool, reply: ReplyOpen) {
@@ -244,7 +247,7 @@ impl Filesystem for Requests {
         };
         if access != Access::Read || is_strict {
             let work = move |mount: &Mount, _: &_| mount.open(node, access, process).map_err(stale);
-            return self.0.later(request, &[], reply, work, answer);
+            return self.0.defer(request, &[], reply, work, answer);
         }
         match self.0.open(node, access, process) {
             Ok(open) => answer(&self.0, reply, open),
@@ -287,7 +290,7 @@ impl Filesystem for Requests {
             let bytes = bytes.to_vec();
             let work = move |_: &Mount, _: &_| open.write(offset, &bytes).map_err(errno);
             let answer = move |_: &Mount, reply: ReplyWrite, ()| reply.written(count);
-            return self.0.later(request, &[], reply, work, answer);
+            return self.0.defer(request, &[], reply, work, answer);
         }
         match open.write(offset, bytes) {
             Ok(()) => reply.written(count),
@@ -319,13 +322,13 @@ impl Filesystem for Requests {
             let reduced = unlocked.map_or(Ok(()), |file| file.reduce_lease(&mount.relay, &open.handle));
             closed.and(reduced).map_err(plain_errno)
         };
-        self.0.later(request, &[], reply, work, ok);
+        self.0.defer(request, &[], reply, work, ok);
     }
 
     fn fsync(&self, request: &Request, _: INodeNo, handle: FileHandle, _: bool, reply: ReplyEmpty) {
         let open = self.0.file(handle);
         let work = move |_: &Mount, _: &_| open.and_then(|open| open.settled().sync()).map_err(plain_errno);
-        self.0.later(request, &[], reply, work, ok);
+        self.0.defer(request, &[], reply, work, ok);
     }
 
     fn release(
@@ -340,7 +343,7 @@ impl Filesystem for Requests {
     ) {
         let Some(open) = self.0.files.lock().remove(&handle.0) else { return reply.ok() };
         let unlocked = owner.and_then(|owner| self.0.locks.unlock_all(open.handle.number(), owner.0, true));
-        // It was written through a mapping, after the last descriptor was closed.
+        // A memory mapping can write to the file after its last descriptor was closed, so no `flush` has committed that.
         let publishes = !open.is_settled.load(Ordering::Relaxed) && open.handle.is_dirty();
         if publishes || unlocked.is_some() {
             let relay = self.0.relay.clone();
@@ -417,7 +420,7 @@ impl Filesystem for Requests {
 
     fn opendir(&self, _: &Request, node: INodeNo, _: OpenFlags, reply: ReplyOpen) {
         let number = InodeNumber(node.0);
-        self.0.waiting.wants(node.0);
+        self.0.waiting.directory_needed(node.0);
         match self.0.before_opening(number, false).and_then(|()| self.0.relay.folder().inode(number)) {
             Ok(_) => {
                 let handle = self.0.next_handle();
@@ -450,6 +453,7 @@ impl Filesystem for Requests {
             }
             end += 1;
         }
+        // The offsets count `.` and `..`, which `children` lacks.
         let listed = children.get((offset as usize).saturating_sub(2)..end.saturating_sub(2));
         self.0.relay.folder().prefetch(listed.unwrap_or_default());
         reply.ok();
@@ -461,7 +465,7 @@ impl Filesystem for Requests {
     }
 
     fn fsyncdir(&self, request: &Request, _: INodeNo, _: FileHandle, _: bool, reply: ReplyEmpty) {
-        self.0.later(request, &[], reply, |mount, _| mount.relay.settle().map_err(plain_errno), ok);
+        self.0.defer(request, &[], reply, |mount, _| mount.relay.settle().map_err(plain_errno), ok);
     }
 
     fn statfs(&self, _: &Request, _: INodeNo, reply: ReplyStatfs) {

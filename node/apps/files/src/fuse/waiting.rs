@@ -16,7 +16,7 @@ use std::time::{Duration, Instant};
 
 /// The age from which a waiting request fails with a timeout if it blocks another program. The kernel locks a
 /// directory while a change to its entries is pending.
-const GIVE_WAY_AFTER: Duration = Duration::from_secs(4);
+const BLOCKING_TIMEOUT: Duration = Duration::from_secs(4);
 /// The bits of SIGHUP, SIGINT, SIGQUIT, SIGKILL and SIGTERM in a signal mask.
 const ENDING_SIGNALS: u64 = 1 | 1 << 1 | 1 << 2 | 1 << 8 | 1 << 14;
 
@@ -36,12 +36,13 @@ macro_rules! refuse {
 }
 refuse!(ReplyAttr, ReplyCreate, ReplyEmpty, ReplyEntry, ReplyOpen, ReplyWrite);
 
+/// A request that has not been answered yet.
 pub(super) struct Waiter {
     began: Instant,
     process: u32,
     /// The inodes that the kernel keeps locked for this request.
     locked: Vec<u64>,
-    is_in_the_way: AtomicBool,
+    blocks_others: AtomicBool,
     is_interrupted: AtomicBool,
     refuse: Box<dyn Fn(Errno) + Send + Sync>,
 }
@@ -52,7 +53,7 @@ impl Waiter {
     }
 
     /// Checks whether the signal that interrupted the process is meant to end it. Other signals must not fail a write.
-    fn is_told_to_end(&self) -> bool {
+    fn is_being_terminated(&self) -> bool {
         let Ok(status) = std::fs::read_to_string(format!("/proc/{}/status", self.process)) else {
             return true;
         };
@@ -81,20 +82,20 @@ impl Waiting {
 
     /// Records that a process is about to use a directory, so that the requests which hold its lock are
     /// blocking it.
-    pub(super) fn wants(&self, directory: u64) {
+    pub(super) fn directory_needed(&self, directory: u64) {
         let all = self.0.lock();
-        let in_the_way = all.values().filter(|waiter| waiter.locked.contains(&directory));
-        in_the_way.for_each(|waiter| waiter.is_in_the_way.store(true, Ordering::Relaxed));
+        let blocking = all.values().filter(|waiter| waiter.locked.contains(&directory));
+        blocking.for_each(|waiter| waiter.blocks_others.store(true, Ordering::Relaxed));
     }
 
     /// Fails the waiting requests whose process is being terminated, and those that have blocked a directory
     /// for too long.
-    pub(super) fn release_some(&self) {
+    pub(super) fn fail_stuck(&self) {
         let all: Vec<_> = self.0.lock().values().cloned().collect();
         for waiter in all {
-            let gives_way =
-                waiter.is_in_the_way.load(Ordering::Relaxed) && waiter.began.elapsed() >= GIVE_WAY_AFTER;
-            if gives_way || (waiter.is_interrupted() && waiter.is_told_to_end()) {
+            let has_blocked_too_long =
+                waiter.blocks_others.load(Ordering::Relaxed) && waiter.began.elapsed() >= BLOCKING_TIMEOUT;
+            if has_blocked_too_long || (waiter.is_interrupted() && waiter.is_being_terminated()) {
                 (waiter.refuse)(Errno::ETIMEDOUT);
             }
         }
@@ -104,7 +105,7 @@ impl Waiting {
 impl Mount {
     /// Runs `work` on another thread, and passes its result to `answer` unless the request was answered early
     /// with an error.
-    pub(super) fn later<R: ErrorReply, T>(
+    pub(super) fn defer<R: ErrorReply, T>(
         self: &Arc<Self>,
         request: &Request,
         locked: &[u64],
@@ -120,7 +121,7 @@ impl Mount {
             began: Instant::now(),
             process: request.pid(),
             locked: locked.to_vec(),
-            is_in_the_way: false.into(),
+            blocks_others: false.into(),
             is_interrupted: false.into(),
             refuse: Box::new(move |errno| {
                 early.lock().take().into_iter().for_each(|reply| reply.refuse(errno))

@@ -76,6 +76,7 @@ pub(super) fn amendment(set: &sattr3) -> Amendment {
 /// Returns the NFS cookie from which a directory listing resumes. It is derived from the name, so it stays
 /// valid when other entries are removed.
 pub(super) fn cookie(child: &Child) -> u64 {
+    // The result is below 2^63, and is never 0, which means the start of a listing.
     let [a, b, c, d, e, f, g, h, ..] = digest(child.name.as_str().as_bytes()).0;
     (u64::from_le_bytes([a, b, c, d, e, f, g, h]) >> 2) + 1
 }

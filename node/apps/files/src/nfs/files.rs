@@ -39,6 +39,7 @@ pub(super) struct Files {
 #[derive(Debug)]
 struct Table {
     all: LruCache<u64, Arc<File>>,
+    /// The newest handle of each inode.
     latest: LruCache<InodeNumber, u64>,
     /// The files with unstable writes, each with the time of its last write. They stay here even if `all`
     /// evicts them.
@@ -117,6 +118,7 @@ impl Files {
             return self.relay.amend(InodeNumber(id), Amendment { size: None, ..amendment });
         }
         let file = self.get(id)?;
+        // Reopening for writing checks that this relay may write and encrypt the file.
         file.handle.reopen(true)?;
         let mut rewritten = file.rewritten.lock();
         *rewritten = amendment.size.map(|_| Instant::now()).or(*rewritten);

@@ -32,10 +32,10 @@ async fn connect(mut client: TcpStream, library: SocketAddr) -> io::Result<()> {
     let mut server = TcpStream::connect(library).await?;
     client.set_nodelay(true).and_then(|()| server.set_nodelay(true))?;
     let (requests, mut replies) = client.split();
-    let (mut answers, mut questions) = server.split();
+    let (mut library_replies, mut library_requests) = server.split();
     tokio::select! {
-        ended = forward(BufReader::new(requests), &mut questions) => ended,
-        ended = tokio::io::copy(&mut answers, &mut replies) => ended.map(drop),
+        ended = forward(BufReader::new(requests), &mut library_requests) => ended,
+        ended = tokio::io::copy(&mut library_replies, &mut replies) => ended.map(drop),
     }
 }
 

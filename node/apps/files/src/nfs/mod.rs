@@ -1,4 +1,4 @@
-//! Serves a shared folder over NFS version 3, following Castro and Liskov's BFS, which also used NFS.
+//! Serves a shared folder over NFS version 3.
 //!
 //! Every request is committed before its reply, except unstable writes, which are buffered until `COMMIT`. If the relay uses
 //! write-behind, `MKDIR` and a `CREATE` that is not exclusive do not wait either.
@@ -31,7 +31,7 @@ use tokio::runtime::{Handle, RuntimeFlavor};
 use tokio::task::{block_in_place, spawn_blocking};
 
 /// How often the server looks for files whose client has not sent `COMMIT`.
-const LOOK_EVERY: Duration = Duration::from_secs(5);
+const IDLE_CHECK_INTERVAL: Duration = Duration::from_secs(5);
 
 type Answer<T> = Result<T, nfsstat3>;
 
@@ -59,7 +59,7 @@ pub async fn bind(
     let inside = (library.get_listen_ip(), library.get_listen_port()).into();
     let commit_idle = async move {
         loop {
-            tokio::time::sleep(LOOK_EVERY).await;
+            tokio::time::sleep(IDLE_CHECK_INTERVAL).await;
             let files = Arc::clone(&server.files);
             let _ = spawn_blocking(move || files.commit_idle()).await;
         }
@@ -150,8 +150,8 @@ impl Server {
     }
 
     fn create(&self, place: &NameInDirectory, set: Amendment) -> Result<(SecretHandle, fattr3)> {
-        let marks = ModeAndTime { mode: set.mode.map(|mode| mode & 0o777), modified_ms: set.modified_ms };
-        let id = self.files.id(self.creator.make_file(place, marks)?, Kind::File)?;
+        let metadata = ModeAndTime { mode: set.mode.map(|mode| mode & 0o777), modified_ms: set.modified_ms };
+        let id = self.files.id(self.creator.make_file(place, metadata)?, Kind::File)?;
         let attributes = match set.size {
             None | Some(0) => self.files.attributes(id)?,
             size => self.files.amend(id, Amendment { size, ..Amendment::default() })?,
@@ -227,7 +227,7 @@ impl NfsReadFileSystem for Server {
     }
 
     async fn read(&self, id: &SecretHandle, offset: u64, count: u32) -> Answer<(Vec<u8>, bool)> {
-        // No more than FSINFO has offered.
+        // The server announces a maximum read size of 1 MiB in its reply to `FSINFO`.
         self.on(id, move |server, id| server.files.read(id, offset, count.min(1 << 20) as usize)).await
     }
 

@@ -1,4 +1,5 @@
-//! The table of open files. Nothing here waits for a node.
+//! The table of the files that are open in a shared folder's relay, and their uncommitted writes. Nothing here waits
+//! for a node. If a write loses a race with another machine, its bytes are saved as a separate file, the conflict copy.
 
 use super::write_buffer::Reservation;
 use crate::error::{FileError, Result};
@@ -17,9 +18,8 @@ pub(super) struct File {
     /// The inode that was opened. After a conflict with another writer, the buffered writes go to another
     /// inode.
     pub(super) number: InodeNumber,
-    /// The edit lock, called the *turn*. It is held while the draft (the file's buffered writes) is edited or
-    /// committed, so that readers need not wait. It also owns the upload in progress.
-    pub(super) turn: Mutex<Option<Transfer>>,
+    /// Held while the draft is edited or committed, so that readers need not wait. It also owns the upload in progress.
+    pub(super) edit_lock: Mutex<Option<Transfer>>,
     draft: RwLock<Draft>,
     pub(super) is_dirty: Flag,
     /// Whether later opens of the inode may share this open file and its buffered writes.
@@ -50,18 +50,19 @@ impl Flag {
     }
 }
 
-/// The party that is responsible for a write that cannot be committed.
+/// What the relay does with a write that cannot be committed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Custody {
+pub(super) enum OnFailure {
     /// The writer may never learn of the failure, so the file relay tries again after a timeout and keeps a
     /// conflict copy.
-    Relay,
+    RetryAndCopy,
     /// The writer gets the error, and the file relay also keeps a conflict copy.
-    Shared,
+    Copy,
     /// The writer sent a precondition and still has its bytes, so it gets the error and no copy is kept.
-    Writer,
+    Reject,
 }
 
+/// A stored version of a file with the writes that are buffered on top of it.
 #[derive(Debug)]
 pub(super) struct Draft {
     pub(super) target: Target,
@@ -77,7 +78,7 @@ pub(super) struct Draft {
     pub(super) infers_appends: bool,
     /// The attributes of this version, for when the chain no longer has it.
     pub(super) attributes: Attributes,
-    pub(super) custody: Custody,
+    pub(super) on_failure: OnFailure,
     /// Whether this machine has removed the file, so that its writes are discarded.
     pub(super) is_removed: bool,
     /// Whether the file has lost a conflict with another writer, and its writes go to the conflict copy (a
@@ -91,11 +92,11 @@ pub(super) struct Draft {
     pub(super) is_temporary: bool,
     /// The inode and offset of each write that timed out and may still commit. Edits fail until that is settled.
     pub(super) unsettled: Vec<(InodeNumber, u64)>,
-    pub(super) room: Reservation,
+    pub(super) reservation: Reservation,
 }
 
 impl File {
-    pub(super) fn new(target: Target, attributes: Attributes, room: Reservation) -> Self {
+    pub(super) fn new(target: Target, attributes: Attributes, reservation: Reservation) -> Self {
         let number = target.number;
         let is_new = target.old.is_none();
         let draft = Draft {
@@ -106,19 +107,19 @@ impl File {
             only_appends: !is_new,
             infers_appends: false,
             attributes,
-            custody: Custody::Relay,
+            on_failure: OnFailure::RetryAndCopy,
             is_removed: false,
             is_diverted: false,
             has_lost_conflict: false,
             replaces_unseen: false,
             is_temporary: false,
             unsettled: Vec::new(),
-            room,
+            reservation,
         };
         let is_dirty = Flag(is_new.into());
         Self {
             number,
-            turn: Mutex::default(),
+            edit_lock: Mutex::default(),
             draft: RwLock::new(draft),
             is_dirty,
             is_shared: Flag::default(),
@@ -134,7 +135,7 @@ impl File {
         self.draft.read()
     }
 
-    /// Locks the draft (the file's buffered writes) for writing. The caller must hold the edit lock `turn`.
+    /// Locks the draft for writing. The caller must hold `edit_lock`.
     pub(super) fn draft_mut(&self) -> RwLockWriteGuard<'_, Draft> {
         self.draft.write()
     }
@@ -160,9 +161,10 @@ impl Draft {
         Ok(bytes)
     }
 
-    /// Reserves memory for the draft's buffered bytes, and for a write of `more` bytes.
+    /// Reserves memory for the buffered bytes, and for a write of `more` bytes with a partial chunk at each end.
     pub(super) fn reserve(&mut self, more: usize) -> Result<()> {
-        self.room.resize(self.content.held_bytes() + (self.appended.len() + more + 2 * CHUNK_BYTES) as u64)
+        self.reservation
+            .resize(self.content.held_bytes() + (self.appended.len() + more + 2 * CHUNK_BYTES) as u64)
     }
 
     /// Turns the appended bytes into ordinary edits.
@@ -175,7 +177,7 @@ impl Draft {
     pub(super) fn edited(&mut self) {
         let size = self.len();
         let time = now();
-        self.target.marks.modified_ms = None;
+        self.target.metadata.modified_ms = None;
         self.attributes =
             Attributes { size, modified_ms: time, changed_ms: time, tag: rand::random(), ..self.attributes };
     }

@@ -59,9 +59,9 @@ pub struct Relay {
 #[derive(Debug, Default)]
 struct Shared {
     files: Mutex<files::Files>,
-    known: Mutex<seen_names::SeenNames>,
+    seen_names: Mutex<seen_names::SeenNames>,
     failures: write_behind::Failures,
-    room: write_buffer::Reservation,
+    reservation: write_buffer::Reservation,
 }
 
 #[allow(clippy::missing_errors_doc, reason = "documented once, above")]
@@ -176,6 +176,7 @@ impl Relay {
 
     /// Returns the target of a symbolic link.
     pub fn read_link(&self, number: InodeNumber) -> Result<Vec<u8>> {
+        // Linux limits a link's target to 4,095 bytes.
         self.folder.read(&self.folder.version(number)?, 0, 4095, false)
     }
 
@@ -203,7 +204,7 @@ impl Relay {
         let is_temporary = place.as_ref().is_some_and(|place| open::is_temporary(&place.name))
             && self.folder.is_pending(number)?;
         let durability =
-            if is_temporary { self.behind(place, |_| Ok(())) } else { self.durability(place.as_ref()) };
+            if is_temporary { self.write_behind(place, |_| Ok(())) } else { self.durability(place.as_ref()) };
         self.folder.amend(number, &Conditions::default(), &durability, move |inode| {
             inode.mode = mode.map_or(inode.mode, |mode| mode & 0o777);
             inode.modified_ms = modified_ms.or(inode.modified_ms);
@@ -212,16 +213,16 @@ impl Relay {
 
     /// Notes the name by which a user has found an inode.
     pub(crate) fn found(&self, number: InodeNumber, place: &NameInDirectory) {
-        self.shared.known.lock().places.insert(number, place.clone());
+        self.shared.seen_names.lock().places.insert(number, place.clone());
     }
 
     fn place(&self, number: InodeNumber) -> Option<NameInDirectory> {
-        self.shared.known.lock().places.get(&number).cloned()
+        self.shared.seen_names.lock().places.get(&number).cloned()
     }
 
     /// Returns the path by which users have reached a name. It begins with an ellipsis if its top is no longer known.
     pub(crate) fn path(&self, place: &NameInDirectory) -> String {
-        let above = self.shared.known.lock().path_to(place.directory);
+        let above = self.shared.seen_names.lock().path_to(place.directory);
         let top = above.last().map_or(place, |(_, top)| top).directory;
         let names =
             above.iter().rev().map(|(_, place)| place).chain([place]).map(|place| place.name.as_str());
@@ -234,16 +235,16 @@ impl Relay {
     /// refers to the same inode. With `asks_node`, it bypasses the cache.
     #[cfg(target_os = "linux")]
     pub(crate) fn check_path(&self, number: InodeNumber, asks_node: bool) -> Result<()> {
-        let way = self.shared.known.lock().path_to(number);
+        let path = self.shared.seen_names.lock().path_to(number);
         if asks_node {
-            self.folder.refresh(&way.iter().map(|(_, place)| place.clone()).collect::<Vec<_>>())?;
+            self.folder.refresh(&path.iter().map(|(_, place)| place.clone()).collect::<Vec<_>>())?;
         }
         let mut verdict = Ok(());
-        for (number, place) in way {
+        for (number, place) in path {
             match self.number(place.directory, &place.name) {
                 Ok(found) if found == Some(number) => {}
                 Ok(_) | Err(FileError::NotFound) => {
-                    self.shared.known.lock().places.remove(&number);
+                    self.shared.seen_names.lock().places.remove(&number);
                     verdict = Err(FileError::Stale);
                 }
                 Err(error) => return Err(error),

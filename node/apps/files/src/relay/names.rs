@@ -1,4 +1,5 @@
-//! Creates, removes and moves names, and keeps the open files in step.
+//! Creates, removes and moves names in a shared folder, and updates the open files that they refer to. Where that would
+//! destroy a version that no local user has read, one file is kept under a new name as a conflict copy.
 
 use super::publish::CONFLICT_MESSAGE;
 use super::{Handle, Relay};
@@ -71,7 +72,7 @@ impl Relay {
         let number = self.number(place.directory, &place.name)?.ok_or(FileError::NotFound)?;
         self.check_nothing_is_written_in(number)?;
         let handles = self.handles_of([number]);
-        let _turns: Vec<_> = handles.iter().map(|handle| handle.file.turn.lock()).collect();
+        let _editing: Vec<_> = handles.iter().map(|handle| handle.file.edit_lock.lock()).collect();
         if self.shared.files.lock().named(place) != Some(number) {
             handles.iter().for_each(Handle::keep_readable);
             // A removal that is applied later must not take a newer version with it.
@@ -85,7 +86,7 @@ impl Relay {
             return Err(FileError::NotADirectory);
         }
         handles.iter().for_each(Handle::mark_removed);
-        self.shared.known.lock().removed(place);
+        self.shared.seen_names.lock().removed(place);
         Ok(())
     }
 
@@ -98,11 +99,11 @@ impl Relay {
         moved: InodeNumber,
         conditions: &Conditions,
     ) -> Result<bool> {
-        let Some(former) = self.shared.known.lock().moved_unseen.get(&moved).cloned() else {
+        let Some(former) = self.shared.seen_names.lock().moved_unseen.get(&moved).cloned() else {
             return Ok(false);
         };
         let Some((_, generation)) = self.folder.identity(place)? else { return Ok(false) };
-        let is_unseen = self.shared.known.lock().is_unseen(place, generation);
+        let is_unseen = self.shared.seen_names.lock().is_unseen(place, generation);
         if !is_unseen || self.folder.identity(&former)?.is_none_or(|(successor, _)| successor == moved) {
             return Ok(false);
         }
@@ -110,7 +111,7 @@ impl Relay {
         let copy = self.path(&to);
         let request = Move { conditions: conditions.clone(), ..Move::new(place, &to, moved) };
         self.folder.rename(request, &Durability::Committed)?;
-        self.shared.known.lock().moved_unseen.remove(&moved);
+        self.shared.seen_names.lock().moved_unseen.remove(&moved);
         tracing::warn!(path = self.path(&former), copy, "{CONFLICT_MESSAGE}");
         Ok(true)
     }
@@ -158,8 +159,8 @@ impl Relay {
             outcome = self.move_name(request);
         }
         if outcome == Err(FileError::Conflict) && self.folder.attributes(moved)?.kind == Kind::File {
-            let marks = ModeAndTime::with_mode(self.folder.attributes(moved)?.mode);
-            self.keep_copy(Some(&to), &Content::of(self.folder.version(moved)?), marks)?;
+            let metadata = ModeAndTime::with_mode(self.folder.attributes(moved)?.mode);
+            self.keep_copy(Some(&to), &Content::of(self.folder.version(moved)?), metadata)?;
         }
         outcome
     }
@@ -186,7 +187,7 @@ impl Relay {
             request.conditions = request.conditions.and(&to, replaced);
         }
         let handles = self.handles_of([moved].into_iter().chain(replaced.map(|(number, _)| number)));
-        let _turns: Vec<_> = handles.iter().map(|handle| handle.file.turn.lock()).collect();
+        let _editing: Vec<_> = handles.iter().map(|handle| handle.file.edit_lock.lock()).collect();
         let (kept, gone): (Vec<_>, Vec<_>) = handles.iter().partition(|handle| handle.number() == moved);
         gone.iter().for_each(|handle| handle.keep_readable());
         self.folder.rename(request.clone(), &self.durability_of_move(request))?;
@@ -196,14 +197,16 @@ impl Relay {
             place.iter_mut().filter(|place| **place == from).for_each(|place| place.clone_from(&to));
         }
         self.found(moved, &to);
-        let mut known = self.shared.known.lock();
-        if source.is_some_and(|(_, generation)| known.is_unseen(&from, generation)) {
-            known.moved_unseen.insert(moved, from.clone());
+        let mut seen_names = self.shared.seen_names.lock();
+        if source.is_some_and(|(_, generation)| seen_names.is_unseen(&from, generation)) {
+            seen_names.moved_unseen.insert(moved, from.clone());
         }
-        let source_read = known.removed(&from);
-        let target_read = known.removed(&to);
+        // The record of which version a user has read moves with the file. If only the target was read, the moved
+        // version counts as read, so that another writer's later change of that name is noticed.
+        let source_read = seen_names.removed(&from);
+        let target_read = seen_names.removed(&to);
         let seen = source_read.or(target_read.and(source).map(|(_, generation)| generation));
-        seen.into_iter().for_each(|generation| known.read(&to, generation));
+        seen.into_iter().for_each(|generation| seen_names.read(&to, generation));
         Ok(())
     }
 
@@ -216,7 +219,9 @@ impl Relay {
         self.folder.refresh(std::slice::from_ref(to))?;
         let Some((number, generation)) = self.folder.identity(to)? else { return Ok(None) };
         self.check_nothing_is_written_in(number)?;
-        let is_unseen = self.shared.known.lock().is_unseen(to, generation) && !is_injected(Fault::Conflicts);
+        let is_unseen =
+            self.shared.seen_names.lock().is_unseen(to, generation) && !is_injected(Fault::Conflicts);
+        // Directories and damaged inodes have generation 0, and no contents to lose.
         if is_unseen && generation != 0 && !self.have_same_bytes(moved, number) {
             return Err(FileError::Conflict);
         }
@@ -234,7 +239,7 @@ impl Relay {
         if !self.is_write_behind {
             return Durability::Committed;
         }
-        self.behind(Some(request.to.clone()), move |relay| {
+        self.write_behind(Some(request.to.clone()), move |relay| {
             let to =
                 NameInDirectory { directory: request.from.directory, ..request.to.for_copy("conflict copy") };
             let aside = Move { to: to.clone(), conditions: Conditions::default(), ..request.clone() };
@@ -250,7 +255,7 @@ impl Relay {
         })
     }
 
-    /// Returns a handle on each open version of these inodes, in the order in which their edit locks (`turn`)
+    /// Returns a handle on each open version of these inodes, in the order in which their edit locks
     /// must be taken.
     fn handles_of(&self, numbers: impl IntoIterator<Item = InodeNumber>) -> Vec<Handle> {
         let mut files = self.shared.files.lock();
@@ -266,7 +271,7 @@ impl Relay {
     }
 }
 
-/// The caller of these methods must hold the file's edit lock, `turn`.
+/// The caller of these methods must hold the file's `edit_lock`.
 impl Handle {
     /// Loads a file that is about to be removed into memory if it fits, so that its readers can continue.
     fn keep_readable(&self) {

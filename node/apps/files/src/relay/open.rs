@@ -1,4 +1,5 @@
-//! Opens, reads and edits files.
+//! Opens, reads and edits the files of a shared folder. Edits are buffered in the open file's draft until they are
+//! committed. A version of a file is identified by a random number, its generation.
 
 use super::Relay;
 use super::files::{Draft, File, Files};
@@ -13,7 +14,7 @@ use std::sync::Arc;
 /// that saves a write which lost to another writer) can always be made.
 const LOADED_BYTES_MAX: u64 = 1024 * 1024;
 /// The number of buffered bytes at which a file's upload begins while it is still being written.
-const STREAMED_FROM: u64 = 1024 * 1024;
+const STREAM_FROM_BYTES: u64 = 1024 * 1024;
 
 /// The access mode of an open file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -70,7 +71,7 @@ impl Relay {
             changed_ms: time,
             tag: 0,
         };
-        let file = File::new(target, attributes, self.shared.room.share());
+        let file = File::new(target, attributes, self.shared.reservation.share());
         file.draft_mut().reserve(0)?;
         self.found(number, place);
         Ok(Arc::new(file))
@@ -81,9 +82,10 @@ impl Relay {
         for _ in 0..crate::folder::ATTEMPTS_MAX {
             let version = self.folder.version(number)?;
             let attributes = self.folder.attributes(number)?;
+            // A file's tag is its generation, so this checks that both reads saw the same version.
             if attributes.tag == version.contents.generation {
                 let target = Target::replacing(version, self.place(number));
-                return Ok(Arc::new(File::new(target, attributes, self.shared.room.share())));
+                return Ok(Arc::new(File::new(target, attributes, self.shared.reservation.share())));
             }
         }
         Err(FileError::Stale)
@@ -106,10 +108,10 @@ impl Relay {
     #[cfg(target_os = "linux")]
     pub(crate) fn create_for_appends(&self, place: &NameInDirectory, mode: u16) -> Result<Handle> {
         let handle = self.create(place.directory, &place.name, mode)?;
-        let turn = handle.file.turn.lock();
+        let edit_lock = handle.file.edit_lock.lock();
         let mut draft = handle.file.draft_mut();
         draft.only_appends = draft.len() == 0;
-        drop((draft, turn));
+        drop((draft, edit_lock));
         Ok(handle)
     }
 
@@ -118,12 +120,13 @@ impl Relay {
     /// not reserved on the chain.
     #[cfg(target_os = "linux")]
     pub(crate) fn create_exclusive(&self, place: &NameInDirectory, mode: u16) -> Result<Handle> {
-        // A private file with a random name is no lock, so it can be committed together with its contents and its rename.
+        // Programs use `O_EXCL` for lock files, but not with a random name and this mode. Such a file can therefore be
+        // committed later, together with its contents and its rename.
         if is_temporary(&place.name) && mode & 0o777 == 0o600 {
             let handle = self.create(place.directory, &place.name, mode)?;
-            let turn = handle.file.turn.lock();
+            let edit_lock = handle.file.edit_lock.lock();
             handle.file.draft_mut().is_temporary = true;
-            drop(turn);
+            drop(edit_lock);
             return Ok(handle);
         }
         let number = self.create_committed(place, ModeAndTime::with_mode(mode & 0o777))?;
@@ -134,34 +137,34 @@ impl Relay {
     pub(crate) fn create_committed(
         &self,
         place: &NameInDirectory,
-        marks: ModeAndTime,
+        metadata: ModeAndTime,
     ) -> Result<InodeNumber> {
-        let number = self.create_empty(place, marks, &Durability::Committed)?;
+        let number = self.create_empty(place, metadata, &Durability::Committed)?;
         self.folder.store().await_earlier_changes();
         Ok(number)
     }
 
     /// Creates an empty file. Returns once it is committed, unless the file relay uses write-behind.
-    pub(crate) fn make_file(&self, place: &NameInDirectory, marks: ModeAndTime) -> Result<InodeNumber> {
+    pub(crate) fn make_file(&self, place: &NameInDirectory, metadata: ModeAndTime) -> Result<InodeNumber> {
         if self.is_write_behind {
-            self.create_empty(place, marks, &self.durability(Some(place)))
+            self.create_empty(place, metadata, &self.durability(Some(place)))
         } else {
-            self.create_committed(place, marks)
+            self.create_committed(place, metadata)
         }
     }
 
     fn create_empty(
         &self,
         place: &NameInDirectory,
-        marks: ModeAndTime,
+        metadata: ModeAndTime,
         durability: &Durability,
     ) -> Result<InodeNumber> {
         self.folder.may_write()?;
         self.check_free(place)?;
-        let target = Target::new_file(place, marks);
+        let target = Target::new_file(place, metadata);
         let version = self.write_new(&target, &Content::default(), durability)?;
         self.found(target.number, place);
-        self.shared.known.lock().wrote(place, None, version.contents.generation);
+        self.shared.seen_names.lock().wrote(place, None, version.contents.generation);
         Ok(target.number)
     }
 
@@ -263,7 +266,7 @@ impl Handle {
         if let (false, Some(place), Some(generation)) =
             (self.file.was_read.set(true), &draft.target.place, draft.generation())
         {
-            self.relay.shared.known.lock().read(place, generation);
+            self.relay.shared.seen_names.lock().read(place, generation);
         }
         Ok(bytes)
     }
@@ -272,7 +275,7 @@ impl Handle {
     /// commits in the meantime.
     pub fn write(&self, offset: Option<u64>, data: &[u8]) -> Result<()> {
         let folder = &self.relay.folder;
-        let mut streamed = self.file.turn.lock();
+        let mut streamed = self.file.edit_lock.lock();
         let end = self.edit(|draft| {
             let start = offset.unwrap_or(draft.len());
             let end = Some(start.saturating_add(data.len() as u64)).filter(|end| *end <= FILE_BYTES_MAX);
@@ -287,7 +290,7 @@ impl Handle {
             Ok(end)
         })?;
         let draft = self.file.draft();
-        if draft.content.held_bytes() > STREAMED_FROM && !draft.is_removed && !draft.only_appends {
+        if draft.content.held_bytes() > STREAM_FROM_BYTES && !draft.is_removed && !draft.only_appends {
             let transfer = streamed.get_or_insert_with(|| Transfer::new(folder, draft.target.number));
             transfer.stream(&draft.content, end, draft.target.old.as_ref());
         }
@@ -297,9 +300,9 @@ impl Handle {
     /// Checks whether a write of this size is sure not to wait for a node.
     #[cfg(target_os = "linux")]
     pub(crate) fn writes_at_once(&self, bytes: usize) -> bool {
-        let Some(_turn) = self.file.turn.try_lock() else { return false };
+        let Some(_editing) = self.file.edit_lock.try_lock() else { return false };
         let draft = self.file.draft();
-        !draft.only_appends && draft.len() + (bytes as u64) < STREAMED_FROM / 2
+        !draft.only_appends && draft.len() + (bytes as u64) < STREAM_FROM_BYTES / 2
     }
 
     /// Returns the part of a positioned write that merely extends a file that is not being edited otherwise.
@@ -328,13 +331,13 @@ impl Handle {
     /// machine has read.
     fn note_if_unseen(&self, draft: &mut Draft) {
         if let (Some(place), Some(old)) = (&draft.target.place, &draft.target.old) {
-            let is_unseen = self.relay.shared.known.lock().is_unseen(place, old.contents.generation);
+            let is_unseen = self.relay.shared.seen_names.lock().is_unseen(place, old.contents.generation);
             draft.replaces_unseen |= is_unseen && old.contents.length() > 0;
         }
     }
 
     pub(crate) fn set_len(&self, length: u64) -> Result<()> {
-        let _turn = self.file.turn.lock();
+        let _editing = self.file.edit_lock.lock();
         self.edit(|draft| {
             if length > FILE_BYTES_MAX {
                 return Err(FileError::TooBig);
@@ -368,19 +371,19 @@ impl Handle {
     /// committed with them.
     pub(crate) fn amend(&self, amendment: Amendment) -> Result<Attributes> {
         amendment.size.map(|size| self.set_len(size)).transpose()?;
-        let turn = self.file.turn.lock();
+        let edit_lock = self.file.edit_lock.lock();
         let mode = amendment.mode.map(|mode| mode & 0o777);
         let mut draft = self.file.draft_mut();
         if self.file.is_dirty.get() || draft.is_removed {
-            let marks = &mut draft.target.marks;
-            marks.mode = mode.or(marks.mode);
-            marks.modified_ms = amendment.modified_ms.or(marks.modified_ms);
+            let metadata = &mut draft.target.metadata;
+            metadata.mode = mode.or(metadata.mode);
+            metadata.modified_ms = amendment.modified_ms.or(metadata.modified_ms);
             draft.attributes.mode = mode.unwrap_or(draft.attributes.mode);
             draft.attributes.modified_ms = amendment.modified_ms.unwrap_or(draft.attributes.modified_ms);
-            drop((draft, turn));
+            drop((draft, edit_lock));
         } else {
             let number = draft.target.number;
-            drop((draft, turn));
+            drop((draft, edit_lock));
             self.relay.amend_stored(number, amendment)?;
         }
         self.attributes()
@@ -422,7 +425,7 @@ impl Handle {
     /// Moves a file without uncommitted changes to the latest version, for a program that has just locked it.
     #[cfg(target_os = "linux")]
     pub(crate) fn move_to_latest(&self) -> Result<()> {
-        let _turn = self.file.turn.lock();
+        let _editing = self.file.edit_lock.lock();
         if self.file.is_dirty.get() || self.is_removed() || self.is_latest()? {
             return Ok(());
         }

@@ -1,7 +1,7 @@
-//! Publishes (commits) the buffered changes of an open file. An append that loses a race with another writer
-//! is applied again, and any other write is kept as a conflict copy.
+//! Publishes (commits) the buffered changes of an open file, its draft. An append that loses a race with another writer
+//! is applied again. Any other write that loses is kept as a separate file beside the original, the conflict copy.
 
-use super::files::{Custody, Draft};
+use super::files::{Draft, OnFailure};
 use super::{Handle, Relay};
 use crate::error::{FileError, Result};
 use crate::faults::{Fault, is_injected};
@@ -35,9 +35,9 @@ impl Relay {
         &self,
         place: Option<&NameInDirectory>,
         content: &Content,
-        marks: ModeAndTime,
+        metadata: ModeAndTime,
     ) -> Result<(NameInDirectory, Version)> {
-        let (copy, version) = self.store_copy(place, content, marks, "conflict copy")?;
+        let (copy, version) = self.store_copy(place, content, metadata, "conflict copy")?;
         tracing::warn!(
             path = place.map(|place| self.path(place)),
             copy = self.path(&copy),
@@ -51,7 +51,7 @@ impl Relay {
         &self,
         place: Option<&NameInDirectory>,
         content: &Content,
-        marks: ModeAndTime,
+        metadata: ModeAndTime,
         label: &str,
     ) -> Result<(NameInDirectory, Version)> {
         let unnamed = Name::new("file").map(|name| NameInDirectory { directory: InodeNumber::ROOT, name });
@@ -66,7 +66,7 @@ impl Relay {
         whole.drop_base();
         let store = |directory| {
             let copy = NameInDirectory { directory, ..place.for_copy(&label) };
-            let target = Target::new_file(&copy, marks);
+            let target = Target::new_file(&copy, metadata);
             Ok((copy, self.folder.write(&target, &whole, None, &Durability::Committed)?))
         };
         let (copy, version) = match store(place.directory) {
@@ -98,15 +98,17 @@ impl Handle {
         self.publish(self.relay.is_write_behind || is_temporary)
     }
 
-    /// Commits the file's buffered changes. Reads continue in the meantime, while edits wait.
+    /// Commits the file's buffered changes. Reads continue in the meantime, while edits wait. With `is_behind`
+    /// (write-behind), changes other than appends are only queued.
     pub(super) fn publish(&self, is_behind: bool) -> Result<()> {
-        let mut streamed = self.file.turn.lock();
+        let mut streamed = self.file.edit_lock.lock();
         let draft = self.file.draft();
         if !self.file.is_dirty.get() || draft.is_removed {
             return Ok(());
         }
         let only_appends = draft.only_appends;
         let was_settled = draft.unsettled.is_empty();
+        // The inode and offset of each attempted write, at which a retry looks for the bytes after a timeout.
         let mut tried = Vec::new();
         drop(draft);
         let outcome = if only_appends {
@@ -121,7 +123,8 @@ impl Handle {
             return outcome;
         };
         let path = draft.target.place.as_ref().map(|place| self.relay.path(place));
-        if error.is_transient() && draft.custody == Custody::Relay {
+        if error.is_transient() && draft.on_failure == OnFailure::RetryAndCopy {
+            // If nothing was sent, an offset that no file has still marks the draft as unsettled.
             let last = tried.pop().unwrap_or((draft.target.number, u64::MAX));
             if !draft.unsettled.contains(&last) {
                 draft.unsettled.push(last);
@@ -136,7 +139,7 @@ impl Handle {
                 );
                 self.keep_trying();
             }
-        } else if *error != FileError::Conflict || draft.custody != Custody::Writer {
+        } else if *error != FileError::Conflict || draft.on_failure != OnFailure::Reject {
             draft.unsettled.clear();
             tracing::warn!(path, %error, "a write was refused");
         }
@@ -147,10 +150,10 @@ impl Handle {
     /// committed. Others may be half of a file, so they are stored as a copy. A conflict is an error only if
     /// it has left no copy.
     pub(super) fn save_for_stop(&self) -> Result<()> {
-        let turn = self.file.turn.lock();
+        let edit_lock = self.file.edit_lock.lock();
         let draft = self.file.draft();
         if draft.only_appends || draft.infers_appends || draft.is_diverted || !draft.unsettled.is_empty() {
-            drop((draft, turn));
+            drop((draft, edit_lock));
             return match self.publish(false) {
                 Err(FileError::Conflict) if !self.file.is_dirty.get() => Ok(()),
                 outcome => outcome,
@@ -158,9 +161,9 @@ impl Handle {
         }
         let has_bytes = self.file.is_dirty.get() && !draft.is_removed && draft.len() > 0;
         if has_bytes && !self.file.is_copied.get() {
-            let marks = ModeAndTime::with_mode(draft.attributes.mode);
+            let metadata = ModeAndTime::with_mode(draft.attributes.mode);
             let place = draft.target.place.as_ref();
-            let (copy, _) = self.relay.store_copy(place, &draft.content, marks, "unfinished copy")?;
+            let (copy, _) = self.relay.store_copy(place, &draft.content, metadata, "unfinished copy")?;
             self.file.is_copied.set(true);
             tracing::warn!(
                 copy = self.relay.path(&copy),
@@ -195,13 +198,13 @@ impl Handle {
         let mut durability = Durability::Committed;
         if is_behind && !draft.is_diverted {
             // Otherwise the time would change when the block arrives, and programs would take that for an edit.
-            target.marks.modified_ms = Some(draft.attributes.modified_ms);
+            target.metadata.modified_ms = Some(draft.attributes.modified_ms);
             let own = target.clone();
             let content = draft.content.clone();
-            durability = relay.behind(target.place.clone(), move |relay| {
+            durability = relay.write_behind(target.place.clone(), move |relay| {
                 match relay.folder.write(&own, &content, None, &Durability::Committed) {
                     Err(FileError::Conflict) => {
-                        relay.keep_copy(own.place.as_ref(), &content, own.marks).map(drop)
+                        relay.keep_copy(own.place.as_ref(), &content, own.metadata).map(drop)
                     }
                     written => written.map(drop),
                 }
@@ -211,15 +214,15 @@ impl Handle {
         let (place, version) = match relay.folder.write(&target, &draft.content, streamed, &durability) {
             Err(FileError::Conflict) => match self.committed_version(&draft)? {
                 Some(version) => (target.place, version),
-                None if draft.custody == Custody::Writer => return Err(FileError::Conflict),
+                None if draft.on_failure == OnFailure::Reject => return Err(FileError::Conflict),
                 // Two members have both created or truncated a lock file, so neither has any bytes to keep.
                 None if draft.len() == 0 && self.is_empty_at(target.place.as_ref()) => {
-                    self.cleaned(true);
+                    self.mark_clean(true);
                     return Ok(());
                 }
                 None => {
-                    let marks = ModeAndTime { mode: Some(draft.attributes.mode), ..target.marks };
-                    let (copy, version) = relay.keep_copy(target.place.as_ref(), &draft.content, marks)?;
+                    let metadata = ModeAndTime { mode: Some(draft.attributes.mode), ..target.metadata };
+                    let (copy, version) = relay.keep_copy(target.place.as_ref(), &draft.content, metadata)?;
                     (Some(copy), version)
                 }
             },
@@ -242,15 +245,15 @@ impl Handle {
         else {
             return Ok(());
         };
-        if draft.custody != Custody::Writer && !is_injected(Fault::Conflicts) {
-            let marks = ModeAndTime::with_mode(draft.attributes.mode);
-            match self.relay.keep_copy(Some(place), &Content::of(old.clone()), marks) {
+        if draft.on_failure != OnFailure::Reject && !is_injected(Fault::Conflicts) {
+            let metadata = ModeAndTime::with_mode(draft.attributes.mode);
+            match self.relay.keep_copy(Some(place), &Content::of(old.clone()), metadata) {
                 // That version has been replaced too, so the overwrite will become a conflict copy.
                 Ok(_) | Err(FileError::Conflict) => {}
                 Err(error) => return Err(error),
             }
         }
-        self.relay.shared.known.lock().read(place, old.contents.generation);
+        self.relay.shared.seen_names.lock().read(place, old.contents.generation);
         drop(draft);
         self.file.draft_mut().replaces_unseen = false;
         Ok(())
@@ -276,19 +279,20 @@ impl Handle {
         let mut draft = self.file.draft_mut();
         draft.is_diverted |= version.number != draft.target.number;
         if let Some(place) = &place {
-            self.relay.shared.known.lock().wrote(place, draft.generation(), version.contents.generation);
+            self.relay.shared.seen_names.lock().wrote(place, draft.generation(), version.contents.generation);
         }
         draft.attributes =
             stored.filter(|stored| stored.tag == version.contents.generation).unwrap_or(draft.attributes);
         (draft.content, draft.appended, draft.only_appends) =
             (Content::of(version.clone()), Vec::new(), true);
         draft.target = Target::replacing(version, place);
-        draft.room.resize(0)?;
-        self.cleaned(draft.is_diverted);
+        draft.reservation.resize(0)?;
+        self.mark_clean(draft.is_diverted);
         if draft.is_diverted { Err(FileError::Conflict) } else { Ok(()) }
     }
 
-    fn cleaned(&self, is_detached: bool) {
+    /// Records that the file has no uncommitted changes. If `is_detached`, later opens get a fresh version instead.
+    fn mark_clean(&self, is_detached: bool) {
         let mut files = self.relay.shared.files.lock();
         files.remove_name(self.number());
         self.file.is_dirty.set(false);
@@ -307,9 +311,9 @@ impl Handle {
             Appended::Elsewhere(outcome) => {
                 let mut draft = self.file.draft_mut();
                 let merged = draft.appended.len();
-                (draft.merged, draft.target.marks) = (merged, ModeAndTime::default());
-                draft.room.resize(merged as u64)?;
-                self.cleaned(true);
+                (draft.merged, draft.target.metadata) = (merged, ModeAndTime::default());
+                draft.reservation.resize(merged as u64)?;
+                self.mark_clean(true);
                 outcome
             }
         }
@@ -327,6 +331,7 @@ impl Handle {
                 Ok(None) | Err(FileError::NotFound | FileError::IsADirectory) => break,
                 Err(error) => return Err(error),
             };
+            // Whether the append goes onto exactly the version that this machine has open.
             let is_direct = draft.merged == 0
                 && target.number == draft.target.number
                 && target.old.as_ref().map(|old| old.contents.generation) == draft.generation();
@@ -386,13 +391,13 @@ impl Handle {
                 Some(_) => return Ok(None),
                 None if own.old.is_none() && draft.merged == 0 => return Ok(Some(own.clone())),
                 None => {
-                    let marks = ModeAndTime { mode: Some(draft.attributes.mode), ..own.marks };
-                    return Ok(Some(Target::new_file(place, marks)));
+                    let metadata = ModeAndTime { mode: Some(draft.attributes.mode), ..own.metadata };
+                    return Ok(Some(Target::new_file(place, metadata)));
                 }
             },
         };
-        let marks = if number == own.number { own.marks } else { ModeAndTime::default() };
-        Ok(Some(Target { marks, ..Target::replacing(folder.version(number)?, own.place.clone()) }))
+        let metadata = if number == own.number { own.metadata } else { ModeAndTime::default() };
+        Ok(Some(Target { metadata, ..Target::replacing(folder.version(number)?, own.place.clone()) }))
     }
 }
 

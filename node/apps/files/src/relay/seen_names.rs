@@ -7,7 +7,7 @@ use quorate_rpc_types::folder::InodeNumber;
 
 const REMEMBERED: usize = 64 * 1024;
 /// An upper bound on the number of components in a path.
-const DEEPEST: usize = 2048;
+const PATH_COMPONENTS: usize = 2048;
 
 #[derive(Debug)]
 pub(super) struct SeenNames {
@@ -33,7 +33,7 @@ impl SeenNames {
     pub(super) fn path_to(&mut self, number: InodeNumber) -> Vec<(InodeNumber, NameInDirectory)> {
         let mut step = |number| Some((number, self.places.get(&number)?.clone()));
         let first = step(number);
-        std::iter::successors(first, |(_, place)| step(place.directory)).take(DEEPEST).collect()
+        std::iter::successors(first, |(_, place)| step(place.directory)).take(PATH_COMPONENTS).collect()
     }
 
     pub(super) fn read(&mut self, place: &NameInDirectory, generation: u64) {

@@ -1,7 +1,7 @@
-//! Uploads of whole files over a connection that may break. Even this machine sees such a file only once it
-//! is complete.
+//! Uploads of whole files into a shared folder, over a connection that may break. Even this machine sees such a file
+//! only once it is complete. A conflict copy is a separate file that saves an upload which lost to another writer.
 
-use super::files::Custody;
+use super::files::OnFailure;
 use super::{Handle, Relay};
 use crate::error::{FileError, Result};
 use crate::folder::{Attributes, Conditions, Content, NameInDirectory};
@@ -27,10 +27,11 @@ impl Relay {
             Some(child) => self.stored_file(child.inode)?,
         };
         self.folder.encrypts(file.draft().target.old.as_ref())?;
-        file.draft_mut().custody = Custody::Shared;
+        file.draft_mut().on_failure = OnFailure::Copy;
         file.is_upload.set(true);
         let handle = self.handle(&mut self.shared.files.lock(), &file, true);
         if keeps {
+            // Setting the current size changes no byte, but makes later writes ordinary edits instead of appends.
             handle.amend(super::Amendment { size: Some(handle.attributes()?.size), ..Default::default() })?;
         } else {
             handle.set_len(0)?;
@@ -50,7 +51,7 @@ impl Upload {
     /// Replaces the bytes with those of another file.
     pub(crate) fn copy_from(&mut self, source: InodeNumber) -> Result<()> {
         let version = self.0.relay.folder.version(source)?;
-        let _turn = self.0.file.turn.lock();
+        let _editing = self.0.file.edit_lock.lock();
         self.0.edit(|draft| {
             draft.reserve(version.contents.length() as usize)?;
             draft.content = Content::of(version);
@@ -61,10 +62,10 @@ impl Upload {
     /// Sets the upload's preconditions. If `may_refuse` is set, a conflict leaves no copy, because the client
     /// asked for the write to fail in that case.
     pub(crate) fn require(&mut self, conditions: Conditions, may_refuse: bool) {
-        let _turn = self.0.file.turn.lock();
+        let _editing = self.0.file.edit_lock.lock();
         let mut draft = self.0.file.draft_mut();
         draft.target.conditions = conditions;
-        draft.custody = if may_refuse { Custody::Writer } else { Custody::Shared };
+        draft.on_failure = if may_refuse { OnFailure::Reject } else { OnFailure::Copy };
     }
 
     pub(crate) fn set_time(&mut self, modified_ms: Option<TimestampMs>) -> Result<()> {

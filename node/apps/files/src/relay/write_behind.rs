@@ -1,5 +1,5 @@
-//! Write-behind, which covers the changes to a shared folder that are acknowledged before their commit, and
-//! the barriers that wait for them.
+//! Write-behind, in which a change to a shared folder is acknowledged before its commit, and the calls that wait for
+//! such changes. If one fails later, its data is saved, usually as a separate file called a conflict copy.
 
 use super::{Handle, Relay};
 use crate::error::{FileError, Result};
@@ -72,7 +72,7 @@ impl Relay {
     /// fails.
     ///
     /// While data is being saved, changes wait for their commit instead, which bounds the memory of that data.
-    pub(super) fn behind(
+    pub(super) fn write_behind(
         &self,
         place: Option<NameInDirectory>,
         rescue: impl Fn(&Self) -> Result<()> + Send + Sync + 'static,
@@ -141,7 +141,11 @@ impl Relay {
     /// Returns the durability mode (write-behind or not) for a change of names or attributes, which has no
     /// data to save if it fails.
     pub(super) fn durability(&self, place: Option<&NameInDirectory>) -> Durability {
-        if self.is_write_behind { self.behind(place.cloned(), |_| Ok(())) } else { Durability::Committed }
+        if self.is_write_behind {
+            self.write_behind(place.cloned(), |_| Ok(()))
+        } else {
+            Durability::Committed
+        }
     }
 
     /// Waits until all changes that were acknowledged early (write-behind) are committed, and reports if one
