@@ -12,7 +12,7 @@ use tokio::sync::Mutex;
 /// The time for which searches share one reading of all display names.
 const DIRECTORY_LIFETIME: Duration = Duration::from_secs(10);
 
-/// The display names that the search box compares.
+/// The display names that organisations have given their accounts, which the search box compares.
 #[derive(Debug)]
 pub(crate) struct Directory {
     pub(crate) names: Vec<AccountNameView>,

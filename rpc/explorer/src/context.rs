@@ -33,12 +33,14 @@ pub(crate) struct Explorer {
     pub(crate) calls: Arc<Calls>,
     /// The accounts from which visitors may send transfers. Without any, the page `/explorer/send` does not exist.
     pub(crate) demo_accounts: Arc<[DemoAccount]>,
+    /// The chain whose state this one took over in a disaster recovery or an import.
     pub(crate) previous_chain: Option<Arc<PreviousChain>>,
     /// Reads of the previous chain's history run one at a time and do not count as ledger reads, because the first read of a
     /// long history takes seconds.
     pub(crate) previous_chain_reads: Reads,
     pub(crate) names: Arc<Names>,
     pub(crate) empty_blocks: Arc<EmptyBlocks>,
+    /// The contract ABIs that lists of transactions have looked up recently.
     pub(crate) listed_abis: Arc<Mutex<KnownAbis>>,
     pub(crate) demo_orders: Arc<DemoOrders>,
     /// Whether the visitor may see only some accounts.
@@ -140,7 +142,8 @@ impl Explorer {
         let header =
             self.api.reads.run(move |reader| Ok(reader.header(first.max(reader.first_block()))?)).await;
         let Ok(Some(header)) = header else { return error.into() };
-        // The proof of a statement needs a block before its period.
+        // The proof of an account statement needs a block before its period, so the period starts after the first
+        // block.
         let start = Time::from(TimestampMs(header.timestamp_ms.0.saturating_add(1)));
         let message = format!("{error}. Its history starts at {start}");
         ExplorerError::Other { status: error.kind().status(), message }

@@ -1,4 +1,5 @@
-//! The orders that visitors have placed with the demo accounts' form.
+//! The transfers that visitors have requested with the form at `/explorer/send`, which pays from a test network's demo
+//! accounts.
 
 use quorate_types::Transaction;
 use serde::Deserialize;

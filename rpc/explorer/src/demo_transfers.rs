@@ -1,4 +1,5 @@
-//! Signs and submits the transfers of the demo accounts' form, once for each form that a visitor has filled in.
+//! Signs and submits transfers from a test network's demo accounts, once for each form (order) that a visitor has
+//! filled in.
 
 use crate::context::Explorer;
 use crate::demo_orders::Order;
@@ -28,7 +29,8 @@ pub(crate) async fn send(explorer: &Explorer, order: &Order) -> Result<Transacti
         Some(transaction) => transaction,
         None => {
             let transaction = sign(explorer, order).await?;
-            // A second click cancels this request, possibly in the middle of the submission.
+            // Remember the transaction before it is submitted, because a second click cancels this request at any
+            // point.
             signed.truncate(ORDERS_MAX - 1);
             signed.push_front((order.clone(), transaction.clone()));
             transaction
@@ -42,7 +44,8 @@ pub(crate) async fn send(explorer: &Explorer, order: &Order) -> Result<Transacti
     if matches!(state, TxState::Pending | TxState::Committed) {
         return Ok(id);
     }
-    // After a time-out, the mempool may still admit the transaction, and a node may have forgotten an earlier commit.
+    // Forget the order only if its transaction cannot commit. After a timeout, the mempool may still admit it, and the
+    // rejection of a repeated order may only mean that the node has forgotten its earlier commit.
     if state == TxState::Never || (error.status().is_client_error() && !is_repeated) {
         signed.retain(|(known, _)| known != order);
     }

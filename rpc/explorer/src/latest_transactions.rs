@@ -13,7 +13,7 @@ use std::time::{Duration, Instant};
 /// The number of transactions that the search looks for.
 const TRANSACTIONS_MAX: usize = 10;
 
-/// Runs of empty blocks. The highest height of each leads to the height below its lowest.
+/// Runs of empty blocks, as a map from each run's highest height to the height just below its lowest.
 type Runs = BTreeMap<Height, Height>;
 
 /// The runs of empty blocks between the latest transactions.

@@ -24,7 +24,7 @@
 //! A page that shows contracts first collects their published ABIs with `contract_data/`, and renders with the resulting
 //! `decoder.rs`.
 //!
-//! The browser loads a live page again every second, and `assets/live.js` applies the differences.
+//! Some pages are *live*: the browser loads them again every second, and `assets/live.js` applies the differences.
 
 mod account_names;
 mod components;

@@ -82,7 +82,8 @@ impl<T: Send + Sync> List<'_, T> {
         }
         let filters = filters.clone().with("sort", "").with("offset", "");
         let page = fetch(explorer, call, order, cursor, PER_PAGE).await?;
-        // An explicit order keeps the first page in line with the later ones.
+        // Links name the order, because a first page without one would use the default sort and not fit the later
+        // pages.
         let ordered = filters.clone().with("order", if order == Some(Order::Desc) { "desc" } else { "asc" });
         let pager = Pager::by_key(self.path, &ordered, page.next.as_deref());
         let pager = match (all.items.len(), all.next) {

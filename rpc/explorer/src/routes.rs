@@ -118,7 +118,8 @@ fn router(explorer: Explorer) -> Router<Api> {
         .with_state(explorer)
 }
 
-/// Tells the layout who asks, and diverts a visitor who may see only some accounts to [`limited_page`].
+/// Makes the visitor's name and rights available to the page layout, and diverts a visitor who may see only some
+/// accounts to [`limited_page`].
 async fn serve(explorer: Explorer, request: Request, next: Next) -> Response {
     let narrow = request.extensions().get::<Grant>().filter(|grant| grant.limit.is_some());
     let limited_api = narrow.map(|grant| explorer.api.granted(grant));

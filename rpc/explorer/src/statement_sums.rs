@@ -1,4 +1,4 @@
-//! Adds up the debits and credits of a statement's whole period, which can span many responses of the API.
+//! Adds up the debits and credits of an account statement's whole period, which can span many responses of the API.
 
 use crate::context::Explorer;
 use crate::error::{ExplorerError, Result};

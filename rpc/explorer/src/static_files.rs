@@ -50,8 +50,8 @@ impl Asset {
         format!("/explorer/assets/{}/{}", self.version, self.name)
     }
 
-    /// Returns the route of the file below `/explorer`. The version is named `id` because the pages of assets share the
-    /// segment.
+    /// Returns the route of the file below `/explorer`. The version's segment is named `id`, because the router
+    /// requires the same name as in `/assets/{id}`, the page of a ledger asset.
     pub(crate) fn route(&self) -> String {
         format!("/assets/{{id}}/{}", self.name)
     }

@@ -12,11 +12,13 @@ pub(crate) struct Transfer {
     pub(crate) to: Address,
     /// The amount of an ERC-20 token, or the id of an ERC-721 token.
     pub(crate) value: Word,
+    /// Whether the token is an ERC-721 token.
     pub(crate) is_unique: bool,
 }
 
 impl Transfer {
     pub(crate) fn of(log: &Log) -> Option<Self> {
+        // Both standards use the same event, but only ERC-721 indexes its third argument.
         let (from, to, value, is_unique) = match (&log.topics[..], &log.data[..]) {
             ([topic, from, to], data) if *topic == TRANSFER_TOPIC => {
                 (from, to, Word(data.try_into().ok()?), false)

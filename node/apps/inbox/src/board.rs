@@ -1,4 +1,5 @@
-//! The entries of a board's list, and the merging of signed copies of a request.
+//! The entries in the list of a board, and the merging of signed copies of a payment request. A board is a directory or
+//! a server where payment requests wait while their approvers add signatures.
 
 use crate::error::BoardError;
 use quorate_sdk::requests::PaymentRequest;

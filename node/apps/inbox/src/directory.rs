@@ -1,4 +1,5 @@
-//! A board in a directory, which several machines can share without locks.
+//! A board (the place where payment requests collect their approvers' signatures) in a directory, which several
+//! machines can share without locks.
 //!
 //! Each copy of a request is a file `ID.HASH.json`, where the hash covers the content, so a file never changes. A post writes
 //! the union of all signatures to a new file, and only then deletes the files that it has merged. Two concurrent posts

@@ -1,4 +1,4 @@
-//! The error type of this crate, and its form in HTTP responses.
+//! The errors of a board (a store of payment requests that await approval), and their form in HTTP responses.
 
 use crate::limits::BOARD_REQUESTS_MAX;
 use axum::Json;

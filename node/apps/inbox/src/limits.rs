@@ -1,4 +1,4 @@
-//! The limits of a board.
+//! The limits of a board, which stores payment requests while they await approval.
 
 use quorate_input::FileKind;
 use quorate_sdk::requests::REQUEST_BYTES_MAX;

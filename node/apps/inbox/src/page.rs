@@ -1,4 +1,5 @@
-//! Serves the inbox page: the files in `page/`, the explorer's stylesheet, and the SDK's WebAssembly core.
+//! Serves the inbox page, on which people approve payment requests: the files in `page/`, the explorer's stylesheet,
+//! and the SDK's WebAssembly module.
 //!
 //! The page uses only relative URLs, so a reverse proxy can serve it below any path.
 

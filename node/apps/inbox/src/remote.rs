@@ -1,4 +1,4 @@
-//! The client of an inbox server's board.
+//! The client of an inbox server, whose board stores payment requests while they await approval.
 
 use crate::board::{BoardSection, Listed, Listing};
 use crate::error::BoardError;

@@ -1,4 +1,4 @@
-//! The routes of the inbox server.
+//! The routes of the inbox server. It keeps payment requests on a board (a directory) while approvers sign them.
 //!
 //! | Route | Token | Purpose |
 //! | --- | --- | --- |
@@ -138,21 +138,21 @@ async fn guard(State(server): Shared, request: Request, next: Next) -> Response 
     response
 }
 
-/// Waits for one of `places`, reads a body of at most `bytes_max`, and runs `work` on a blocking thread.
+/// Waits for one of `permits`, reads a body of at most `bytes_max`, and runs `work` on a blocking thread.
 async fn run<R: IntoResponse>(
-    places: Arc<Semaphore>,
+    permits: Arc<Semaphore>,
     body: Body,
     bytes_max: usize,
     work: impl FnOnce(&[u8]) -> R + Send + 'static,
 ) -> Response {
-    let place = places.acquire_owned().await;
+    let permit = permits.acquire_owned().await;
     let Ok(body) = to_bytes(body, bytes_max).await else {
         let message = format!("the body is incomplete, or longer than {bytes_max} bytes");
         return refusal(StatusCode::PAYLOAD_TOO_LARGE, "body_too_large", &message);
     };
     let done = tokio::task::spawn_blocking(move || {
-        // The work continues if the client disconnects, so it keeps the place.
-        let _place = place;
+        // The work continues if the client disconnects, so it keeps the permit.
+        let _permit = permit;
         work(&body).into_response()
     });
     done.await
@@ -237,9 +237,9 @@ mod tests {
         )
     }
 
-    /// Checks that a call with an oversized body is not even read while all `count` places are taken.
-    async fn waits_for_a_place(places: &Semaphore, count: usize, call: impl Future<Output = Response>) {
-        let taken = places.try_acquire_many(u32::try_from(count).unwrap()).unwrap();
+    /// Checks that a call with an oversized body is not even read while all `count` permits are taken.
+    async fn waits_for_a_place(permits: &Semaphore, count: usize, call: impl Future<Output = Response>) {
+        let taken = permits.try_acquire_many(u32::try_from(count).unwrap()).unwrap();
         let mut call = std::pin::pin!(call);
         assert!(call.as_mut().poll(&mut Context::from_waker(Waker::noop())).is_pending());
         drop(taken);

@@ -1,4 +1,6 @@
-//! Writes the tables of actions and holds, and the accounts of the registry and the escrow.
+//! Writes the tables of actions and holds, and the accounts of the two system contracts, the registry and the escrow. A
+//! hold is an amount that the escrow keeps for a payer and a beneficiary. An action is an operation that the logs of
+//! built-in contracts report, such as a forced transfer or the release of a hold.
 //!
 //! Logs name a native account or an asset by its reserved Ethereum address. The table `ethereum_addresses` leads back to the id.
 
@@ -84,10 +86,12 @@ impl<'a> Writer<'a> {
         }
     }
 
+    /// Fills in the ids of the accounts and the asset that an action names by their Ethereum addresses.
     fn identify(&self, action: &mut Action) {
         action.identify(&mut |address| self.ids.get(&address).map(|id| id.0));
     }
 
+    /// Adds a hold that the chain took over from its predecessor in a disaster recovery.
     fn add_inherited(&mut self, hold: &HoldView) {
         let mut created = Action::default();
         created.hold = Some(hold.id);

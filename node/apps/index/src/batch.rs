@@ -17,7 +17,8 @@ pub(crate) struct BlockHashes {
     pub(crate) result: ResultHash,
 }
 
-/// A movement or a genesis balance with its position. Its resulting balances are computed when it is written.
+/// A movement (an amount transferred, minted or burned) or a genesis balance, with its position. Its resulting balances
+/// are computed when it is written.
 #[derive(Debug)]
 pub(crate) struct PositionedMovement {
     pub(crate) height: Height,
@@ -39,12 +40,13 @@ pub(crate) enum ImplicitAccountFact {
     Preinstalled(AccountId, Height),
 }
 
-/// A fact from which the indexer derives the tables of actions and holds.
+/// A fact from which the indexer derives the tables of holds (amounts in escrow) and of actions (operations that the
+/// logs of built-in contracts report, such as forced transfers).
 #[derive(Debug)]
 pub(crate) enum ActionFact {
     /// An Ethereum address is reserved for the account or asset with this id.
     Address(Address, [u8; 32]),
-    /// The registry and the escrow exist at this height.
+    /// The two system contracts, the registry and the escrow, exist at this height.
     SystemContracts(Height),
     /// The chain began with this hold, after a disaster recovery.
     InheritedHold(Box<HoldView>),
@@ -65,7 +67,8 @@ impl ActionFact {
     }
 }
 
-/// The organisation of an account that has left. An update cannot set null, so the writer replaces this value afterwards.
+/// A placeholder for the organisation of an account that has left its own. In an update, null means "unchanged", so
+/// this value is written instead and then replaced with null.
 pub(crate) const NO_ORGANISATION: Value = Value::Word("");
 
 /// The net changes to the tables of current state, with at most one for each row.

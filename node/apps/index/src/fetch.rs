@@ -104,6 +104,7 @@ pub(crate) fn fetch_range(
 ) -> Result<()> {
     thread::scope(|scope| {
         let mut workers = Vec::new();
+        // With n clients, each fetches every n-th block, so reading their channels in turn yields the blocks in order.
         for (client, first) in clients.iter().zip(parent.height.next().0..=last.0) {
             let (sender, receiver) = sync_channel(1);
             workers.push(receiver);

@@ -55,6 +55,7 @@ pub(crate) fn write_rows(
     let result = state.result().map_err(|error| IndexError::Inconsistent(error.to_string()))?;
     let chain = Id(state.chain.0);
     let time = Value::integer(state.timestamp_ms.0);
+    // Height 0 has no real block. Its hash is the chain id, and it has epoch 0, no proposer and no transactions.
     rows.blocks.push(vec![
         Integer(0),
         chain.clone(),
@@ -68,6 +69,7 @@ pub(crate) fn write_rows(
     let name = Text(genesis.name().to_owned());
     let is_open =
         matches!(state.entries.get(&StateKey::Parameters), Some(StateValue::Parameters(all)) if all.open);
+    // The three heights and the time of the last check start at 0.
     rows.changes.put(
         &CHAIN,
         vec![chain, name, predecessor, Integer(0), Integer(0), Integer(0), Integer(0), Bool(is_open)],
@@ -89,7 +91,7 @@ impl Holdings for GenesisReader<'_> {
     }
 }
 
-/// Passes the inherited holds that are not empty to `write`.
+/// Passes to `write` the holds (amounts in the escrow contract) that the chain has inherited and that are not empty.
 fn write_holds(state: &GenesisState, mut write: impl FnMut(Rows) -> Result<()>) -> Result<()> {
     let unreadable = |error: StateError| IndexError::Inconsistent(error.to_string());
     if GenesisReader(state).code_hash(ESCROW).map_err(unreadable)?.is_none() {
@@ -98,7 +100,8 @@ fn write_holds(state: &GenesisState, mut write: impl FnMut(Rows) -> Result<()>) 
     let after = After { height: Height::ZERO, timestamp_ms: state.timestamp_ms };
     let mut rows = Rows { actions: vec![ActionFact::SystemContracts(Height::ZERO)], ..Rows::default() };
     for entry in &state.entries {
-        // The escrow lists such a hold under its payer, so its id is the value of a slot.
+        // The escrow lists each hold that is not empty under its payer, so the hold's id is the value of one of its
+        // storage slots. Other values name no hold, and are skipped.
         let (StateKey::Slot(ESCROW, _), StateValue::Slot(id, _)) = entry else { continue };
         let hold = HoldOf::new(*id).read(&GenesisReader(state), after).map_err(unreadable)?;
         rows.actions
@@ -144,7 +147,8 @@ fn add_entry(rows: &mut Rows, state: &GenesisState, key: &StateKey, value: &Stat
             rows.changes.put(&ASSETS, asset_row(*id, asset, height));
             rows.actions.extend(ActionFact::from_asset(*id));
         }
-        // No event reports a change of a service's entries, so their rows would go out of date.
+        // These entries belong to the chain's replicated service (custom code in the nodes). No event reports their
+        // changes, so their rows would go out of date.
         (StateKey::Data(namespace, _) | StateKey::DataValue(namespace, _), _)
             if *namespace == SERVICE.account() => {}
         (StateKey::Data(namespace, key), StateValue::Data(entry)) => {

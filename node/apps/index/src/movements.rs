@@ -1,4 +1,5 @@
-//! Writes the table `movements` with its running balances, and the balances and supplies that result.
+//! Writes the table `movements`, which has each amount that was transferred, minted or burned with the running
+//! balances, and the balances and supplies that result.
 
 use crate::batch::{ActionFact, Changes, PositionedMovement};
 use crate::error::{IndexError, Result};

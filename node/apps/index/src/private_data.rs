@@ -1,5 +1,5 @@
-//! The rows of private data collections and private records. They hold only the public facts, because
-//! contents never reach the chain.
+//! The rows of private records and their collections. A collection's terms name the organisations that store its
+//! records off the chain. The chain has only each record's hash, its commitment, so the rows hold only public facts.
 //!
 //! A record's number and expiry time depend on its collection's stored row, so its row is built when the batch is written.
 

@@ -20,7 +20,8 @@ use quorate_types::{
     Transaction, TransactionBody, Word,
 };
 
-/// The protocol version whose first block installs the registry and the escrow, without an event.
+/// The protocol version whose first block installs the system contracts (the registry and the escrow), without an
+/// event.
 pub(crate) const SYSTEM_CONTRACTS_VERSION: u16 = 4;
 
 fn role_columns(roles: Roles) -> [(&'static str, Value); 5] {
@@ -46,6 +47,7 @@ pub(crate) fn organisation_row(id: OrganisationId, organisation: &Organisation, 
 pub(crate) fn account_row(address: AccountId, account: &Account, height: Height) -> Row {
     let organisation = Value::optional_id(account.organisation.map(|id| id.0));
     let mut row = vec![Id(address.0), organisation, Value::name(&account.status)];
+    // A later migration added the column `is_deployer`, so it does not follow the other roles.
     let [roles @ .., is_deployer] = role_columns(account.roles).map(|(_, value)| value);
     row.extend(roles);
     row.extend([
@@ -187,7 +189,7 @@ fn add_transaction(
     Some(())
 }
 
-/// Adds the movements of the transaction at `index` in the block at `height`.
+/// Adds the amounts that the transaction at `index` in the block at `height` has transferred, minted or burned.
 pub(crate) fn add_movements(
     rows: &mut Rows,
     height: Height,
@@ -251,7 +253,8 @@ fn emits(step: &Step, event: &Event) -> bool {
     )
 }
 
-/// Notes an event's actions, and the reserved address of a new account or asset. Returns the account that has left its
+/// Notes the actions in an event's contract logs, such as forced transfers, and the Ethereum address of a new account
+/// or asset. `position` has the indexes of the transaction and the event. Returns the account that has left its
 /// organisation, if any.
 pub(crate) fn add_actions(
     facts: &mut Vec<ActionFact>,

@@ -83,7 +83,8 @@ fn bind(statement: &mut Statement<'_>, values: &[Value]) -> rusqlite::Result<()>
             Value::Integer(value) => statement.raw_bind_parameter(number, value),
             Value::Number(value) => match i64::try_from(*value) {
                 Ok(small) => statement.raw_bind_parameter(number, small),
-                // SQLite would round text to a float. It sorts a blob after every integer, and these by their value.
+                // SQLite would round text to a float, so store a blob of 39 digits, which fits any `u128`. Blobs sort
+                // after every integer, and blobs of equal length sort by their value.
                 Err(_) => statement.raw_bind_parameter(number, format!("{value:039}").into_bytes()),
             },
             Value::Id(id) => statement.raw_bind_parameter(number, &*hex::Buffer::<32>::new().format(id)),

@@ -13,6 +13,7 @@ pub(crate) enum Value {
     Number(u128),
     /// A hash or key, which is stored as hexadecimal text.
     Id([u8; 32]),
+    /// Text that needs no allocation.
     Word(&'static str),
     Text(String),
     Json(String),
@@ -167,7 +168,8 @@ pub(crate) const ACCOUNTS: Table = Table {
         "display_address",
     ],
 };
-/// The names from the genesis document. They are written separately, so that an adopted account keeps its name.
+/// The column of `accounts` with the names from the genesis document. It is written separately, so that an account
+/// keeps its name when a later registration replaces its row.
 pub(crate) const ACCOUNT_NAMES: Table =
     Table { name: "accounts", key_length: 1, columns: &["address", "name"] };
 pub(crate) const ASSETS: Table = Table {

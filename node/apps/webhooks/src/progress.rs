@@ -1,4 +1,4 @@
-//! The cursors and status of all targets, and the file `data/webhooks.json` that stores them.
+//! The cursors and status of all webhook targets (receivers), and the file `data/webhooks.json` that stores them.
 
 use crate::target::Target;
 use quorate_input::FileKind;
@@ -92,7 +92,8 @@ impl Progress {
             last_error: None,
             stopped: None,
         });
-        // Only 410 is final. Missing blocks are found again if they are still missing, so a restored ledger needs no command.
+        // Only the receiver's 410 Gone survives a restart. Lost blocks are detected again if they are still missing, so
+        // delivery resumes by itself once the ledger is restored.
         progress.stopped = progress.stopped.filter(|stop| *stop == Stop::Gone);
         if settings.chain_id.is_some_and(|id| id != chain) {
             progress.stopped = Some(Stop::OtherChain);
@@ -108,6 +109,7 @@ impl Progress {
     /// Returns the first block that may contain an undelivered event.
     pub fn next_block(&self) -> Height {
         let height = self.cursor.height.0;
+        // A cursor with an index is inside its block, and one without is after it. The first block has height 1.
         Height(if self.cursor.index.is_some() { height.max(1) } else { height.saturating_add(1) })
     }
 

@@ -1,4 +1,5 @@
-//! Limits the time that all targets together spend reading blocks, so that a replay leaves the CPU and disk to consensus.
+//! Limits the time that all webhook targets together spend reading blocks, so that delivering old events leaves the CPU
+//! and disk to consensus.
 
 use parking_lot::Mutex;
 use std::time::{Duration, Instant};
@@ -14,15 +15,15 @@ const SHORTEST_PAUSE: Duration = Duration::from_millis(5);
 #[derive(Debug, Default)]
 pub(crate) struct ReadBudget {
     /// The time at which the pauses owed for all reads so far will have elapsed.
-    paid_at: Mutex<Option<Instant>>,
+    pauses_end_at: Mutex<Option<Instant>>,
 }
 
 impl ReadBudget {
     /// Records a read, and returns how long its thread must pause.
     pub(crate) fn charge(&self, started: Instant, ended: Instant) -> Duration {
-        let mut paid_at = self.paid_at.lock();
-        let until = paid_at.map_or(started, |at| at.max(started)) + (ended - started) * PARTS;
-        *paid_at = Some(until);
+        let mut pauses_end_at = self.pauses_end_at.lock();
+        let until = pauses_end_at.map_or(started, |at| at.max(started)) + (ended - started) * PARTS;
+        *pauses_end_at = Some(until);
         Some(until.saturating_duration_since(ended))
             .filter(|pause| *pause >= SHORTEST_PAUSE)
             .unwrap_or_default()

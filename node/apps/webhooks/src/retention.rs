@@ -1,8 +1,8 @@
 //! Keeps undelivered blocks from being pruned, by registering one ledger consumer (a named position that
 //! pruning must not pass) for each webhook target.
 //!
-//! The consumers are derived from the saved cursors, and are never read back as positions. So deleting `data/consumers`,
-//! as proactive recovery does, loses nothing.
+//! The consumers are derived from the saved cursors, and are never read back as positions. So nothing is lost if
+//! `data/consumers` is deleted, as it is when `quorate supervise` restarts a validator from clean copies.
 
 use crate::progress::{Progress, Stop};
 use quorate_ledger::{Consumer, Reader, StreamError};

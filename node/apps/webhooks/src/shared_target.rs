@@ -1,4 +1,5 @@
-//! The state that a target's thread shares with the rest of the node. No lock here is held during a request.
+//! The state that the thread of a webhook target (receiver) shares with the rest of the node. No lock here is held
+//! during a request.
 
 use crate::progress::Progress;
 use crate::target::Target;

@@ -1,4 +1,5 @@
-//! The thread of one target. It reads durable blocks after the cursor and posts their events one at a time.
+//! The thread of one webhook target (receiver). It reads durable blocks after the cursor and posts their events one at
+//! a time.
 
 use crate::message::Message;
 use crate::progress::{Pending, Progress, Stop};
@@ -86,6 +87,7 @@ impl Worker<'_> {
     fn deliver(&self, block: &CommittedBlock, after: Cursor) -> Result<(), Failure> {
         let header = &block.block.header;
         for mut notice in self.target.filter.notices(&block.block, &block.receipts, after) {
+            // A contract's transfers name accounts by their Ethereum addresses, whose account ids are in the state.
             if notice.lacks_ids() {
                 let ledger = self.ledger.read();
                 let reader = ledger.as_ref().ok_or_else(|| Failure::new("the ledger is being replaced"))?;

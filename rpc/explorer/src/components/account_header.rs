@@ -21,7 +21,7 @@ pub(crate) fn account_header(labels: &Labels<'_>, address: AccountId, current: &
         .chain(labels.has_system_contracts().then(|| ("Holds", format!("{path}/holds"))))
         .chain(labels.contract(address).map(|_| ("Contract", labels.account_path(address))))
         .collect();
-    // A visitor who may see only some accounts has the first two pages.
+    // A visitor who may see only some accounts gets only the tabs "Account" and "Statement".
     let places = if labels.is_limited { &places[..2] } else { &places[..] };
     html! {
         h1 { (current) @if let Some(name) = labels.account_name(address) { " · " bdi { (name) } } }

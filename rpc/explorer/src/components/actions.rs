@@ -1,4 +1,5 @@
-//! Describes actions, such as a forced transfer with its reason or a change of a hold with its real parties.
+//! Describes actions, which are the operations that the logs of built-in contracts report. Examples are a forced
+//! transfer with its reason, and a change of a hold (an amount in escrow) with its payer and beneficiary.
 
 use crate::components::formatting::count;
 use crate::components::holds::{deadline, hold_link, party};

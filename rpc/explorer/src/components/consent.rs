@@ -27,7 +27,9 @@ impl Consent {
     fn in_state(state: &StateAt, id: AccountId) -> Result<Option<Self>, StateError> {
         let account = state.account_entry(id)?.unwrap_or_default();
         let Some(organisation) = account.organisation else { return Ok(None) };
-        // An account that has acted under `explicit_consent` stays protected after that setting is turned off (V7).
+        // Test whether one more transaction would count as consent. It does not while the chain setting
+        // `explicit_consent` is on, nor for an account that acted while it was on (rule V7 in
+        // `docs/internals/version-4.md`).
         let mut after_sending = account.clone();
         after_sending.nonce.0 = account.nonce.0.saturating_add(1);
         Ok(Some(Self {

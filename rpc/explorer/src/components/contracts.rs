@@ -1,4 +1,7 @@
 //! Describes contract calls, their logs and their revert data, and the Ethereum addresses of accounts and assets.
+//!
+//! A native account or asset has a reserved Ethereum address, which contracts can use once it is linked. A call to the
+//! address `SERVICE` is an operation of the chain's replicated service, which is custom code in the nodes.
 
 use crate::components::decoded::{self, address, bytes, folded, linked_asset};
 use crate::components::formatting::{count, full, readable};

@@ -192,6 +192,7 @@ fn render(labels: &Labels<'_>, decoded: &Decoded, source: Source<'_>) -> Html {
     counted(labels, markup)
 }
 
+/// Charges rendered HTML to the page's budget for decoded bytes.
 fn counted(labels: &Labels<'_>, markup: Html) -> Html {
     let text = markup.into_string();
     labels.decoder.spend(text.len());

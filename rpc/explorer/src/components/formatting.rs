@@ -80,6 +80,7 @@ pub(crate) fn decimal(amount: Amount, decimals: u8) -> Html {
 /// Shows a decimal number as [`decimal`] does.
 pub(crate) fn grouped(text: &str) -> Html {
     let whole = text.find('.').unwrap_or(text.len());
+    // The first group has one to three digits, so that the others have exactly three.
     let (first, rest) = text[..whole].split_at((whole + 2) % 3 + 1);
     html! {
         (first)

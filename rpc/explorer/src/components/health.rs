@@ -4,6 +4,7 @@ use crate::components::formatting::{count, moment, with_commands};
 use maud::{Html, html};
 use quorate_rpc_types::node::{Health, HealthStatus};
 
+/// Returns the CSS class and the text for a status.
 const fn badge(status: HealthStatus) -> (&'static str, &'static str) {
     match status {
         HealthStatus::Ok => ("ok", "✓ Healthy"),
@@ -15,7 +16,7 @@ const fn badge(status: HealthStatus) -> (&'static str, &'static str) {
     }
 }
 
-/// Renders the health badge of a live page, with the cause and the remedy if something is wrong.
+/// Renders the health badge of a page that refreshes itself, with the cause and the remedy if something is wrong.
 pub(crate) fn verdict(health: &Health) -> Html {
     let (class, word) = badge(health.status);
     let seats = health.present as usize + health.absent.len();
@@ -30,7 +31,8 @@ pub(crate) fn verdict(health: &Health) -> Html {
     }
 }
 
-/// Renders a warning if this node's ledger does not advance with a running chain. It is dated, because its page is not live.
+/// Renders a warning if this node's ledger may be out of date. It states the time, because its page does not refresh
+/// itself. A visitor who may see only some accounts (`is_limited`) gets no link to the overview.
 pub(crate) fn warning(status: HealthStatus, is_limited: bool) -> Html {
     let (class, word) = badge(status);
     html! {

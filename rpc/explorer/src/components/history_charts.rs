@@ -17,6 +17,7 @@ const HEIGHT: f64 = 100.0;
 /// Returns the top of the vertical axis, which is an even round number that is at least `largest`.
 fn axis_top(largest: u128) -> u128 {
     let magnitude = 10_u128.pow(largest.max(1).ilog10());
+    // Round up to the leading digit, or to a fifth of it if that digit is 1, so that the chart has little empty space.
     let step = if largest / magnitude < 2 { magnitude / 5 } else { magnitude }.max(2);
     largest.max(1).checked_next_multiple_of(step).unwrap_or(largest)
 }

@@ -1,4 +1,5 @@
-//! Links to holds, and formats their parties, deadlines and states.
+//! Links to holds, and formats their parties, deadlines and states. A hold is an amount that the escrow contract keeps
+//! until it is claimed, released or refunded, and then paid out.
 
 use crate::components::formatting::{second, short};
 use crate::components::labels::Labels;
@@ -16,7 +17,7 @@ pub(crate) fn party(labels: &Labels<'_>, party: PartyView) -> Html {
     party.account.map_or_else(|| short(&party.ethereum_address.checksummed()), |id| labels.account(id))
 }
 
-/// Shows a deadline. The API reports all that are beyond the calendar as its last second.
+/// Shows a deadline. The API reports every deadline that is too late for a date as the latest date that it can express.
 pub(crate) fn deadline(time: TimestampMs) -> Html {
     html! { span.moment { (second(time)) } @if time == deadline_time(u64::MAX) { " or later" } }
 }

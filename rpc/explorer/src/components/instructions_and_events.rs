@@ -167,6 +167,8 @@ fn acting_keys(keys: &[AccountKey], threshold: u16) -> Html {
     }
 }
 
+/// Describes a validator set change. `leaves` is the identity key of the validator that leaves, and `card` the
+/// descriptor of the one that joins.
 fn validator_change(leaves: Option<PublicKey>, card: Option<&Card>) -> Html {
     let name = |card: &Card| shown(&card.validator.name).to_string();
     match (leaves, card) {

@@ -58,7 +58,8 @@ impl<'a> Labels<'a> {
         self.entry(StateKey::Contracts).is_some()
     }
 
-    /// Returns whether the chain has the registry and the escrow, which protocol version 4 installs.
+    /// Returns whether the chain has the system contracts (the registry and the escrow), which protocol version 4
+    /// installs.
     pub(crate) fn has_system_contracts(&self) -> bool {
         self.entry(StateKey::Contract(REGISTRY)).is_some()
     }

@@ -48,7 +48,8 @@ pub(crate) fn search_page(title: &str, sought: &str, body: &Html) -> Html {
     frame(title, sought, &html! { (warning) (body) })
 }
 
-/// Renders a page that the browser keeps up to date, and withdraws if the node stops responding.
+/// Renders a page that the browser's script reloads every second. The script hides its content if the node stops
+/// responding.
 pub(crate) fn live_page(title: &str, parts: &Html) -> Response {
     live_page_with_health(title, &SITE.with(|site| site.api.health()), parts)
 }

@@ -1,6 +1,7 @@
 //! The links between the pages of a list, with the page's number and the list's total.
 //!
-//! The API's cursors lead only forwards. Each link to a next page therefore carries the cursors of the pages before it.
+//! The API's cursors lead only forwards. Each link to a next page therefore carries the cursors of the pages before it,
+//! which are called its trail.
 
 use crate::components::formatting::count;
 use crate::filters::{Filters, PAGE, TRAIL};

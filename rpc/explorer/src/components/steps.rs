@@ -1,7 +1,11 @@
 //! Separates the steps that a transaction's author asked for from the internal ones that tools add around them.
 //!
-//! The internal steps are an intact idempotency guard, a uniqueness marker and the deadline of a payment request. The only
-//! effect among them is the guard's record of the payment's reference, which pages show in its place.
+//! A step is an instruction with the account for which it runs. There are three kinds of internal steps:
+//!
+//! - An idempotency guard is two steps before a payment. They require that no data entry exists for the payment's
+//!   reference, and then write one, so the reference is paid only once. Pages show the reference instead.
+//! - A uniqueness marker is a condition without an effect, which keeps two equal payments apart.
+//! - The deadline of a payment request. The payer approves such a request, and another account, its carrier, sends it.
 
 use crate::components::formatting::{count, reference};
 use crate::components::instructions_and_events::{CONDITION, instruction, kind};
@@ -33,7 +37,8 @@ impl<'a> Steps<'a> {
         Self { body, payments, payment_request_sponsor: payment_request_sponsor(body) }
     }
 
-    /// Returns the account whose transaction this is for a reader.
+    /// Returns the account that pages present as the transaction's origin: the payer of a payment request, or the
+    /// sender.
     pub(crate) fn owner(&self) -> AccountId {
         self.payment_request_sponsor.unwrap_or(self.body.account)
     }

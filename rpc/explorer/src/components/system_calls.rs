@@ -1,4 +1,5 @@
-//! Explains the arguments and errors of the registry, the escrow and assets' tokens, whose code is part of the protocol.
+//! Explains the arguments and errors of the contracts whose code is part of the protocol: the registry of members and
+//! settings, the escrow with its holds (locked amounts), and the ERC-20 interfaces of the ledger's assets.
 
 use crate::components::formatting::readable;
 use crate::components::holds::{deadline, hold_link, state_name};

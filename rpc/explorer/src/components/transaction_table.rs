@@ -1,5 +1,5 @@
-//! The table that every list of transactions uses. It has one row for each amount that a transaction moves, and a
-//! further one for its actions, such as forced transfers and changes of holds.
+//! The table that every list of transactions uses. It has one row for each movement (an amount transferred, minted or
+//! burned), and a further one for the actions that built-in contracts report, such as forced transfers.
 
 use crate::components::formatting::{block_link, count, memo, moment, reference_line, short};
 use crate::components::instructions_and_events::{CONDITION, kind_of_type};
@@ -29,7 +29,7 @@ pub(crate) struct Summary {
     pub(crate) directory: &'static str,
     /// The transaction's block, unless it is pending or the list belongs to one block.
     block: Option<(Height, TimestampMs)>,
-    /// The sender, or the payer for which it carries a payment request.
+    /// The sender, or the payer if the sender only submits a payment request for it.
     sender: AccountId,
     kinds: Vec<String>,
     status: Html,
@@ -39,7 +39,7 @@ pub(crate) struct Summary {
     movements: Vec<Movement>,
     /// The contract and the input, if the transaction starts with a call.
     call: Option<(Address, Vec<u8>)>,
-    /// The reference that is shown if there are no movements.
+    /// The payment reference (idempotency key) that is shown if there are no movements.
     first_reference: Option<IdempotencyKey>,
     documents: Vec<Digest>,
     actions: Vec<Action>,
@@ -81,7 +81,8 @@ impl Summary {
         summary
     }
 
-    /// Takes the types, the first call and the real payer from the transaction's steps, and leaves out the internal ones.
+    /// Takes the types, the first call and the payer from the transaction's instructions. It leaves out those that
+    /// tools add, such as the check that a reference is paid only once.
     pub(crate) fn read_steps(&mut self, body: &TransactionBody) {
         let steps = Steps::of(body);
         self.sender = steps.owner();
@@ -240,6 +241,7 @@ fn outcome(success: bool) -> Html {
 /// Links to the payer or payee of a movement. Without an account, it says why there is none.
 fn party(labels: &Labels<'_>, account: Option<AccountId>, movement: &Movement) -> Html {
     let reason = match movement.from {
+        // This is a contract call's net effect on a balance, whose counterparty is not recorded.
         _ if movement.remainder => "Contract call",
         None => "Minted",
         Some(_) => "Burned",
@@ -281,7 +283,8 @@ fn directed_cells(labels: &Labels<'_>, account: AccountId, movement: &Movement) 
     ]
 }
 
-/// Returns movements with the ids that their receipt lacks. If those cannot be read, the page shows Ethereum addresses.
+/// Returns movements with account and asset ids in place of the Ethereum addresses that a receipt has for contract
+/// calls. If the ids cannot be read, the page shows the addresses.
 fn identified(labels: &Labels<'_>, movements: &[Movement]) -> Vec<Movement> {
     let mut movements = movements.to_vec();
     Movement::identify_all(&mut movements, labels).ok();

@@ -52,7 +52,8 @@ impl Contract {
     }
 }
 
-/// Returns the storage slot in which an EIP-1967 proxy keeps the address of its implementation.
+/// Returns the storage slot in which an EIP-1967 proxy keeps the address of its implementation. The standard defines it
+/// as this hash minus 1.
 fn implementation_slot() -> Word {
     let mut slot = Word::keccak(b"eip1967.proxy.implementation");
     slot.0[31] -= 1;

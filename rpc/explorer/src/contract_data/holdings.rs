@@ -54,6 +54,7 @@ pub(crate) fn transfer_with(holder: Address, log: &Log) -> Option<Transfer> {
 pub(crate) async fn holdings(explorer: &Explorer, holder: Address, filters: &Filters) -> Result<Holdings> {
     let mut call = transfers_of(holder, filters)?;
     call.limit = Some(PER_PAGE_MAX);
+    // The first transfer of each token. One more than `TOKENS_MAX` shows that the list is incomplete.
     let mut firsts: Vec<Transfer> = Vec::new();
     let mut receipts = Receipts::default();
     for _ in 0..SEARCH_PAGES_MAX {

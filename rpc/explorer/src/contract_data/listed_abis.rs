@@ -1,4 +1,5 @@
-//! Keeps the ABIs with which lists name contract calls for a few seconds, because every open live page asks for them each second.
+//! Caches the ABIs with which lists of transactions name contract calls. Pages that refresh themselves need the same
+//! ABIs every second.
 
 use super::publications::{PublicationFinder, first_distinct};
 use crate::context::Explorer;
@@ -10,10 +11,10 @@ use tokio::time::timeout;
 
 /// The time after which the ABIs are looked up again.
 const LIFETIME: Duration = Duration::from_secs(10);
-/// The number of lookups after which they start anew, because each can add the ABIs of a whole page.
+/// The number of lookups after which the cache is emptied, because each can add the ABIs of a whole page.
 const LOOKUPS: usize = 8;
 
-/// Returns a decoder for these contracts. Other lists wait for a while if it looks some up.
+/// Returns a decoder for these contracts. While it looks up missing ABIs, other requests wait up to `SEARCH_TIME_MAX`.
 pub(crate) async fn decoder(explorer: &Explorer, contracts: Vec<Address>) -> Decoder {
     let Ok(mut known) = timeout(SEARCH_TIME_MAX, explorer.listed_abis.lock()).await else {
         return Decoder::default();

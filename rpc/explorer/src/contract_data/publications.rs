@@ -47,6 +47,7 @@ enum Requirement {
 /// A valid ABI that an account has published for a contract, possibly with metadata and sources.
 pub(crate) struct Published {
     pub(crate) publisher: AccountId,
+    /// The publication's first data entry, which locates the entries with its ABI and its sources.
     head: Head,
     pub(crate) abi: Arc<Abi>,
     weight_bytes: usize,
@@ -192,8 +193,8 @@ impl<'a> PublicationFinder<'a> {
         self.explorer.read(move |reader| Contract::read(reader, address)).await.ok()?
     }
 
-    /// Lets `decoder` use the ABI that was published for `contract` at `address`, which is the contract
-    /// itself or its proxy.
+    /// Lets `decoder` use the ABI that was published for `contract` at `address`, which is the contract itself or its
+    /// proxy. `is_borrowed` means that only a storage slot suggests that `address` is a proxy.
     async fn attach(
         &mut self,
         decoder: &mut Decoder,

@@ -1,7 +1,7 @@
 //! The account page, `/explorer/accounts/{address}`.
 //!
-//! It shows the account's keys, roles, consent and quota, its balances now or in the past, its open holds, a chart of one
-//! balance, and its transaction history.
+//! It shows the account's keys, roles and quota, whether it has consented to its organisation, its balances now or in the
+//! past, its open holds (amounts in escrow), a chart of one balance, and its transaction history.
 
 use crate::components::account_header::account_header;
 use crate::components::consent::Consent;
@@ -50,7 +50,8 @@ pub(crate) async fn page(explorer: Explorer, Segment(text): Segment, filters: Fi
         }
         _ => html! {},
     };
-    // Other accounts rarely hold tokens, and the search takes time on a node without history.
+    // Look for Solidity tokens only in Ethereum accounts and in accounts without ledger assets. Others rarely hold any,
+    // and the search is slow on a node without a history index.
     let may_hold_tokens = address.wallet_address().is_some() || answer.value.balances.is_empty();
     let shows_present = filters.cursor().is_none() && !filters.has_any(&["at", "height"]);
     let tokens = if may_hold_tokens && shows_present {
@@ -117,7 +118,7 @@ async fn past_state(
     Ok(Some(explorer.api.account(Account { height: At::Height(height), ..Account::new(address) }).await?))
 }
 
-/// Names the folded balances and details on a phone, and shows the current balance of one asset.
+/// Renders the heading under which a phone collapses the balances and details, with the current balance of one asset.
 fn main_balance(labels: &Labels<'_>, account: &AccountView, asset: AssetId) -> Html {
     let shown = account.balances.iter().find(|balance| balance.asset == asset);
     let others = account.balances.len() - usize::from(shown.is_some());

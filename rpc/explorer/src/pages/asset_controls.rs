@@ -1,4 +1,5 @@
-//! The section of a controlled asset's pages that shows the powers over it, and who holds them.
+//! The section of an asset's page that shows the special powers over it, such as pausing it, and who holds them. The
+//! powers belong to the asset's *office*, a role that starts with the issuer and can be handed to a successor.
 
 use crate::components::formatting::decimal;
 use crate::components::holds::party;

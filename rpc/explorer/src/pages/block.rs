@@ -85,10 +85,10 @@ fn certificate(committed: &CommittedBlock, set: &ValidatorSet) -> Html {
             }
         }
         ul.signers {
-            @for (index, seat) in set.enumerate() {
+            @for (index, member) in set.enumerate() {
                 @match signed(index) {
-                    Some(one) => li.ok { "✓ " (shown(&seat.name)) " signed " (short(&hex::encode(one.signature.0))) },
-                    None => li.warn { "– " (shown(&seat.name)) " is not among the signers" },
+                    Some(one) => li.ok { "✓ " (shown(&member.name)) " signed " (short(&hex::encode(one.signature.0))) },
+                    None => li.warn { "– " (shown(&member.name)) " is not among the signers" },
                 }
             }
         }

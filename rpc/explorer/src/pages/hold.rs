@@ -1,4 +1,5 @@
-//! The page of a hold (an amount in the escrow), `/explorer/holds/{id}`.
+//! The page of a hold, `/explorer/holds/{id}`. A hold is an amount that the escrow contract keeps until it goes to its
+//! beneficiary or back to its payer.
 
 use crate::components::formatting::{as_of, full, moment};
 use crate::components::holds::{deadline, party, state_tag};

@@ -1,4 +1,5 @@
-//! The open holds of an account, `/explorer/accounts/{address}/holds`, and their preview on the account's page.
+//! The open holds (amounts in the escrow contract) of an account, `/explorer/accounts/{address}/holds`, and their
+//! preview on the account's page.
 
 use crate::components::account_header::account_header;
 use crate::components::error_page::{section, with_form};

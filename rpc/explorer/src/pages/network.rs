@@ -15,6 +15,7 @@ pub(crate) async fn page(explorer: Explorer) -> Response {
     let peers = explorer.api.net_info().peers;
     let (_, tip) = explorer.api.view.status_with_tip();
     let row = |peer: &PeerView| {
+        // The last status that the peer has reported about itself, if any.
         let status = peer.said.as_ref();
         [
             match peer.validator {

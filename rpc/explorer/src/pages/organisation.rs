@@ -1,7 +1,7 @@
 //! The organisation page, `/explorer/organisations/{id}`.
 //!
-//! It shows the organisation's status, validators and use of state, its activity over time, its accounts, and its vaults and
-//! collections.
+//! It shows the organisation's status, validators and use of state, its activity over time, its accounts, and its vaults
+//! (stores of private records) and collections of such records.
 
 use crate::components::error_page::section;
 use crate::components::formatting::{as_of, full};
@@ -23,8 +23,8 @@ use quorate_types::text::shown;
 pub(crate) async fn page(explorer: Explorer, Segment(id): Segment, filters: Filters) -> Result<Html> {
     let id: OrganisationId = parse_id("id", &id)?;
     let tip = explorer.reader().tip();
-    let seats = tip.validators.validators().iter().filter(|seat| seat.organisation == id);
-    let names: Vec<_> = seats.map(|seat| shown(&seat.name).into_owned()).collect();
+    let validators = tip.validators.validators().iter().filter(|validator| validator.organisation == id);
+    let names: Vec<_> = validators.map(|validator| shown(&validator.name).into_owned()).collect();
     let answer = match explorer.api.clone().state(Organisation::new(id)).await {
         // Genesis registers its members' organisations, but a validator that joins later registers none.
         Err(ApiError::NotFound { .. }) if !names.is_empty() => {

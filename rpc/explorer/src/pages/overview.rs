@@ -98,12 +98,12 @@ fn chart(subject: &str, unit: &str, values: &[u64]) -> Html {
 fn validators(explorer: &Explorer, health: &Health, tip: &Tip, labels: &Labels<'_>) -> Html {
     let blocks = explorer.api.recent.blocks(tip.epoch, SIGNED_MAX);
     let columns = [text("Validator"), text("Organisation"), text("Status"), text("Blocks signed")];
-    let row = |(index, seat): (ValidatorIndex, &Validator)| {
+    let row = |(index, member): (ValidatorIndex, &Validator)| {
         let absent = health.absent.iter().any(|absent| absent.validator == index);
         let signed: Vec<_> = blocks.iter().map(|block| block.has(index)).collect();
         [
-            html! { (shown(&seat.name)) },
-            labels.organisation(seat.organisation),
+            html! { (shown(&member.name)) },
+            labels.organisation(member.organisation),
             voting(!absent),
             signature_chart(&signed, SIGNED_MAX, 1),
         ]

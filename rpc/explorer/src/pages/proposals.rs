@@ -1,4 +1,5 @@
-//! The pending governance proposals, `/explorer/proposals`.
+//! The pending governance proposals, `/explorer/proposals`. Validators post their approvals as data entries on the
+//! chain, which together are called the board.
 
 use crate::components::error_page::notice;
 use crate::components::formatting::{full, time, with_commands};

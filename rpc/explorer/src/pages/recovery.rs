@@ -19,7 +19,7 @@ pub(crate) async fn page(explorer: Explorer) -> Result<Response> {
     let view = explorer.api.recovery()?;
     let seats = html! {
         p.note { "Key ages come from the ledger. All other values are reported by each validator and are not verified." }
-        @for one in &view.seats { (seat(one, view.time_ms)) }
+        @for one in &view.seats { (validator(one, view.time_ms)) }
         p.neighbours { a href="/v1/recovery" { "JSON" } }
     };
     let parts = html! { (part("window", "Window of vulnerability", &window(&view))) (part("seats", "Validators", &seats)) };
@@ -43,7 +43,8 @@ fn window(view: &RecoveryView) -> Html {
     }
 }
 
-fn seat(seat: &SeatRecovery, now: TimestampMs) -> Html {
+/// Shows the key age and the recovery schedule of one validator, which the API calls a seat.
+fn validator(seat: &SeatRecovery, now: TimestampMs) -> Html {
     let mut rows = vec![("key age", span(now.0.saturating_sub(seat.keys_made_ms.0)))];
     match &seat.supervised {
         Some(supervised) => rows.extend(supervised.rows(now)),

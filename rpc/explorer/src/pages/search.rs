@@ -1,6 +1,7 @@
 //! The target of the search box, `/explorer/search?q=`.
 //!
 //! It resolves a height, hash, address or name and redirects to the matching page. If several items match, it lists them.
+//! A `place` is the path of a page below `/explorer/`.
 
 use crate::account_names::Names;
 use crate::components::formatting::{clipped, oldest_block_note};
@@ -52,7 +53,7 @@ pub(crate) async fn page(explorer: Explorer, UrlQuery(query): UrlQuery<SearchQue
     let mut results = Results::default();
     if !is_id && !text.is_empty() {
         results.add_assets(&explorer, &text).await;
-        // A height is a part of too many names.
+        // If the text is a block height, skip the organisations, because too many names contain a short number.
         if !found.as_ref().is_some_and(|place| place.starts_with("blocks/")) {
             results.add_organisations(&explorer, &text).await;
         }
@@ -195,8 +196,8 @@ fn by_hash(reader: &Reader, hash: Digest, time: Duration) -> Result<Option<Strin
     if reader.at_tip(|state| state.convert_read(Hold::read(state, id)))?.is_some() {
         return Ok(Some(format!("holds/{id}")));
     }
-    find_validator(reader, time, |seat| {
-        [seat.identity, seat.consensus, seat.network].iter().any(|key| key.0 == hash.0)
+    find_validator(reader, time, |validator| {
+        [validator.identity, validator.consensus, validator.network].iter().any(|key| key.0 == hash.0)
     })
 }
 
@@ -205,15 +206,15 @@ fn by_name(reader: &Reader, names: &Names, text: &str) -> Result<Option<String>>
         return Ok(Some(format!("accounts/{account}")));
     }
     let tip = reader.tip();
-    for seat in tip.validators.validators() {
-        if seat.name.eq_ignore_ascii_case(text) {
+    for validator in tip.validators.validators() {
+        if validator.name.eq_ignore_ascii_case(text) {
             return Ok(Some("validators".to_owned()));
         }
-        let entry = reader.get(&StateKey::Organisation(seat.organisation))?;
+        let entry = reader.get(&StateKey::Organisation(validator.organisation))?;
         if let Some(StateValue::Organisation(organisation)) = entry
             && organisation.name.eq_ignore_ascii_case(text)
         {
-            return Ok(Some(format!("organisations/{}", seat.organisation)));
+            return Ok(Some(format!("organisations/{}", validator.organisation)));
         }
     }
     // An asset's id follows from its issuer and its symbol.
@@ -225,7 +226,7 @@ fn by_name(reader: &Reader, names: &Names, text: &str) -> Result<Option<String>>
             }
         }
     }
-    find_validator(reader, SEARCH_TIME_MAX, |seat| seat.name.eq_ignore_ascii_case(text))
+    find_validator(reader, SEARCH_TIME_MAX, |validator| validator.name.eq_ignore_ascii_case(text))
 }
 
 /// Searches the validator sets from the newest back, until `time` is up. Returns the validators page for a
@@ -233,12 +234,12 @@ fn by_name(reader: &Reader, names: &Names, text: &str) -> Result<Option<String>>
 fn find_validator(
     reader: &Reader,
     time: Duration,
-    is_it: impl Fn(&Validator) -> bool,
+    matches: impl Fn(&Validator) -> bool,
 ) -> Result<Option<String>> {
     let started = Instant::now();
     let last = reader.tip().epoch;
     for epoch in (0..=last.0).rev().map(Epoch) {
-        if reader.validators_of(epoch)?.is_some_and(|set| set.validators().iter().any(&is_it)) {
+        if reader.validators_of(epoch)?.is_some_and(|set| set.validators().iter().any(&matches)) {
             let place = if epoch == last { "validators".to_owned() } else { epochs::page_path(epoch.next()) };
             return Ok(Some(place));
         }

@@ -1,6 +1,7 @@
 //! The shared folder pages, `/explorer/folders/{address}?path=`.
 //!
-//! They list directories, show each file's versions and signers, and serve file downloads.
+//! A shared folder is a file tree in the data entries of an account. The pages list directories, show each file's
+//! versions and signers, and serve file downloads.
 
 use crate::components::formatting::{block_link, full, moment, oldest_block_note, short, transaction_link};
 use crate::components::layout::{self, number, table, text};
@@ -122,6 +123,7 @@ fn children(
     entries: &mut InState<'_, StateAt>,
     directory: InodeNumber,
 ) -> Result<Option<Vec<Child>>, Damage> {
+    // The buckets form a binary trie whose root has the number 1. Count them before reading their names.
     let mut waiting = vec![1];
     for _ in 0..BUCKETS {
         let Some(number) = waiting.pop() else { return entries.children(directory).map(Some) };
@@ -237,6 +239,7 @@ async fn history(
             }
             _ => None,
         })?;
+        // An inode names the block of its contents only if an earlier transaction wrote them.
         let what = match put.contents_height {
             None => {
                 html! { "Wrote " (put.contents.size) " bytes with the digest " (short(&put.contents.digest.to_string())) }

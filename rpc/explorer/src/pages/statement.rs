@@ -1,7 +1,7 @@
 //! The printable account statement, `/explorer/accounts/{address}/statement?asset=&from=&to=`.
 //!
-//! A long statement has several pages. Each states that it is not the whole, and carries its balance forward. A page is a slice
-//! of one response of the API.
+//! A statement lists an account's movements (debits and credits) of one asset in a period. A long one has several pages.
+//! Each states that it is not the whole, and carries its balance forward. A page is a slice of one response of the API.
 
 use crate::components::account_header::account_header;
 use crate::components::actions;
@@ -71,6 +71,7 @@ pub(crate) async fn page(
 /// Links to the account statements for the month and the year of the latest block, and to the month before,
 /// unless the chain is too young for them.
 fn usual_periods(explorer: &Explorer, path: &str, filters: &Filters, now: TimestampMs) -> Html {
+    // The first 7 characters of a time are its month, such as `2026-03`, and the first 4 are its year.
     let leading = |time: TimestampMs, characters| time.utc().chars().take(characters).collect::<String>();
     let month = leading(now, 7);
     let start = month.parse().map_or(now, Time::start);
@@ -82,7 +83,7 @@ fn usual_periods(explorer: &Explorer, path: &str, filters: &Filters, now: Timest
     };
     let periods = periods.iter().filter(|period| period.parse().is_ok_and(is_available));
     let asset = filters.only(&["asset"]);
-    // A URL without parameters would choose the account's usual asset.
+    // Name the native asset explicitly, because a URL without parameters selects the asset that the account uses most.
     let whole = if filters.has_any(&["asset"]) {
         asset.clone()
     } else {

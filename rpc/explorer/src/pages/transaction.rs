@@ -108,6 +108,7 @@ fn origin(
 ) -> Html {
     let transaction = &record.transaction;
     let body = record.transaction.body();
+    // The account that only submits a payment request for its payer is not shown among the signers.
     let is_carrier =
         |key: &PublicKey| steps.payment_request_sponsor.is_some() && AccountId::from(*key) == body.account;
     let signers = transaction.signers().filter(|key| !is_carrier(key));
@@ -129,7 +130,7 @@ fn origin(
     layout::facts(&rows)
 }
 
-/// Shows the events, and then the internal steps with theirs.
+/// Shows the events, and then the instructions that tools have added, such as idempotency checks, with their events.
 fn events(labels: &Labels<'_>, record: &TransactionRecord, steps: &Steps<'_>) -> Html {
     let (internal, own): (Vec<_>, Vec<_>) =
         record.receipt.events.iter().partition(|one| steps.is_internal(one));

@@ -23,7 +23,7 @@ use quorate_rpc_types::search::TxSearch;
 use quorate_types::AccountId;
 use quorate_types::receipt::ReceiptStatus;
 
-/// Keeps a visitor who finds nothing from concluding that a payment was never sent.
+/// The note under an empty result, so that a visitor does not conclude that a failed payment was never sent.
 pub(super) const ONLY_SUCCESSFUL: &str = "A reference, a memo or a receiver finds only successful transactions. Look for a failed one under its sender.";
 const PATH: &str = "/explorer/transactions";
 const FILTERS: [&str; 14] = [
@@ -155,7 +155,8 @@ fn keep_matching_movements(call: &ListTransactions, row: &mut TransactionRow) {
     }
 }
 
-/// Removes the actions that the visitor did not search for, as [`keep_matching_movements`] does.
+/// Removes the actions (operations of built-in contracts, such as forced transfers) that the visitor did not search
+/// for, as [`keep_matching_movements`] does.
 fn keep_matching_actions(call: &ListTransactions, row: &mut TransactionRow) {
     let wanted = words(call.memo.as_deref().unwrap_or_default());
     let matches = |action: &Action| {
@@ -199,12 +200,14 @@ pub(crate) async fn results(
     html! { (missing_history(page.first_block)) (shown) }
 }
 
-/// Summarises a row. Only a transaction that has failed, calls a contract or may have a reference is read from the ledger. If that
-/// fails, all its steps are counted.
+/// Summarises a row. It reads the whole transaction from the ledger only if that has failed, calls a contract or may
+/// have a payment reference. If the read fails, the summary also counts the instructions that tools have added.
 ///
-/// A visitor with limited rights `may_read` only what its accounts have sent. The API shows it the guard of no other transaction.
+/// For a visitor who may see only some accounts, `may_read` is true only if one of them sent the transaction. The rows
+/// that the API gives such a visitor for other transactions never show a guard, so those are not read.
 fn summary(reader: &Reader, filters: &Filters, row: &TransactionRow, may_read: bool) -> Summary {
     let mut summary = Summary::from(row);
+    // A guard is the pair of instructions that lets a payment reference be paid only once.
     let has_guard = row.instructions.windows(2).any(|pair| pair == ["require_data", "put_data"]);
     let needs_steps = |step: &String| !row.success || step == "ethereum" || step == "call_contract";
     if (has_guard || (may_read && row.instructions.iter().any(needs_steps)))

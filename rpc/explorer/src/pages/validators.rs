@@ -50,9 +50,9 @@ fn epoch(tip: &Tip) -> Html {
         (quorum.q()) " of " (count(set.validators().len(), "validator")) " must sign each block. The chain tolerates "
         (count(quorum.f(), "faulty validator")) "."
     };
-    let pin = TrustedCheckpoint { epoch: tip.epoch, set: set.hash() };
+    let checkpoint = TrustedCheckpoint { epoch: tip.epoch, set: set.hash() };
     html! {
-        (layout::facts(&[("Quorum", size), ("Trusted checkpoint", full(&pin.to_string()))]))
+        (layout::facts(&[("Quorum", size), ("Trusted checkpoint", full(&checkpoint.to_string()))]))
         p.note {
             "The checkpoint is the current epoch and the hash of its validator set. Send it over a trusted channel to anyone "
             "who starts a node or verifies proofs. With " code { "--trust EPOCH:HASH" } ", their node or client rejects a "
@@ -65,13 +65,13 @@ fn participation(tip: &Tip, blocks: &[BlockSigners], sets: &ValidatorSets) -> Ht
     if blocks.is_empty() {
         return html! { p { "No block has been committed yet." } };
     }
-    let row = |seat: &Validator| {
+    let row = |member: &Validator| {
         // Match validators by identity key, because their other keys and their index can change.
         let mut signed = Vec::new();
         let mut proposed = 0;
         for run in blocks.chunk_by(|one, other| one.epoch == other.epoch) {
             let Some((index, _)) =
-                sets.get(&run[0].epoch).and_then(|set| set.find_by_identity(seat.identity))
+                sets.get(&run[0].epoch).and_then(|set| set.find_by_identity(member.identity))
             else {
                 break;
             };
@@ -79,7 +79,7 @@ fn participation(tip: &Tip, blocks: &[BlockSigners], sets: &ValidatorSets) -> Ht
             proposed += run.iter().filter(|block| block.proposer == index).count();
         }
         [
-            html! { (shown(&seat.name)) },
+            html! { (shown(&member.name)) },
             signature_chart(&signed, SHORT_STRIP_BLOCKS, 1),
             signature_chart(&signed, LONG_STRIP_BLOCKS, 10),
             html! { (proposed) },
@@ -107,17 +107,17 @@ fn members(explorer: &Explorer, node: &NodeStatus, tip: &Tip) -> Result<Html> {
         text("Keys since"),
         text("Status"),
     ];
-    let row = |(index, seat): (ValidatorIndex, &Validator)| {
-        let since = match explorer.reader().get(&StateKey::Seat(seat.identity))? {
+    let row = |(index, member): (ValidatorIndex, &Validator)| {
+        let since = match explorer.reader().get(&StateKey::Seat(member.identity))? {
             Some(StateValue::Seat(entry)) if entry.changed_ms != TimestampMs::ZERO => Some(entry.changed_ms),
             _ => explorer.api.genesis_time,
         };
         let present = node.validators.get(usize::from(index.0)).is_some_and(|validator| validator.present);
         Ok([
             html! { (index) },
-            html! { (shown(&seat.name)) },
-            labels.organisation(seat.organisation),
-            short(&seat.consensus.to_string()),
+            html! { (shown(&member.name)) },
+            labels.organisation(member.organisation),
+            short(&member.consensus.to_string()),
             since.map_or_else(|| html! { "genesis" }, moment),
             html! {
                 (voting(present))

@@ -30,7 +30,8 @@ pub(crate) fn urls(method: &str, query: &str) -> (String, String) {
     (proof, format!("/explorer/verify?{verify}"))
 }
 
-/// Returns the [`urls`] of a statement. Verifying it saves no file, so that proof may have payments of other accounts.
+/// Returns the [`urls`] of an account statement. Its proof can reveal other accounts' payments in the same
+/// transactions. The second URL allows that without asking, because verifying in the browser saves no file.
 pub(crate) fn statement_urls(filters: &Filters) -> (String, String) {
     let (proof, _) = urls(StatementOf::METHOD, &filters.query_string());
     let (_, verify) =

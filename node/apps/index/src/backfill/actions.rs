@@ -1,7 +1,7 @@
 //! Fills the tables of schema version 5 from the rows that an earlier release has written.
 //!
-//! Release 0.5.0 can index blocks of protocol version 4. It stores their logs, but misses their actions, the system accounts,
-//! and that an account has left its organisation.
+//! Release 0.5.0 can index blocks of protocol version 4. It stores their contract logs, but misses the actions in them
+//! (such as forced transfers), the accounts of the system contracts, and that an account has left its organisation.
 
 use super::stored::{for_each_id, from_json};
 use crate::batch::{ActionFact, NO_ORGANISATION, Rows};
@@ -27,6 +27,7 @@ pub(super) fn run(store: &mut dyn Store) -> Result<()> {
     for_each_id(store, "assets", "id", |rows, id| {
         rows.actions.extend(ActionFact::from_asset(AssetId(id.0)))
     })?;
+    // Find the block whose governance proposal set the protocol version, which the stored JSON calls `rules`.
     let vote = store.first_row(&format!(
         "SELECT height FROM events WHERE type = 'parameters_set' AND height < (SELECT height FROM chain) \
          AND CAST(data AS TEXT) LIKE '%\"rules\":{SYSTEM_CONTRACTS_VERSION}%' ORDER BY height LIMIT 1"

@@ -8,7 +8,8 @@ mod stored;
 use crate::error::Result;
 use crate::store::Store;
 
-/// Writes the rows that a database of schema version `applied` lacks, in several parts. All migrations must have run.
+/// Writes the rows that a database of schema version `applied` lacks. All migrations must have run. Version 0 is a new
+/// database, which lacks none.
 pub(crate) fn run(store: &mut dyn Store, applied: u64) -> Result<()> {
     if (1..actions::SCHEMA_VERSION).contains(&applied) {
         actions::run(store)?;

@@ -1,5 +1,5 @@
-//! Derives the movements of schema version 7 from the stored transactions. Earlier versions have only the net effect of a
-//! contract call, and no references.
+//! Derives the movements (amounts transferred, minted or burned) of schema version 7 from the stored transactions.
+//! Earlier schemas have only the net effect of a contract call, and no payment references.
 
 use super::stored::{IDS_PER_PAGE, from_json};
 use crate::batch::Rows;
@@ -59,6 +59,7 @@ fn return_to_genesis(store: &mut dyn Store) -> Result<()> {
 }
 
 fn replay(store: &mut dyn Store) -> Result<()> {
+    // The `Debug` form of a position, such as `(7, 2)`, is also an SQL row value.
     let mut after: TransactionPosition = (0, 0);
     loop {
         let transactions = store.rows(&format!(

@@ -1,4 +1,4 @@
-//! Explains the errors of the PostgreSQL driver, and decides whether they may pass.
+//! Explains the errors of the PostgreSQL driver, and decides whether they are temporary.
 
 use crate::error::IndexError;
 use quorate_system::tls::RejectedCertificate;
@@ -31,6 +31,8 @@ impl Failure {
     fn from_server(error: &DbError) -> Self {
         let state = error.code().code();
         let advice = match state {
+            // These SQLSTATE codes mean a rejected login, an unknown database, a missing privilege or schema, and an
+            // existing table.
             "28P01" | "28000" => ". Check the user, the password and sslmode",
             "3D000" => ". Create it with `createdb`",
             "42501" | "3F000" => {
@@ -42,6 +44,7 @@ impl Failure {
         Self {
             cause: format!("{}{advice}", error.message()),
             transient: TRANSIENT_STATES.iter().any(|prefix| state.starts_with(prefix)),
+            // The server cannot accept connections now, for example because it is starting.
             is_unavailable: state == "57P03",
         }
     }

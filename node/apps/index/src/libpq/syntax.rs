@@ -1,4 +1,7 @@
 //! Splits libpq's two forms of connection string into keywords and values.
+//!
+//! The parser of `tokio_postgres::Config` cannot do this. It rejects `sslmode=verify-full`, `sslrootcert` and other
+//! settings of libpq, and its errors can quote a part of a password. The `url` crate rejects several hosts with ports.
 
 use crate::error::{IndexError, Result};
 use percent_encoding::percent_decode_str;

@@ -102,6 +102,7 @@ fn versions(settings: &Settings) -> Result<Vec<&'static SupportedProtocolVersion
         let found = names.iter().position(|name| name.eq_ignore_ascii_case(value));
         found.ok_or_else(|| settings.invalid(keyword, "must be TLSv1.2 or TLSv1.3"))
     };
+    // A version is represented by its minor number, so 2 is TLS 1.2.
     let range = minor_version("ssl_min_protocol_version", 2)?..=minor_version("ssl_max_protocol_version", 3)?;
     let supported = [(3, &TLS13), (2, &TLS12)].into_iter();
     Ok(supported.filter(|(minor, _)| range.contains(minor)).map(|(_, version)| version).collect())

@@ -23,7 +23,8 @@ const UNASKED_GAS_MAX: u64 = 3_000_000;
 /// contracts.
 const TRANSACTION_GAS: u64 = 5_000;
 
-/// Renders `body` with the ABIs of the transaction's contracts, and appends its internal calls.
+/// Renders `body` with the ABIs of the transaction's contracts, and appends its internal calls. The node finds those by
+/// executing the block again, up to this transaction.
 pub(crate) async fn with_calls(
     explorer: &Explorer,
     record: TransactionRecord,
@@ -52,13 +53,13 @@ pub(crate) async fn with_calls(
         decoder.failed_callee =
             steps.get(usize::from(instruction)).and_then(|step| step.instruction.called_address());
     }
-    let is_premature = is_premature(explorer, &record).await?;
+    let predates_system_contracts = predates_system_contracts(explorer, &record).await?;
 
     let request =
         filters.only(&["publisher"]).with("calls", "show").url(&format!("/explorer/transactions/{id}"));
     let render = move |labels: &Labels<'_>| {
         html! {
-            @if is_premature {
+            @if predates_system_contracts {
                 p.badge.warn {
                     "⚠ This transaction is older than protocol version 4. The registry and the escrow did not exist yet, "
                     "so its calls to their addresses ran no code."
@@ -79,7 +80,7 @@ pub(crate) async fn with_calls(
 }
 
 /// Returns whether the transaction called the address of a system contract that the chain installed only later.
-async fn is_premature(explorer: &Explorer, record: &TransactionRecord) -> Result<bool> {
+async fn predates_system_contracts(explorer: &Explorer, record: &TransactionRecord) -> Result<bool> {
     let is_system = |address| explorer.labels().system_name(address).is_some();
     let steps = &record.transaction.body().instructions;
     if !steps.iter().filter_map(|step| step.instruction.called_address()).any(is_system) {
