@@ -97,12 +97,9 @@ impl Segment {
 
     /// Returns this segment with its form (plain or compressed) set to match `file`.
     pub(super) fn stored_in(self, file: &SegmentFile) -> Self {
-        Self {
-            form: file
-                .compressed_bytes
-                .map_or(StorageFormat::Plain, |bytes| StorageFormat::Compressed { bytes }),
-            ..self
-        }
+        let form =
+            file.compressed_bytes.map_or(StorageFormat::Plain, |bytes| StorageFormat::Compressed { bytes });
+        Self { form, ..self }
     }
 
     pub(super) const fn is_compressed(&self) -> bool {

@@ -269,8 +269,8 @@ impl Disk for MemDisk {
             return Err(power_is_off());
         }
         state.sync_allowed()?;
-        let current: Vec<_> = state.names.iter().filter(|(path, _)| path.parent() == Some(dir)).collect();
-        let current: Vec<_> = current.into_iter().map(|(path, file)| (path.clone(), *file)).collect();
+        let current = state.names.iter().filter(|(path, _)| path.parent() == Some(dir));
+        let current: Vec<_> = current.map(|(path, file)| (path.clone(), *file)).collect();
         state.durable_names.retain(|path, _| path.parent() != Some(dir));
         state.durable_names.extend(current);
         // A file is gone once it is closed and has no name, now or after a power loss.
@@ -313,22 +313,6 @@ impl MemFile {
         }
         act(&mut state, self.number)
     }
-
-    fn sync(&self) -> io::Result<()> {
-        self.with(|state, number| {
-            if !state.operate()? {
-                return Err(power_is_off());
-            }
-            let allowed = state.sync_allowed();
-            let file = state.files.get_mut(&number).ok_or(io::ErrorKind::NotFound)?;
-            if allowed.is_ok() {
-                file.sync()
-            } else {
-                file.give_up()
-            }
-            allowed
-        })
-    }
 }
 
 impl DiskFile for MemFile {
@@ -368,11 +352,18 @@ impl DiskFile for MemFile {
     }
 
     fn sync_data(&self) -> io::Result<()> {
-        self.sync()
+        self.with(|state, number| {
+            if !state.operate()? {
+                return Err(power_is_off());
+            }
+            let allowed = state.sync_allowed();
+            let file = state.files.get_mut(&number).ok_or(io::ErrorKind::NotFound)?;
+            allowed.inspect(|()| file.sync()).inspect_err(|_| file.give_up())
+        })
     }
 
     fn sync_all(&self) -> io::Result<()> {
-        self.sync()
+        self.sync_data()
     }
 
     fn is_at(&self, path: &Path) -> bool {

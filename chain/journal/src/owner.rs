@@ -41,13 +41,9 @@ impl Owner {
 
     /// Decodes an owner without checking the padding. The caller checks it by encoding the header again.
     pub(super) fn decode(bytes: [u8; OWNER_BYTES]) -> Option<Self> {
-        let mut chain = [0; 32];
-        let mut votes = [0; 16];
-        chain.copy_from_slice(&bytes[1..]);
-        votes.copy_from_slice(&bytes[1..17]);
         match bytes[0] {
-            CHAIN => Some(Self::Chain(ChainId(chain))),
-            VOTES => Some(Self::Votes(votes)),
+            CHAIN => Some(Self::Chain(ChainId(*bytes[1..].first_chunk()?))),
+            VOTES => Some(Self::Votes(*bytes[1..].first_chunk()?)),
             _ => None,
         }
     }

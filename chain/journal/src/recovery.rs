@@ -88,7 +88,13 @@ pub(super) fn open(
     };
     let header = match last {
         Some(header) => header,
-        None => first_segment(disk.as_ref(), dir, owner, segment_bytes)?,
+        None => {
+            let identity = disk.fresh_identity().map_err(Error::io("read randomness for", dir))?;
+            let header =
+                SegmentHeader { number: 1, bytes: segment_bytes, first_sequence: 1, identity, owner };
+            make_segment(disk.as_ref(), dir, &header)?;
+            header
+        }
     };
     let path = segment_path(dir, header.number);
     let file = disk.open(&path).map_err(Error::io("open", &path))?;
@@ -112,13 +118,6 @@ pub(super) fn open(
     let next_sequence = tail.next_sequence;
     let opened = Opened { shared, identity: header.identity, file, segment, next_sequence };
     Ok((opened, Recovered { first, end, records: next_sequence - 1, torn_tail }, lock))
-}
-
-fn first_segment(disk: &dyn Disk, dir: &Path, owner: Owner, bytes: u64) -> Result<SegmentHeader, Error> {
-    let identity = disk.fresh_identity().map_err(Error::io("read randomness for", dir))?;
-    let header = SegmentHeader { number: 1, bytes, first_sequence: 1, identity, owner };
-    make_segment(disk, dir, &header)?;
-    Ok(header)
 }
 
 /// Removes the files that a crash left unfinished. Returns the numbers of the remaining segments in ascending order, and

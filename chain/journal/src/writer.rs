@@ -309,17 +309,12 @@ impl Journal {
         let header = self.header_for(self.number + 1, first_record_bytes);
         self.keep_in_place()?;
         let shared = self.shared();
-        let file = make_segment(shared.disk.as_ref(), &shared.dir, &header).map_err(|failure| {
-            match failure {
-                // Nothing refers to the new segment yet, so the next attempt can start over.
-                MakeSegment::NotMade(error) => error,
-                MakeSegment::NotSynced(error) => {
-                    shared.poisoned.store(true, Ordering::Release);
-                    error
-                }
-            }
-        })?;
-        self.continue_in(file, &header, SEGMENT_HEADER_BYTES);
+        let made = make_segment(shared.disk.as_ref(), &shared.dir, &header);
+        // After any other failure nothing refers to the new segment, so the next attempt can start over.
+        if matches!(made, Err(MakeSegment::NotSynced(_))) {
+            shared.poisoned.store(true, Ordering::Release);
+        }
+        self.continue_in(made?, &header, SEGMENT_HEADER_BYTES);
         Ok(())
     }
 

@@ -1,10 +1,41 @@
-//! Paces background work, which becomes due on all validators at the same moment.
+//! Runs and paces background work, such as compression and merges. Validators commit the same blocks, so this work becomes due
+//! on all of them at the same moment.
 
 use std::hash::{BuildHasher, RandomState};
+use std::io;
+use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
+use std::thread::{self, JoinHandle};
 use std::time::Duration;
 
 /// A ledger is idle if it has committed nothing for this long.
 pub(crate) const IDLE_AFTER: Duration = Duration::from_millis(250);
+
+/// A thread that is told to stop, and is then joined, when this value is dropped.
+#[derive(Debug)]
+pub(crate) struct BackgroundThread(Option<(Sender<()>, JoinHandle<()>)>);
+
+impl BackgroundThread {
+    /// Starts a named thread. `run` receives the stop signal to pass to [`pause`].
+    pub(crate) fn spawn(name: &str, run: impl FnOnce(&Receiver<()>) + Send + 'static) -> io::Result<Self> {
+        let (stop, stopped) = channel();
+        Ok(Self(Some((stop, thread::Builder::new().name(name.into()).spawn(move || run(&stopped))?))))
+    }
+}
+
+impl Drop for BackgroundThread {
+    fn drop(&mut self) {
+        if let Some((stop, thread)) = self.0.take() {
+            drop(stop);
+            // The panic hook has already reported any panic.
+            let _ = thread.join();
+        }
+    }
+}
+
+/// Sleeps for `duration`. Returns `false` as soon as the thread must stop, which dropping the sender of `stop` signals.
+pub(crate) fn pause(stop: &Receiver<()>, duration: Duration) -> bool {
+    stop.recv_timeout(duration) == Err(RecvTimeoutError::Timeout)
+}
 
 /// How soon background work must be done.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -22,6 +53,7 @@ pub(crate) fn sleep_time(worked: Duration, urgency: Urgency, is_idle: bool) -> D
 
 /// Returns a random time up to `most`, by which a node delays work so that the others do not start it at the same moment.
 pub(crate) fn stagger(most: Duration) -> Duration {
+    // Each `RandomState` has new random keys, so its hash is a random number.
     most.mul_f64(f64::from(RandomState::new().hash_one(()) as u16) / f64::from(u16::MAX))
 }
 

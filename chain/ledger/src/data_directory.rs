@@ -1,9 +1,10 @@
 //! The `chain` file of a data directory, which holds the chain id and the data format version.
 
 use crate::error::LedgerError;
+use crate::file_io::{failed, found, replace};
 use quorate_types::ids::ChainId;
 use std::fs::{self, File};
-use std::io::{self, ErrorKind, Read};
+use std::io::{Read, Write};
 use std::path::{Path, PathBuf};
 
 /// The oldest data format version that this release opens.
@@ -22,17 +23,17 @@ pub(super) fn journal_directory(data: &Path) -> PathBuf {
     data.join("journal/chain")
 }
 
+/// Returns the directory of the state store within a data directory.
+pub(super) fn store_directory(data: &Path) -> PathBuf {
+    data.join("state")
+}
+
 /// Returns the total size of all files below a directory in bytes, or 0 if the directory does not exist.
 pub(super) fn directory_bytes(directory: &Path) -> Result<u64, LedgerError> {
-    let failed = |source| LedgerError::Io { path: directory.to_path_buf(), source };
-    let entries = match fs::read_dir(directory) {
-        Err(error) if error.kind() == ErrorKind::NotFound => return Ok(0),
-        entries => entries.map_err(failed)?,
-    };
     let mut bytes = 0;
-    for entry in entries {
-        let entry = entry.map_err(failed)?;
-        let metadata = entry.metadata().map_err(failed)?;
+    for entry in found(fs::read_dir(directory)).map_err(failed(directory))?.into_iter().flatten() {
+        let entry = entry.map_err(failed(directory))?;
+        let metadata = entry.metadata().map_err(failed(directory))?;
         bytes += if metadata.is_dir() { directory_bytes(&entry.path())? } else { metadata.len() };
     }
     Ok(bytes)
@@ -46,23 +47,16 @@ fn text(chain: ChainId, format: u32) -> String {
 /// it names another chain or an unsupported version.
 fn format_of(data: &Path, chain: ChainId) -> Result<Option<u32>, LedgerError> {
     let path = data.join("chain");
-    let read = || -> io::Result<Vec<u8>> {
-        let mut found = Vec::new();
-        File::open(&path)?.take(FILE_BYTES).read_to_end(&mut found)?;
-        Ok(found)
-    };
-    let found = match read() {
-        Ok(found) => found,
-        Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
-        Err(source) => return Err(LedgerError::Io { path, source }),
-    };
+    let Some(file) = found(File::open(&path)).map_err(failed(&path))? else { return Ok(None) };
+    let mut bytes = Vec::new();
+    file.take(FILE_BYTES).read_to_end(&mut bytes).map_err(failed(&path))?;
     if let Some(format) =
-        (FORMAT_OLDEST..=FORMAT_LATEST).find(|known| found == text(chain, *known).as_bytes())
+        (FORMAT_OLDEST..=FORMAT_LATEST).find(|known| bytes == text(chain, *known).as_bytes())
     {
         return Ok(Some(format));
     }
-    let parsed = std::str::from_utf8(&found).ok().and_then(|found| {
-        let (id, format) = found.strip_suffix('\n')?.split_once(" format ")?;
+    let parsed = std::str::from_utf8(&bytes).ok().and_then(|line| {
+        let (id, format) = line.strip_suffix('\n')?.split_once(" format ")?;
         Some((id.parse::<ChainId>().ok()?, format.parse::<u32>().ok()?))
     });
     let data = data.to_path_buf();
@@ -92,7 +86,7 @@ pub(super) fn is_damage(data: &Path, error: &LedgerError) -> bool {
             expected.chars().zip(found.chars()).filter(|(own, other)| own != other).count() <= DAMAGED_DIGITS
         }
         LedgerError::OtherFormat { found, .. } => match found.parse::<u32>() {
-            // No program that wrote such a format had index files.
+            // No release that wrote such an old format had index files, so their directory shows that the number is damaged.
             Ok(..FORMAT_OLDEST) => data.join("state/runs").exists(),
             Ok(FORMAT_OLDEST..=FORMAT_LATEST) => true,
             _ => false,
@@ -102,18 +96,11 @@ pub(super) fn is_damage(data: &Path, error: &LedgerError) -> bool {
 }
 
 /// Durably and atomically writes the `chain` file with the latest data format, unless it has that already. Releases that
-/// lack the format then refuse the directory (R69).
+/// lack the format then refuse the directory instead of misreading it (R69).
 pub(super) fn claim(data: &Path, chain: ChainId) -> Result<(), LedgerError> {
     if matches!(format_of(data, chain), Ok(Some(FORMAT_LATEST))) {
         return Ok(());
     }
-    let path = data.join("chain");
-    let new = data.join("chain.new");
-    let write = || -> io::Result<()> {
-        fs::write(&new, text(chain, FORMAT_LATEST))?;
-        File::open(&new)?.sync_all()?;
-        fs::rename(&new, &path)?;
-        File::open(data)?.sync_all()
-    };
-    write().map_err(|source| LedgerError::Io { path: path.clone(), source })
+    let line = text(chain, FORMAT_LATEST);
+    replace(data, "chain", |mut file| file.write_all(line.as_bytes())).map_err(failed(&data.join("chain")))
 }

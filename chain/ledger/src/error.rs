@@ -164,6 +164,11 @@ impl LedgerError {
         }
     }
 
+    /// Returns whether a resource shortage that may end by itself caused this error, so that the call may succeed later.
+    pub(crate) fn is_temporary_shortage(&self) -> bool {
+        self.resource_shortage().is_some_and(ResourceShortage::is_temporary)
+    }
+
     /// Returns the free disk space that the failed operation needs, in bytes, if it has estimated that amount.
     #[must_use]
     pub fn needed_free_bytes(&self) -> Option<u64> {
@@ -198,6 +203,16 @@ impl LedgerError {
     pub(super) const fn is_of_store(&self) -> bool {
         matches!(self, Self::Store(_) | Self::State(_) | Self::Damaged { .. })
     }
+}
+
+/// Returns the error for inconsistent data at a height.
+pub(crate) fn damaged(height: Height, what: impl ToString) -> LedgerError {
+    LedgerError::Damaged { height, what: what.to_string() }
+}
+
+/// Returns the error for a block that the ledger should have, but does not.
+pub(crate) fn missing_block(height: Height) -> LedgerError {
+    damaged(height, "the block is missing from the ledger")
 }
 
 /// The cause of a full-disk error that the state store's migration from an older release returns before it

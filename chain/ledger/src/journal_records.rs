@@ -14,7 +14,7 @@ mod references;
 
 pub(super) use references::{Reference, find_references};
 
-use crate::error::LedgerError;
+use crate::error::{LedgerError, damaged};
 use borsh::io::{ErrorKind, Result as IoResult, Write};
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_journal::{self as journal, Journal, Position};
@@ -109,7 +109,9 @@ impl LongCommit {
         let referenced =
             (!self.references.is_empty()).then_some(self.commit.body).into_iter().map(|position| {
                 let (kind, body) = journal.read(position)?;
-                let is_own = kind == BODY && body_hash(&body, position) == Some(self.commit.block);
+                let is_own = kind == BODY
+                    && front::<Header>(&body, position)
+                        .is_ok_and(|header| header.hash() == self.commit.block);
                 let changes = is_own.then(|| references::resolve(&self.references, &body)).flatten();
                 changes.ok_or_else(|| another_record(journal, position, "block"))
             });
@@ -251,10 +253,7 @@ fn read<T: BorshDeserialize>(
 }
 
 fn missing(position: Position, what: &str) -> LedgerError {
-    LedgerError::Damaged {
-        height: Height::ZERO,
-        what: format!("the journal has no valid {what} record at {position}"),
-    }
+    damaged(Height::ZERO, format!("the journal has no valid {what} record at {position}"))
 }
 
 /// Returns the error for an intact record that is not the expected one.
@@ -280,11 +279,6 @@ pub(super) fn read_body_of(
 ) -> Result<Block, LedgerError> {
     let block = read_body(journal, position)?;
     if block.hash() == hash { Ok(block) } else { Err(another_record(journal, position, "block")) }
-}
-
-/// Returns the hash of the block in the payload of a body record.
-fn body_hash(payload: &[u8], position: Position) -> Option<BlockHash> {
-    front::<Header>(payload, position).ok().map(|header| header.hash())
 }
 
 /// Decodes only the start of a record's payload, which is the header of a block body or the height of a

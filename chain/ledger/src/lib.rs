@@ -57,7 +57,7 @@ mod data_directory;
 mod error;
 mod executor;
 mod fetched_blocks;
-mod file_errors;
+mod file_io;
 pub mod fixture;
 mod index_runs;
 mod journal_records;

@@ -2,13 +2,13 @@
 
 mod initial_state;
 
-use crate::error::{LedgerError, StoreError};
+use crate::error::{LedgerError, StoreError, damaged, missing_block};
 use crate::index_runs::Writer;
 use crate::journal_records::{self, LongCommit, read_body_of, read_commit_of};
 use crate::options::IndexLevel;
 use crate::snapshot::SnapshotCatalog;
 use crate::state_and_index_updates::{BlockPlace, Commit, EpochStart, decoded, pair};
-use crate::store::{Entries, Store, StoreCheckpoint, Table, TreeFile};
+use crate::store::{Store, StoreCheckpoint, Table, TreeFile, entries};
 use crate::tip::Tip;
 use crate::unwritten_commits::{Batch, Cursor, Slice};
 use quorate_journal::{Journal, Position};
@@ -74,8 +74,9 @@ struct Replay<'a> {
     touched: Option<BTreeSet<KeyHash>>,
 }
 
-pub(super) fn damaged(height: Height, what: &str) -> LedgerError {
-    LedgerError::Damaged { height, what: what.to_owned() }
+/// Passes the height that replay has reached to `watch`, and fails if that callback cancels the opening.
+fn report_height(watch: ReplayCallback<'_>, height: Height) -> Result<(), LedgerError> {
+    if watch(height).is_break() { Err(LedgerError::Interrupted) } else { Ok(()) }
 }
 
 /// Replays commits until the state store has reached the journal's last commit.
@@ -131,10 +132,8 @@ pub(super) fn catch_up(
                 }
             }
             kind => {
-                return Err(damaged(
-                    replay.tip.height,
-                    &format!("the journal has a record of the unknown kind {kind}"),
-                ));
+                let what = format!("the journal has a record of the unknown kind {kind}");
+                return Err(damaged(replay.tip.height, what));
             }
         }
     }
@@ -201,10 +200,7 @@ impl Replay<'_> {
                 "replaying blocks from the journal into the state store"
             );
         }
-        match (self.watch)(commit.height) {
-            ControlFlow::Continue(()) => Ok(()),
-            ControlFlow::Break(()) => Err(LedgerError::Interrupted),
-        }
+        report_height(self.watch, commit.height)
     }
 
     /// Writes the collected batch of replayed changes into the state store, and starts an empty one.
@@ -306,7 +302,8 @@ pub(super) fn reindex(
     store: &dyn Store,
     runs: &mut Writer,
     tip: Height,
-    (indexed, level): (IndexLevel, IndexLevel),
+    indexed: IndexLevel,
+    level: IndexLevel,
 ) -> Result<(), LedgerError> {
     tracing::info!(%level, heights = tip.0, "building the indexes from the journal");
     let batch = |height| {
@@ -317,7 +314,7 @@ pub(super) fn reindex(
     runs.begin_at(catalog.first(), level);
     for height in catalog.first().0..=tip.0 {
         let place: Option<BlockPlace> = stored(store, Table::Blocks, height)?;
-        let place = place.ok_or_else(|| damaged(Height(height), "the block is missing from the ledger"))?;
+        let place = place.ok_or_else(|| missing_block(Height(height)))?;
         let record = read_commit_of(&journal.reader(), place.hash, place.commit)?.commit;
         let block = read_body_of(&journal.reader(), place.hash, place.body)?;
         let commit = Commit { record: record.as_ref(), position: place.commit, block: &block };
@@ -356,6 +353,6 @@ pub(super) fn pairs_below<'a>(
     prefix: &Prefix,
 ) -> impl Iterator<Item = Result<Pair, tree::Error>> + 'a {
     let (first, last) = prefix.range();
-    let entries = Entries::new(store, Table::State, &first.0, &last.0);
-    entries.map(|entry| entry.and_then(|(key, entry)| pair(&key, &entry)).map_err(tree::Error::source))
+    entries(store, Table::State, &first.0, &last.0)
+        .map(|entry| entry.and_then(|(key, entry)| pair(&key, &entry)).map_err(tree::Error::source))
 }

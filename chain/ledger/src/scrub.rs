@@ -10,8 +10,8 @@
 mod indexes;
 mod position;
 
-use crate::background::stagger;
-use crate::error::LedgerError;
+use crate::background::{pause, stagger};
+use crate::error::{LedgerError, damaged};
 use crate::journal_records::{CommitRecord, read_body, read_commit};
 use crate::locks::{Mutex, Rank};
 use crate::shared::Shared;
@@ -19,7 +19,7 @@ use crate::shared::leaves::Leaves;
 use crate::state_and_index_updates::BlockPlace;
 use crate::store::SCRUB_POSITION;
 use position::{Place, Position};
-use quorate_journal::{self as journal, ResourceShortage};
+use quorate_journal as journal;
 use quorate_types::block::{Block, transactions_root};
 use quorate_types::ids::Height;
 use quorate_types::receipt::receipts_root;
@@ -27,7 +27,7 @@ use quorate_types::state::StateError;
 use quorate_types::state::tree::{self, KeyHash, LeafSource, Pair, Prefix};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::sync::mpsc::{Receiver, RecvTimeoutError};
+use std::sync::mpsc::Receiver;
 use std::time::{Duration, Instant};
 
 /// After each step, the scrub (the background check of stored data) sleeps for this multiple of the time that
@@ -117,7 +117,7 @@ impl Scrub {
         match position.place {
             Place::Start => {
                 *position = Position { place: Place::Leaf([0; 32]), segment: 0 };
-                self.shared.runs().mark_deleted();
+                self.shared.runs().mark_missing_files();
                 indexes::check_epochs(&self.shared)
             }
             Place::Leaf(from) => {
@@ -140,7 +140,11 @@ impl Scrub {
                     return Ok(());
                 }
                 position.place = Place::Block(height.next());
-                self.shared.read_block(height, |place| self.check_block(height, place)).map(drop)
+                let check = |place| {
+                    let (block, commit) = self.read_whole(height, place)?;
+                    indexes::check_entries(&self.shared, &block, &commit.receipts)
+                };
+                self.shared.read_block(height, check).map(drop)
             }
         }
     }
@@ -194,24 +198,19 @@ impl Scrub {
         height: Height,
         place: BlockPlace,
     ) -> Result<(Block, CommitRecord), LedgerError> {
-        let damaged = |what: &str| LedgerError::Damaged { height, what: what.to_owned() };
         // The body is the earlier record, so its error shows how many of the journal's first segments are missing.
         let block = read_body(&self.shared.journal, place.body)?;
         let commit = read_commit(&self.shared.journal, place.commit)?;
         if block.hash() != place.hash || commit.block != place.hash || commit.height != height {
-            return Err(damaged("the journal holds a different block than the index expects"));
+            return Err(damaged(height, "the journal holds a different block than the index expects"));
         }
         if !fits(&block, &commit) {
             return Err(damaged(
+                height,
                 "the block's transactions, receipts or result do not match its header or certificate",
             ));
         }
         Ok((block, commit))
-    }
-
-    fn check_block(&self, height: Height, place: BlockPlace) -> Result<(), LedgerError> {
-        let (block, commit) = self.read_whole(height, place)?;
-        indexes::check_entries(&self.shared, &block, &commit.receipts)
     }
 
     /// Reacts to an error. A resource shortage passes, and damage in the journal is repaired while the ledger runs.
@@ -232,7 +231,7 @@ impl Scrub {
     }
 
     /// Runs the rest of the current pass, throttled. Returns `false` if the ledger closes or has failed.
-    fn round(&self, closes: &Receiver<()>) -> bool {
+    fn round(&self, stop: &Receiver<()>) -> bool {
         tracing::info!("starting the background check of stored data (scrub)");
         let mut saved_at = Instant::now();
         let mut logged_at = Instant::now();
@@ -274,7 +273,7 @@ impl Scrub {
                     "the background check of stored data (scrub) is in progress"
                 );
             }
-            if !pause(closes, rest) {
+            if !pause(stop, rest) {
                 return false;
             }
         }
@@ -289,24 +288,19 @@ impl Scrub {
     }
 
     /// Runs passes of the check of all stored data, separated by `interval`, until the ledger closes.
-    pub(super) fn run(&self, interval: Duration, closes: &Receiver<()>) {
+    pub(super) fn run(&self, interval: Duration, stop: &Receiver<()>) {
         // A whole pass follows a resumed one at once, because files may have changed while the node was stopped.
-        if !self.resume() || self.round(closes) {
+        if !self.resume() || self.round(stop) {
             // The passes of validators that were started together drift apart.
-            while self.round(closes) && pause(closes, interval - stagger(interval / 4)) {}
+            while self.round(stop) && pause(stop, interval - stagger(interval / 4)) {}
         }
         self.save();
     }
 }
 
-/// Sleeps for `pause`. Returns `false` if the ledger closes, which drops the channel's sender.
-pub(super) fn pause(closes: &Receiver<()>, pause: Duration) -> bool {
-    closes.recv_timeout(pause) == Err(RecvTimeoutError::Timeout)
-}
-
 /// Returns whether the error is a temporary resource shortage, so that the same read may succeed later.
 fn is_temporary(error: &LedgerError) -> bool {
-    error.resource_shortage().is_some_and(ResourceShortage::is_temporary)
+    error.is_temporary_shortage()
 }
 
 /// Returns whether a stored header, transactions, receipts, result and certificate all belong to the same

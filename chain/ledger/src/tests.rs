@@ -449,7 +449,8 @@ fn the_cache_of_blocks_is_filled_and_keeps_the_latest() {
     for _ in 0..CACHED_BLOCKS_MAX + 2 {
         commit_next(&mut opened.ledger).unwrap();
     }
-    assert_eq!(opened.reader.cached(), CACHED_BLOCKS_MAX);
+    let heights = (1..=opened.reader.tip().height.0).map(Height);
+    assert_eq!(heights.filter_map(|height| opened.reader.recent_block(height)).count(), CACHED_BLOCKS_MAX);
     assert!(opened.reader.block(Height(1)).unwrap().is_some(), "from disk");
 }
 

@@ -92,6 +92,11 @@ impl WriteBehind {
         Self { write_state, shared, merging, closing: AtomicBool::new(false), checkpoint_heights }
     }
 
+    /// Runs work on the store, and stops the ledger if it fails or panics.
+    fn run_or_stop<T>(&self, work: impl FnOnce() -> Result<T, StoreError>) -> Result<T, StoreError> {
+        guarded(work).inspect_err(|error| self.shared.fail(&error.to_string()))
+    }
+
     /// Writes at most `max` pending entries into the store, and advances the merges and rebuilds of index
     /// files. Returns whether work remains.
     pub(super) fn write_slice(&self, max: usize) -> Result<bool, LedgerError> {
@@ -104,11 +109,8 @@ impl WriteBehind {
     fn repair(&self, max: usize) -> Result<bool, LedgerError> {
         self.shared.check()?;
         let mut write_state = self.write_state.lock();
-        let stepped = guarded::<_, StoreError>(|| {
-            let WriteState { runs, repair, .. } = &mut *write_state;
-            repair.step(&self.shared, runs, max)
-        });
-        let has_advanced = stepped.inspect_err(|error| self.shared.fail(&error.to_string()))?;
+        let WriteState { runs, repair, .. } = &mut *write_state;
+        let has_advanced = self.run_or_stop(|| repair.step(&self.shared, runs, max))?;
         if has_advanced {
             // This publishes a finished file.
             self.merge(&mut write_state, 0)?;
@@ -125,11 +127,8 @@ impl WriteBehind {
             inner.sealed.clone()
         };
         let Some(batch) = batch else { return self.merge(&mut write_state, slice.run_entries) };
-        let written = guarded::<_, StoreError>(|| {
-            let WriteState { at, runs, .. } = &mut *write_state;
-            batch.write(self.shared.store.as_ref(), runs, at, slice)
-        });
-        let done = written.inspect_err(|error| self.shared.fail(&error.to_string()))?;
+        let WriteState { at, runs, .. } = &mut *write_state;
+        let done = self.run_or_stop(|| batch.write(self.shared.store.as_ref(), runs, at, slice))?;
         let merges = self.merge(&mut write_state, slice.run_entries)?;
         if !done {
             return Ok(true);
@@ -156,8 +155,7 @@ impl WriteBehind {
     /// readers. Returns whether files remain to be merged or removed.
     fn merge(&self, write_state: &mut WriteState, max: usize) -> Result<bool, LedgerError> {
         let show = |runs: &Arc<_>| self.shared.show_runs(runs);
-        let merged = guarded::<_, StoreError>(|| write_state.runs.work(max, show));
-        merged.inspect_err(|error| self.shared.fail(&error.to_string()))?;
+        self.run_or_stop(|| write_state.runs.work(max, show))?;
         let busy = write_state.runs.is_busy();
         self.merging.store(busy, Ordering::Relaxed);
         Ok(busy)
@@ -169,12 +167,12 @@ impl WriteBehind {
         self.shared.check()?;
         let mut write_state = self.write_state.lock();
         let store = self.shared.store.as_ref();
-        let removed = guarded::<_, StoreError>(|| {
+        let removed = self.run_or_stop(|| {
             let places = store.range(Table::Blocks, &[], &first.previous().0.to_be_bytes(), SLICE.rows)?;
             places.iter().try_for_each(|(key, _)| store.set(Table::Blocks, key, None))?;
             Ok(places.len())
-        });
-        if removed.inspect_err(|error| self.shared.fail(&error.to_string()))? == SLICE.rows {
+        })?;
+        if removed == SLICE.rows {
             return Ok(true);
         }
         write_state.runs.prune(first).inspect_err(|error| self.shared.fail(&error.to_string()))?;
@@ -188,11 +186,10 @@ impl WriteBehind {
         let since = write_state.tree_at.map_or(u64::MAX, |at| batch.journal_bytes - at);
         let tree = (bytes <= since.max(TREE_FILE_BYTES))
             .then_some(TreeFile { applied: batch.applied, tree: batch.tree.clone() });
-        let save = || {
+        self.run_or_stop(|| {
             write_state.runs.checkpoint(self.shared.store.as_ref(), batch.applied)?;
             tree.as_ref().map_or(Ok(()), |tree| self.shared.store.save_tree(tree))
-        };
-        guarded::<_, StoreError>(save).inspect_err(|error| self.shared.fail(&error.to_string()))?;
+        })?;
         write_state.checkpointed = (batch.applied.height.0, batch.journal_bytes);
         if tree.is_some() {
             write_state.tree_at = Some(batch.journal_bytes);

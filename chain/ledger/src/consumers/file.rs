@@ -5,7 +5,7 @@
 
 use super::positions::{CONSUMER_NAME_BYTES_MAX, CONSUMERS_MAX, Positions, is_valid_name};
 use crate::error::LedgerError;
-use crate::file_errors::failed;
+use crate::file_io::failed;
 use quorate_journal::{Disk, ResourceShortage, read_exact_at, write_all_at};
 use quorate_types::codec::{decode, encode};
 use quorate_types::{ChainId, Height};

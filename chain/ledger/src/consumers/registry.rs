@@ -19,12 +19,12 @@ pub(crate) struct Registry {
     current: Mutex<Current>,
 }
 
-struct Stored {
+pub(crate) struct Stored {
     files: PositionFiles,
     /// The consumers' block stream positions on disk, or `None` if they are unknown because a write failed.
     positions: Option<Positions>,
     /// The height from [`Reader::hold_blocks_from`](crate::Reader::hold_blocks_from), which is never written.
-    held_from: Option<Height>,
+    pub(crate) held_from: Option<Height>,
 }
 
 struct Current {
@@ -80,7 +80,7 @@ impl Registry {
 }
 
 pub(crate) struct LockedRegistry<'a> {
-    stored: Guard<MutexGuard<'a, Stored>>,
+    pub(crate) stored: Guard<MutexGuard<'a, Stored>>,
     current: &'a Mutex<Current>,
 }
 
@@ -131,14 +131,6 @@ impl LockedRegistry<'_> {
     pub(crate) fn save(&mut self) -> Result<(), LedgerError> {
         let positions = self.positions();
         if self.stored.positions.as_ref() == Some(&positions) { Ok(()) } else { self.write(&positions) }
-    }
-
-    pub(crate) fn held_from(&self) -> Option<Height> {
-        self.stored.held_from
-    }
-
-    pub(crate) fn hold_from(&mut self, height: Option<Height>) {
-        self.stored.held_from = height;
     }
 
     fn positions(&self) -> Positions {

@@ -1,12 +1,11 @@
 //! Writes a new journal with the fetched blocks and then the ledger's own. The old journal is only read.
 
 use super::{Batch, FetchedBlock, MERGED, MERGING, abandon};
-use crate::error::LedgerError;
-use crate::file_errors::{failed, remove_directory};
+use crate::error::{LedgerError, damaged};
+use crate::file_io::{failed, remove_directory};
 use crate::journal_records::{
     BODY, CommitRecord, Reference, append_commit, front, is_commit, read_body_of, read_long_commit,
 };
-use crate::replay::damaged;
 use crate::snapshot::{Kind, SnapshotCatalog};
 use quorate_journal::{Disk, FsDisk, Journal, Options, Owner, Position, Reader};
 use quorate_types::block::Header;

@@ -16,7 +16,7 @@ pub(crate) use merge::merge;
 pub(crate) use replace::{is_replacing, replace_journal};
 
 use crate::error::LedgerError;
-use crate::file_errors::remove_directory;
+use crate::file_io::remove_directory;
 use crate::snapshot::{Kind, SnapshotCatalog};
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_types::block::{Block, BlockResult, Header};

@@ -2,11 +2,10 @@
 //! can be repeated.
 
 use super::{MERGED, MOVING, abandon, discard};
-use crate::data_directory::journal_directory;
-use crate::error::LedgerError;
-use crate::file_errors::{failed, remove_directory};
+use crate::data_directory::{journal_directory, store_directory};
+use crate::error::{LedgerError, damaged};
+use crate::file_io::{failed, remove_directory};
 use crate::journal_records::{first_commit, front, is_commit, starts_above};
-use crate::replay::damaged;
 use crate::snapshot::{Kind, SnapshotCatalog};
 use crate::store::SledStore;
 use quorate_journal::{DamageScan, Disk, FsDisk, Owner, Position, Reader, segment_number};
@@ -44,7 +43,7 @@ pub(crate) fn replace_journal(data: &Path, genesis: &GenesisState) -> Result<(),
         if let Some(error) = reason_to_keep(&directory, &merged, &catalog)? {
             return abandon(&merged, &error);
         }
-        let store = data.join("state");
+        let store = store_directory(data);
         SledStore::delete(&store).map_err(failed(&store))?;
         // The journal may be on another file system.
         FsDisk.sync_dir(data).map_err(failed(data))?;

@@ -15,9 +15,10 @@ pub(crate) type FinishedRun = (Run, Option<Arc<RunFile>>);
 /// start. Dropping it removes the unfinished file.
 #[derive(Debug)]
 pub(super) struct RunBuilder {
-    run: Run,
+    /// The run, with the number of entries so far.
+    pub(super) run: Run,
     directory: RunDirectory,
-    output: NewFile,
+    pub(super) file: NewFile,
     /// The unfinished page of each B-tree depth, starting with the leaf.
     open_pages: Vec<Encoder>,
     /// Number of finished pages.
@@ -29,19 +30,10 @@ impl RunBuilder {
         Self {
             run: Run { entries: 0, ..run },
             directory: directory.clone(),
-            output: directory.create(&run),
+            file: directory.create(&run),
             open_pages: vec![Encoder::new(run.index, 0)],
             pages: 0,
         }
-    }
-
-    pub(super) const fn run(&self) -> &Run {
-        &self.run
-    }
-
-    /// Returns the size of the file so far.
-    pub(super) const fn written_bytes(&self) -> u64 {
-        self.output.written_bytes()
     }
 
     /// Adds the next entry, and fails if its key does not follow the previous one.
@@ -79,7 +71,7 @@ impl RunBuilder {
         let address = Address { run: &self.run, number: self.pages, is_root };
         let page = self.open_pages[depth].finish(address);
         self.pages += 1;
-        self.output.append(&page).map_err(|error| self.directory.failed(&self.run, error))
+        self.file.append(&page).map_err(|error| self.directory.failed(&self.run, error))
     }
 
     /// Writes the remaining pages of the index file's B-tree, with the root last.
@@ -93,9 +85,9 @@ impl RunBuilder {
             depth += 1;
         }
         self.finish_page(depth, true)?;
-        let file = self.output.flush().map_err(|error| self.directory.failed(&self.run, error))?;
+        let file = self.file.flush().map_err(|error| self.directory.failed(&self.run, error))?;
         let file = RunFile::new(&self.directory, self.run, file)?;
-        self.output.keep();
+        self.file.keep();
         Ok((self.run, Some(file)))
     }
 }

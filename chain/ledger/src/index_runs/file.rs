@@ -3,7 +3,7 @@
 
 use super::page::{Address, Header, PAGE_BYTES};
 use crate::error::StoreError;
-use crate::sorted_runs::{Cursor, ForwardCursor, Listing, PageReader, Pages, ReverseCursor};
+use crate::sorted_runs::{Cursor, ForwardCursor, PageReader, Pages, ReverseCursor};
 use crate::store::{Run, RunDirectory};
 use quorate_journal::{DiskFile, ResourceShortage, read_exact_at};
 use std::collections::BTreeMap;
@@ -42,7 +42,7 @@ impl From<RunError> for StoreError {
 #[derive(Debug)]
 pub(crate) struct RunFile {
     pub(super) run: Run,
-    directory: RunDirectory,
+    pub(super) directory: RunDirectory,
     /// The file, or `None` if it is missing or has no valid root.
     file: Option<Arc<dyn DiskFile>>,
     pages: u64,
@@ -112,18 +112,6 @@ impl RunFile {
         self.damage.get().map(String::as_str)
     }
 
-    /// Lists the directory that holds the files of all index runs.
-    pub(super) fn list_directory(&self) -> Listing {
-        Listing::of(self.directory.disk(), self.directory.path())
-    }
-
-    /// Marks the file for a rebuild if `listing` shows that it was deleted.
-    pub(super) fn mark_if_deleted(&self, listing: &Listing) {
-        if listing.lacks(&self.directory.path_of(&self.run)) {
-            self.damaged("is missing");
-        }
-    }
-
     pub(super) const fn disk_bytes(&self) -> u64 {
         self.pages * PAGE_BYTES as u64
     }
@@ -141,7 +129,7 @@ impl RunFile {
         if seen == expected {
             Ok(())
         } else {
-            Err(self.damaged(&format!("has {seen} entries instead of {expected}")).into())
+            Err(self.mark_damaged(&format!("has {seen} entries instead of {expected}")).into())
         }
     }
 
@@ -151,7 +139,7 @@ impl RunFile {
     }
 
     /// Marks the file for a rebuild, and returns the error.
-    fn damaged(&self, what: &str) -> RunError {
+    pub(super) fn mark_damaged(&self, what: &str) -> RunError {
         let what = format!("the file of {} {what}", self.run);
         self.damage.get_or_init(|| what.clone());
         RunError::Damaged { path: self.directory.path_of(&self.run), what }
@@ -159,19 +147,19 @@ impl RunFile {
 
     /// Reads a page, verifies its checksum, and returns its header.
     fn read(&self, number: u64, into: &mut [u8]) -> Result<Header, RunError> {
-        let file = self.file.as_deref().ok_or_else(|| self.damaged("is missing"))?;
+        let file = self.file.as_deref().ok_or_else(|| self.mark_damaged("is missing"))?;
         read_exact_at(file, number * PAGE_BYTES as u64, into).map_err(|error| match error.kind() {
-            ErrorKind::UnexpectedEof => self.damaged("is truncated"),
+            ErrorKind::UnexpectedEof => self.mark_damaged("is truncated"),
             // A rebuild writes a new file, which does not use the unreadable sector.
             _ if ResourceShortage::from_io_error(&error) == Some(ResourceShortage::Disk) => {
-                self.damaged(&format!("cannot be read: {error}"))
+                self.mark_damaged(&format!("cannot be read: {error}"))
             }
             _ => RunError::Failed(self.directory.failed(&self.run, error)),
         })?;
         if (Address { run: &self.run, number, is_root: number + 1 == self.pages }).matches(into) {
             Ok(Header::of(into))
         } else {
-            Err(self.damaged(&format!("has a wrong checksum in page {number}")))
+            Err(self.mark_damaged(&format!("has a wrong checksum in page {number}")))
         }
     }
 
@@ -275,7 +263,7 @@ impl Pages for RunFile {
     }
 
     fn malformed(&self) -> RunError {
-        self.damaged("has a malformed page")
+        self.mark_damaged("has a malformed page")
     }
 }
 

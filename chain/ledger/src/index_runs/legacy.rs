@@ -20,6 +20,19 @@ const REMOVED_ROWS: usize = 64;
 /// Number of index entries that are migrated to files between two progress messages.
 const PROGRESS_ENTRIES: u64 = 1 << 22;
 
+/// Visits the entries of an index run in ascending order, whether it is in a file or still in database rows. It changes
+/// nothing, so the tools can use it on a store that has not been migrated.
+///
+/// # Errors
+/// Fails if the run is damaged or incomplete, or if `visit` fails.
+pub(crate) fn walk(store: &dyn Store, run: &Run, visit: EntryVisitor<'_>) -> Result<(), StoreError> {
+    if store.get(Table::Runs, &run.name())?.is_some() {
+        walk_rows(store, run, visit)
+    } else {
+        RunFile::open(&RunDirectory::of(store)?, *run)?.walk(visit)
+    }
+}
+
 /// Visits the entries of an index run that is still in database rows, as releases before 0.5 kept it, in
 /// ascending order.
 pub(super) fn walk_rows(store: &dyn Store, run: &Run, visit: EntryVisitor<'_>) -> Result<(), StoreError> {
@@ -61,7 +74,7 @@ pub(crate) fn copy_to_files(store: &dyn Store) -> Result<(), StoreError> {
         if file.is_none() {
             let mut build = RunBuilder::new(&directory, *run);
             walk_rows(store, run, &mut |key, value| {
-                let entries = done + build.run().entries + 1;
+                let entries = done + build.run.entries + 1;
                 if entries.is_multiple_of(PROGRESS_ENTRIES) {
                     tracing::info!(
                         entries,

@@ -41,7 +41,7 @@ impl Merge {
 
     /// Merges at most `max` entries, and returns whether none are left.
     pub(super) fn step(&mut self, max: usize) -> Result<bool, RunError> {
-        let Run { index, first, .. } = *self.output.run();
+        let Run { index, first, .. } = self.output.run;
         for _ in 0..max {
             let Some((key, value)) = self.entries.entry() else { break };
             let value = value.unwrap_or_default();

@@ -22,7 +22,6 @@
 //! | `merge.rs` | merging runs in slices, without the entries of pruned blocks |
 //! | `rebuild.rs` | [`Rebuild`]: sorting the entries of a damaged run into a new file |
 //! | `space.rs` | the free disk space that merges need |
-//! | `walk.rs` | reading all entries of a run, for the tools |
 //! | `writer.rs` | [`Writer`]: runs of batches, merges, checkpoints and the removal of replaced files |
 //! | `legacy.rs` | runs that releases before 0.5 kept in a table of the store, and their migration |
 
@@ -40,13 +39,12 @@ mod set;
 mod space;
 #[cfg(test)]
 mod tests;
-mod walk;
 mod writer;
 
 pub(super) use file::RunError;
+pub(super) use legacy::walk;
 pub(super) use rebuild::Rebuild;
 pub(super) use set::RunSet;
-pub(super) use walk::walk;
 pub(super) use writer::Writer;
 
 /// Number of index runs (sorted index files) of one merge level that are merged into one run of the next.

@@ -2,6 +2,7 @@
 
 use super::file::{RunError, RunFile};
 use super::page::PAGE_BYTES;
+use crate::sorted_runs::Listing;
 use crate::store::{Index, Manifest, Run};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -67,9 +68,12 @@ impl RunSet {
     }
 
     /// Marks the runs whose files were deleted as damaged. They stay readable until they are rebuilt.
-    pub(crate) fn mark_deleted(&self) {
-        let Some(listing) = self.files.values().next().map(|file| file.list_directory()) else { return };
-        self.files.values().for_each(|file| file.mark_if_deleted(&listing));
+    pub(crate) fn mark_missing_files(&self) {
+        let Some(directory) = self.files.values().next().map(|file| &file.directory) else { return };
+        let listing = Listing::of(directory.disk(), directory.path());
+        for file in self.files.values().filter(|file| listing.lacks(&directory.path_of(&file.run))) {
+            file.mark_damaged("is missing");
+        }
     }
 
     pub(super) fn is_damaged(&self, run: &Run) -> bool {

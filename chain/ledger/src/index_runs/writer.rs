@@ -90,7 +90,7 @@ impl Writer {
     }
 
     fn build(&mut self, index: Index, last: Height) -> &mut RunBuilder {
-        let at = self.builds.iter().position(|build| build.run().index == index);
+        let at = self.builds.iter().position(|build| build.run.index == index);
         let at = at.unwrap_or_else(|| {
             let first = self.runs.manifest.last(index).next();
             self.builds
@@ -181,7 +181,7 @@ impl Writer {
     fn start(&mut self, inputs: &[Run], output: Run, is_urgent: bool) -> Result<bool, StoreError> {
         let files: Vec<_> = inputs.iter().filter_map(|run| self.runs.files.get(run)).cloned().collect();
         let need = RequiredSpace::new(files.iter().map(|file| file.disk_bytes()).sum(), is_urgent);
-        let running = self.merges.iter().map(|merge| merge.need.remaining(merge.output.written_bytes()));
+        let running = self.merges.iter().map(|merge| merge.need.remaining(merge.output.file.written_bytes()));
         // An urgent merge is finished, and its inputs are retired, before the others continue.
         let needed = need.to_start() + if is_urgent { 0 } else { running.sum() };
         let free = free_bytes(&self.directory);
@@ -201,7 +201,7 @@ impl Writer {
     /// unfinished files.
     fn abandon_merges_without_room(&mut self) {
         self.merges.retain(|merge| {
-            let needed = merge.need.to_continue(merge.output.written_bytes());
+            let needed = merge.need.to_continue(merge.output.file.written_bytes());
             let free = free_bytes(&self.directory);
             if free < needed {
                 self.postponed.insert(&merge.inputs[0], merge.need.to_start(), free);

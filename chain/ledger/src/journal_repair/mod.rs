@@ -42,7 +42,7 @@ use missing::DamagedBlock;
 use obstacle::Obstacle;
 use outcomes::FetchOutcome;
 use past_state::PastStates;
-use quorate_journal::{Repairer, ResourceShortage, SegmentRepair};
+use quorate_journal::{Repairer, SegmentRepair};
 use quorate_types::block::Block;
 use quorate_types::codec::encode;
 use quorate_types::genesis::GenesisState;
@@ -81,7 +81,7 @@ impl JournalRepair {
     #[must_use]
     pub fn new(ledger: &Ledger, genesis: Arc<GenesisState>, scratch: PathBuf, reserve_bytes: u64) -> Self {
         // A failure is reported when the directory is needed.
-        let _ = crate::file_errors::remove_directory(&scratch);
+        let _ = crate::file_io::remove_directory(&scratch);
         let repairer = ledger.journal.repairer();
         // Reading the segments takes long, and until then at least the next block counts as missing.
         if repairer.set_aside_segments().is_ok_and(|segments| !segments.is_empty()) {
@@ -150,7 +150,7 @@ impl JournalRepair {
             }
         }
         let is_shortage = |obstacle: &Obstacle| match obstacle {
-            Obstacle::Failed(error) => error.resource_shortage().is_some_and(ResourceShortage::is_temporary),
+            Obstacle::Failed(error) => error.is_temporary_shortage(),
             obstacle => matches!(obstacle, Obstacle::DiskSpace(_)),
         };
         if first_obstacle.as_ref().is_some_and(|(_, obstacle)| !is_shortage(obstacle)) {

@@ -1,9 +1,8 @@
 //! The reasons why a damaged segment is not repaired.
 
-use crate::error::{LedgerError, StoreError};
+use crate::error::LedgerError;
 use quorate_types::Height;
 use quorate_types::service::ServiceId;
-use quorate_types::state::StateError;
 
 /// The reason why an attempt to repair a segment has failed. Each may pass, so the repair is tried again.
 #[derive(Debug, thiserror::Error)]
@@ -34,7 +33,7 @@ pub(super) enum Obstacle {
     #[error("the repair needs {0} MiB of free disk space, including twice disk_reserve_bytes")]
     DiskSpace(u64),
     #[error(transparent)]
-    Failed(#[from] LedgerError),
+    Failed(LedgerError),
 }
 
 impl Obstacle {
@@ -55,20 +54,8 @@ impl Obstacle {
     }
 }
 
-impl From<quorate_journal::Error> for Obstacle {
-    fn from(error: quorate_journal::Error) -> Self {
-        Self::Failed(error.into())
-    }
-}
-
-impl From<StoreError> for Obstacle {
-    fn from(error: StoreError) -> Self {
-        Self::Failed(error.into())
-    }
-}
-
-impl From<StateError> for Obstacle {
-    fn from(error: StateError) -> Self {
+impl<E: Into<LedgerError>> From<E> for Obstacle {
+    fn from(error: E) -> Self {
         Self::Failed(error.into())
     }
 }

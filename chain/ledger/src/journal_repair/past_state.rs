@@ -7,7 +7,7 @@ use super::obstacle::Obstacle;
 use super::outcomes::Outcome;
 use crate::error::LedgerError;
 use crate::executor::ParentState;
-use crate::file_errors::remove_directory;
+use crate::file_io::remove_directory;
 use crate::journal_records::read_commit_of;
 use crate::reader::Reader;
 use crate::replay::{StoredLeaves, pairs_below};
@@ -207,11 +207,8 @@ impl State {
 
     fn apply(&mut self, changes: &Changes, pace: Throttle<'_>) -> Result<(), Obstacle> {
         for entry in changes.iter() {
-            self.set(
-                entry.key.hash(),
-                entry.value.as_ref().map(|value| state_entry(&entry.key, value)),
-                pace,
-            )?;
+            let encoded = entry.value.as_ref().map(|value| state_entry(&entry.key, value));
+            self.set(entry.key.hash(), encoded, pace)?;
         }
         Ok(())
     }

@@ -21,12 +21,6 @@ pub(super) struct KeptBodies {
     pub(super) positions: BTreeMap<BlockHash, (Height, Position)>,
 }
 
-impl KeptBodies {
-    fn get(&self, hash: BlockHash) -> Option<Block> {
-        read_body(&self.journal, self.positions.get(&hash)?.1).ok()
-    }
-}
-
 /// The segments that were set aside and are still needed.
 pub(super) struct SetAside {
     segments: Vec<Segment>,
@@ -149,7 +143,8 @@ impl SetAside {
                 break;
             };
             let hash = found.commit.block;
-            let Some(block) = self.body(height, hash, pace)?.or_else(|| kept.get(hash)) else { break };
+            let kept_body = || read_body(&kept.journal, kept.positions.get(&hash)?.1).ok();
+            let Some(block) = self.body(height, hash, pace)?.or_else(kept_body) else { break };
             blocks.push((block, found.commit.path, found.commit.certificate));
         }
         Ok(blocks)

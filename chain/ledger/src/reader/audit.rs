@@ -7,14 +7,13 @@
 //! separate pass verifies them. Indexes and the content of state snapshots are left to the scrub.
 
 use super::Reader;
-use crate::error::LedgerError;
+use crate::error::{LedgerError, damaged};
 use crate::snapshot::Throttle;
 use crate::tip::Tip;
 use quorate_types::certificate::CertifiedHeader;
 use quorate_types::proof::LightClient;
 use quorate_types::state::tree::KeyHash;
 use quorate_types::{Epoch, Height};
-use std::fmt::Display;
 use std::num::NonZero;
 use std::ops::ControlFlow;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -34,16 +33,12 @@ fn report_progress(progress: Progress<'_>, percent: u64) -> Result<(), LedgerErr
     if progress(percent as u8).is_break() { Err(LedgerError::Interrupted) } else { Ok(()) }
 }
 
-fn forged(height: Height, what: impl Display) -> LedgerError {
-    LedgerError::Damaged { height, what: what.to_string() }
-}
-
 fn require(holds: bool, height: Height, otherwise: &str) -> Result<(), LedgerError> {
-    if holds { Ok(()) } else { Err(forged(height, otherwise)) }
+    if holds { Ok(()) } else { Err(damaged(height, otherwise)) }
 }
 
 fn verify(light: &LightClient, certified: &CertifiedHeader) -> Result<(), LedgerError> {
-    light.verify(certified).map_err(|error| forged(certified.header.height, error))
+    light.verify(certified).map_err(|error| damaged(certified.header.height, error))
 }
 
 impl Reader {
@@ -112,13 +107,13 @@ impl Reader {
             report_progress(progress, 0)?;
             let end = self
                 .end_of(light.epoch())?
-                .ok_or_else(|| forged(tip.height, "the last block of an epoch is missing"))?;
+                .ok_or_else(|| damaged(tip.height, "the last block of an epoch is missing"))?;
             require(
                 end.last.header.epoch == light.epoch(),
                 tip.height,
                 "the block that is stored as the end of an epoch belongs to another epoch",
             )?;
-            light.follow(&end).map_err(|error| forged(end.last.header.height, error))?;
+            light.follow(&end).map_err(|error| damaged(end.last.header.height, error))?;
         }
         let are_certified = light.validators(tip.epoch).is_ok_and(|set| *set == *tip.validators)
             && tip.validators.hash() == tip.result.next_set_hash;

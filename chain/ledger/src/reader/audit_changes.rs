@@ -4,9 +4,8 @@
 //! audit applies them to a Merkle tree of hashes, block by block, and compares each root with the block's certified one.
 
 use super::Reader;
-use crate::error::LedgerError;
+use crate::error::{LedgerError, damaged, missing_block};
 use crate::journal_records::{LongCommit, read_long_commit};
-use crate::replay::damaged;
 use crate::snapshot::{Snapshot, Throttle, rest};
 use quorate_types::Height;
 use quorate_types::genesis::GenesisState;
@@ -73,7 +72,7 @@ impl Reader {
                         }
                     }
                     None if height < self.first_block() => continue 'start,
-                    None => return Err(damaged(height, "the block is missing from the ledger")),
+                    None => return Err(missing_block(height)),
                 }
             }
             return Ok(true);

@@ -7,7 +7,7 @@ use quorate_types::codec::List;
 use quorate_types::ids::Height;
 use quorate_types::merkle;
 use quorate_types::proof::{HexEncoded, TransactionProof};
-use quorate_types::receipt::Receipt;
+use quorate_types::receipt::{Event, Receipt};
 use quorate_types::transaction::Transaction;
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -121,11 +121,6 @@ impl RecentBlocks {
     pub(super) fn bytes(&self) -> usize {
         self.0.lock().iter().map(|(_, bytes)| bytes).sum()
     }
-
-    #[cfg(test)]
-    pub(super) fn count(&self) -> usize {
-        self.0.lock().len()
-    }
 }
 
 /// Estimates the memory that a block uses, in bytes.
@@ -133,14 +128,8 @@ fn weight(CommittedBlock { block, receipts, .. }: &CommittedBlock) -> usize {
     let of_receipt = |receipt: &Receipt| {
         let fixed = size_of::<Receipt>() + size_of_val(&*receipt.events);
         // Logs and balances are on the heap. A short log takes up to three times its encoded size there.
-        if receipt
-            .events
-            .iter()
-            .any(|event| matches!(event, quorate_types::receipt::Event::ContractRan { .. }))
-        {
-            return fixed + 3 * borsh::object_length(receipt).unwrap_or_default();
-        }
-        fixed
+        let ran_contract = receipt.events.iter().any(|event| matches!(event, Event::ContractRan { .. }));
+        if ran_contract { fixed + 3 * borsh::object_length(receipt).unwrap_or_default() } else { fixed }
     };
     block.transactions.iter().map(Transaction::footprint).chain(receipts.iter().map(of_receipt)).sum()
 }

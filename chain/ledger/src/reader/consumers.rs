@@ -49,7 +49,7 @@ impl Reader {
     /// lag limit, does not delay state sync, and ends when the ledger is closed.
     pub fn hold_blocks_from(&self, height: Option<Height>) {
         if let Some(mut registry) = self.shared.consumers.lock() {
-            registry.hold_from(height);
+            registry.stored.held_from = height;
         }
     }
 }

@@ -49,7 +49,7 @@ pub use state_proofs::RecordingReader;
 pub use store_usage::StoreUsage;
 pub use stream::BlockWithChanges;
 
-use crate::error::LedgerError;
+use crate::error::{LedgerError, damaged};
 use crate::executor::BlockExecutor;
 use crate::journal_records::{CommitRecord, read_body, read_commit};
 use crate::options::IndexLevel;
@@ -84,12 +84,6 @@ pub struct Reader {
 }
 
 impl Reader {
-    /// Returns the number of blocks in the in-memory cache.
-    #[cfg(test)]
-    pub(super) fn cached(&self) -> usize {
-        self.recent.count()
-    }
-
     pub(super) fn new(shared: Arc<Shared>, scrub: Arc<Scrub>, executor: Arc<dyn BlockExecutor>) -> Self {
         Self {
             shared,
@@ -156,10 +150,7 @@ impl Reader {
     /// # Errors
     /// Fails if the journal or the store cannot be read.
     pub fn block_by_hash(&self, hash: BlockHash) -> Result<Option<Arc<CommittedBlock>>, LedgerError> {
-        match self.shared.block_height(hash)? {
-            Some(height) => self.block(height),
-            None => Ok(None),
-        }
+        self.shared.block_height(hash)?.map_or(Ok(None), |height| self.block(height))
     }
 
     /// Returns the validator set of an epoch, or `None` for an epoch after the tip's.
@@ -199,10 +190,7 @@ impl Reader {
     /// # Errors
     /// Fails if the journal or the store cannot be read.
     pub fn epoch_end(&self, epoch: Epoch) -> Result<Option<Arc<CommittedBlock>>, LedgerError> {
-        match self.shared.epoch_start(epoch.next())? {
-            Some(next) => self.block(next.first.previous()),
-            None => Ok(None),
-        }
+        self.shared.epoch_start(epoch.next())?.map_or(Ok(None), |next| self.block(next.first.previous()))
     }
 
     /// The state at a committed height.
@@ -302,12 +290,8 @@ impl Reader {
         }
         let stored = self.shared.read_runs(|runs| runs.latest(&first, &last, limit))?;
         places.extend(stored.iter().filter_map(|key| history_place(key)));
-        Ok(places
-            .into_iter()
-            .rev()
-            .take_while(|(height, _)| *height >= self.first_block())
-            .take(limit)
-            .collect())
+        let kept = places.into_iter().rev().take_while(|(height, _)| *height >= self.first_block());
+        Ok(kept.take(limit).collect())
     }
 
     /// Returns the progress of the background check of stored data (the scrub).
@@ -332,10 +316,7 @@ impl Reader {
 }
 
 fn another_block(height: Height, hash: BlockHash) -> LedgerError {
-    LedgerError::Damaged {
-        height,
-        what: format!("the block in the journal does not have the expected hash {hash}"),
-    }
+    damaged(height, format!("the block in the journal does not have the expected hash {hash}"))
 }
 
 impl StateReader for Reader {

@@ -2,7 +2,7 @@
 //! state snapshots.
 
 use super::{Reader, another_block};
-use crate::error::LedgerError;
+use crate::error::{LedgerError, missing_block};
 use crate::journal_records::front;
 use crate::snapshot::SnapshotCatalog;
 use quorate_types::certificate::CertifiedHeader;
@@ -42,7 +42,7 @@ impl Reader {
     pub(crate) fn lacks(&self, height: Height) -> LedgerError {
         match self.first_block() {
             first if height < first => LedgerError::Pruned { first, last: self.tip().height },
-            _ => LedgerError::Damaged { height, what: "the block is missing from the ledger".into() },
+            _ => missing_block(height),
         }
     }
 

@@ -1,7 +1,7 @@
 //! Reads the entries of a state snapshot, for indexes that cannot start from genesis.
 
 use super::Reader;
-use crate::error::LedgerError;
+use crate::error::{LedgerError, damaged};
 use quorate_types::codec::decode;
 use quorate_types::state::{StateKey, StateValue};
 use quorate_types::{Header, Height};
@@ -11,11 +11,8 @@ impl Reader {
     #[must_use]
     pub fn snapshot_headers(&self) -> Vec<Header> {
         let heights = self.first_block().previous()..=self.tip().height;
-        let usable = self
-            .snapshot_catalog()
-            .good()
-            .into_iter()
-            .filter(|snapshot| heights.contains(&snapshot.id.height));
+        let intact = self.snapshot_catalog().good();
+        let usable = intact.iter().filter(|snapshot| heights.contains(&snapshot.id.height));
         usable.map(|snapshot| snapshot.note.certified.header.clone()).collect()
     }
 
@@ -34,13 +31,9 @@ impl Reader {
         let file = self.snapshot_catalog().file(&snapshot)?;
         let rows = snapshot.note_damage(file.table())?;
         Ok(rows.into_iter().map(move |row| {
-            let damaged =
-                |_| LedgerError::Damaged { height, what: "a snapshot entry cannot be decoded".into() };
-            snapshot
-                .note_damage(file.items(&row))?
-                .iter()
-                .map(|item| decode(&item.bytes).map_err(damaged))
-                .collect()
+            let undecodable = |_| damaged(height, "a snapshot entry cannot be decoded");
+            let items = snapshot.note_damage(file.items(&row))?;
+            items.iter().map(|item| decode(&item.bytes).map_err(undecodable)).collect()
         }))
     }
 }

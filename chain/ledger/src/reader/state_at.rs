@@ -159,8 +159,7 @@ impl Holdings for StateAt {
         }
         // Read extra rows, because each asset found so far may be absent from the store or at this height.
         let stored = self.shared.store.range(Table::Holdings, &first, &last, BALANCES_MAX + assets.len());
-        let stored = stored.inspect_err(|error| self.shared.fail(&error.to_string()));
-        let stored = stored.map_err(|error| StateError::Store(error.to_string()))?;
+        let stored = stored.map_err(|error| self.shared.failed(error))?;
         assets.extend(stored.iter().filter_map(|(key, _)| asset(key)));
         // This comes last, because a block may remove a balance from the store at any time before it is read.
         let inner = self.shared.inner();

@@ -78,11 +78,8 @@ impl Reader {
             },
         };
         let found = found.filter(|found| {
-            if found.transaction.ethereum_raw().is_some_and(|raw| quorate_types::Word::keccak(raw).0 == id.0)
-            {
-                return true;
-            }
-            found.transaction.id() == id
+            let has_hash = |raw: &[u8]| quorate_types::Word::keccak(raw).0 == id.0;
+            found.transaction.ethereum_raw().is_some_and(has_hash) || found.transaction.id() == id
         });
         found.map(Some).ok_or_else(|| {
             let what = format!("the index entry for the transaction {id} points to a different transaction");

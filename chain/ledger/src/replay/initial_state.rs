@@ -1,7 +1,7 @@
 //! Initialises an empty state store from the newest intact state snapshot, or else from genesis.
 
-use super::{PROGRESS_HEIGHTS, REPLAY_BATCH_BYTES, ReplayCallback, Sources, damaged, write};
-use crate::error::{LedgerError, StoreError};
+use super::{PROGRESS_HEIGHTS, REPLAY_BATCH_BYTES, ReplayCallback, Sources, report_height, write};
+use crate::error::{LedgerError, StoreError, damaged};
 use crate::index_runs::Writer;
 use crate::journal_records::{self, front, read_body_of};
 use crate::options::IndexLevel;
@@ -94,14 +94,10 @@ fn at_snapshot(
     let tree = load(sources.catalog, snapshot, store, watch)?;
     let mut runs = Writer::new(store, Manifest::default(), level)?;
     runs.begin_at(sources.catalog.first(), level);
-    let Some(applied) = index(sources, snapshot, store, (&mut runs, level), watch)? else { return Ok(None) };
+    let Some(applied) = index(sources, snapshot, store, &mut runs, level, watch)? else { return Ok(None) };
     runs.checkpoint(store, applied)?;
     store.save_tree(&TreeFile { applied, tree })?;
     Ok(Some(applied))
-}
-
-fn report_height(watch: ReplayCallback<'_>, height: Height) -> Result<(), LedgerError> {
-    if watch(height).is_break() { Err(LedgerError::Interrupted) } else { Ok(()) }
 }
 
 /// Writes a snapshot's entries into the store, and returns their Merkle tree.
@@ -134,7 +130,8 @@ fn index(
     Sources { catalog, journal, .. }: Sources<'_>,
     snapshot: &Snapshot,
     store: &dyn Store,
-    (runs, index): (&mut Writer, IndexLevel),
+    runs: &mut Writer,
+    index: IndexLevel,
     watch: ReplayCallback<'_>,
 ) -> Result<Option<StoreCheckpoint>, LedgerError> {
     let mut applied =

@@ -1,8 +1,7 @@
 //! The scrub's checks of the indexes. Each looks up the entries that must exist, because a damaged store can lose
 //! entries silently.
 
-use crate::error::LedgerError;
-use crate::replay::damaged;
+use crate::error::{LedgerError, damaged};
 use crate::shared::Shared;
 use crate::state_and_index_updates::{holding, run_entries};
 use crate::store::Table;

@@ -32,16 +32,7 @@ impl Shared {
 
     fn index<T: borsh::BorshDeserialize>(&self, table: Table, key: &[u8]) -> Result<Option<T>, LedgerError> {
         let bytes = self.indexed(&(table, key.to_vec()))?;
-        self.decoded(bytes, table.name(), key)
-    }
-
-    fn decoded<T: borsh::BorshDeserialize>(
-        &self,
-        bytes: Option<Vec<u8>>,
-        index: &'static str,
-        key: &[u8],
-    ) -> Result<Option<T>, LedgerError> {
-        decoded(bytes, index, key).map_err(|error| self.unreadable(error))
+        decoded(bytes, table.name(), key).map_err(|error| self.unreadable(error))
     }
 
     /// Returns the current index runs (files of sorted index entries). A caller that also searches the
@@ -81,7 +72,7 @@ impl Shared {
             Some(value) => Some(value),
             None => self.read_runs(|runs| runs.get(index, key))?,
         };
-        self.decoded(bytes, index.name(), key)
+        decoded(bytes, index.name(), key).map_err(|error| self.unreadable(error))
     }
 
     pub(crate) fn block_place(&self, height: Height) -> Result<Option<BlockPlace>, LedgerError> {
@@ -91,7 +82,10 @@ impl Shared {
         if height < self.catalog.first() {
             return Ok(None);
         }
-        self.expect_indexed(place, height <= tip, || format!("the index entry for block {height} is missing"))
+        if place.is_none() && height <= tip {
+            return Err(self.missing(format!("the index entry for block {height} is missing")));
+        }
+        Ok(place)
     }
 
     /// Calls `read` with a block's journal positions. Returns `None` above the tip and for a pruned block,
@@ -136,7 +130,10 @@ impl Shared {
     pub(crate) fn epoch_start(&self, epoch: Epoch) -> Result<Option<EpochStart>, LedgerError> {
         let last = self.tip().epoch;
         let start = self.index(Table::Epochs, &epoch.0.to_be_bytes())?;
-        self.expect_indexed(start, epoch <= last, || format!("the index entry for epoch {epoch} is missing"))
+        if start.is_none() && epoch <= last {
+            return Err(self.missing(format!("the index entry for epoch {epoch} is missing")));
+        }
+        Ok(start)
     }
 
     /// Fails with `NotIndexed` if this node's index level (its choice of transaction indexes) is below
@@ -144,17 +141,6 @@ impl Shared {
     pub(crate) fn needs(&self, level: IndexLevel, what: &'static str) -> Result<(), LedgerError> {
         let own = self.options.index;
         if own >= level { Ok(()) } else { Err(LedgerError::NotIndexed { what, level, own }) }
-    }
-
-    /// Passes on the result of an index lookup. If the entry is absent although `must_be` is set, it stops
-    /// the ledger.
-    fn expect_indexed<T>(
-        &self,
-        found: Option<T>,
-        must_be: bool,
-        what: impl FnOnce() -> String,
-    ) -> Result<Option<T>, LedgerError> {
-        if found.is_none() && must_be { Err(self.missing(what())) } else { Ok(found) }
     }
 
     /// Stops the ledger because a required entry is missing from the store, and returns the error.

@@ -61,7 +61,7 @@ impl Shared {
 
     /// Marks the journal segments and index files that were deleted as damaged, and logs new damage in the journal.
     pub(crate) fn look_for_deleted_files(&self) {
-        self.runs().mark_deleted();
+        self.runs().mark_missing_files();
         self.journal.mark_missing_files();
         self.log_journal_damage();
     }

@@ -261,13 +261,11 @@ impl SnapshotCatalog {
     /// # Errors
     /// Fails on an I/O error that is not damage, or if `pace` cancels the check.
     pub fn check(&self, pace: Throttle<'_>) -> Result<(), LedgerError> {
-        for snapshot in self.good() {
-            match self.read(&snapshot, pace) {
-                Err(error) if snapshot.is_intact() => return Err(error),
-                _ => {}
-            }
-        }
-        Ok(())
+        // Damage is recorded in the snapshot, so only other errors end the check.
+        self.good().iter().try_for_each(|snapshot| match self.read(snapshot, pace) {
+            Err(error) if snapshot.is_intact() => Err(error),
+            _ => Ok(()),
+        })
     }
 
     /// Marks the snapshots whose files were deleted as damaged, and records the lowest kept height again if that file was
@@ -347,10 +345,8 @@ impl SnapshotCatalog {
     }
 
     fn remove_below(&self, height: Height) -> Result<(), LedgerError> {
-        self.snapshots()
-            .iter()
-            .filter(|snapshot| snapshot.id.height < height)
-            .try_for_each(|snapshot| self.remove(snapshot.id.height))
+        let heights = self.snapshots().into_iter().map(|snapshot| snapshot.id.height);
+        heights.filter(|at| *at < height).try_for_each(|at| self.remove(at))
     }
 
     pub(crate) fn remove(&self, height: Height) -> Result<(), LedgerError> {

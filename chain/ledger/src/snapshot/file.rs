@@ -67,11 +67,8 @@ impl SnapshotFile {
         if trailer != self.id.ranges.to_le_bytes() || self.read(0, HEAD_BYTES as usize)? != self.head() {
             return Err(self.damaged("the file's header or trailer does not match this state snapshot"));
         }
-        let rows: Vec<Row> = rows
-            .iter()
-            .map(|row| decode(row))
-            .collect::<Result<_, _>>()
-            .map_err(|error| self.damaged(error))?;
+        let rows: Result<Vec<Row>, _> = rows.iter().map(|row| decode(row)).collect();
+        let rows = rows.map_err(|error| self.damaged(error))?;
         check_table(&rows, &self.id, self.root).map_err(|what| self.damaged(what))?;
         Ok(rows)
     }

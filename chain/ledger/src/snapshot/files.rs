@@ -2,7 +2,7 @@
 //! checksum matches, and a snapshot file is complete once its manifest (`.note`) exists.
 
 use crate::error::LedgerError;
-use crate::file_errors::{failed, found};
+use crate::file_io::{failed, found};
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_journal::{Disk, DiskFile, read_exact_at, write_all_at};
 use quorate_types::codec::{decode, encode};
@@ -66,11 +66,6 @@ impl Kind {
             Self::Ready => "ready",
             Self::Attempt => "attempt",
         }
-    }
-
-    /// Returns the maximum number of bytes that are read from a file with a checksum.
-    const fn read_bytes(self) -> u64 {
-        if matches!(self, Self::Blocks) { BLOCKS_BYTES } else { SMALL_BYTES }
     }
 }
 
@@ -174,7 +169,8 @@ impl SnapshotDirectory {
         number: u64,
     ) -> Result<Option<T>, LedgerError> {
         let Some(file) = self.open(kind, number)? else { return Ok(None) };
-        let bytes = match file.read(0, file.len()?.min(kind.read_bytes()) as usize) {
+        let bytes_max = if kind == Kind::Blocks { BLOCKS_BYTES } else { SMALL_BYTES };
+        let bytes = match file.read(0, file.len()?.min(bytes_max) as usize) {
             Err(error) if error.resource_shortage().is_none() => return Ok(None),
             read => read?,
         };

@@ -14,19 +14,6 @@ pub const CONSUMER_LAG_BLOCKS_MAX: u64 = 1_000_000;
 /// indexer), in bytes.
 pub const CONSUMER_LAG_BYTES_MAX: u64 = 8 * 1024 * 1024 * 1024;
 
-/// The state of the periodic saving of the block stream consumers' positions.
-pub(super) struct PositionSaver {
-    last_attempt: Instant,
-    /// Whether the last attempt to save the block stream consumers' positions failed and was logged.
-    is_failing: bool,
-}
-
-impl PositionSaver {
-    pub(super) fn new() -> Self {
-        Self { last_attempt: Instant::now(), is_failing: false }
-    }
-}
-
 impl Upkeep {
     /// Returns the block stream consumers within the lag limits that still need a block at or below `height`.
     ///
@@ -56,7 +43,7 @@ impl Upkeep {
         // Without the registry's lock, a consumer could register for blocks that are about to be deleted.
         let Some(mut registry) = self.shared.consumers.lock() else { return Ok(()) };
         let positions = self.consumers_needing(checkpoint).into_iter().map(|consumer| consumer.next);
-        let needed = positions.chain(registry.held_from()).fold(checkpoint, Height::min);
+        let needed = positions.chain(registry.stored.held_from).fold(checkpoint, Height::min);
         let before = self.reader.first_block();
         let first = self.first_to_keep(older, needed)?;
         if first <= before {
@@ -81,13 +68,14 @@ impl Upkeep {
     /// Saves the positions of the block stream's consumers if the interval has passed. A failure is only
     /// logged, because it costs nothing but redelivery after a crash.
     pub(super) fn save_positions_if_due(&mut self) {
-        if self.saving.last_attempt.elapsed() < self.options.consumer_save_interval {
+        if self.last_save_attempt.elapsed() < self.options.consumer_save_interval {
             return;
         }
         let error = self.shared.consumers.lock().and_then(|mut registry| registry.save().err());
-        if let Some(error) = error.as_ref().filter(|_| !self.saving.is_failing) {
+        if let Some(error) = error.as_ref().filter(|_| !self.is_saving_failing) {
             tracing::warn!(%error, "cannot save the consumer positions. Pruning pauses until they can be saved");
         }
-        self.saving = PositionSaver { last_attempt: Instant::now(), is_failing: error.is_some() };
+        self.last_save_attempt = Instant::now();
+        self.is_saving_failing = error.is_some();
     }
 }

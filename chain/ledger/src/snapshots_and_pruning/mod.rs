@@ -19,20 +19,18 @@ mod sort;
 
 pub use consumer_holds::{CONSUMER_LAG_BLOCKS_MAX, CONSUMER_LAG_BYTES_MAX};
 
-use crate::error::LedgerError;
+use crate::error::{LedgerError, missing_block};
 use crate::journal_records::{length, read_commit_of};
 use crate::reader::Reader;
-use crate::replay::damaged;
 use crate::shared::Shared;
 use crate::snapshot::{RANGE_BYTES_MAX, Snapshot, file_bytes};
 use crate::writer::Ledger;
-use consumer_holds::PositionSaver;
 use prune::Pruning;
 use quorate_types::Height;
 use quorate_types::genesis::GenesisState;
 use quorate_types::state::Changes;
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 /// The settings for state snapshots and pruning. If neither `retain_blocks` nor `retain_time` is set, all
 /// blocks are kept.
@@ -113,7 +111,10 @@ pub struct Upkeep {
     genesis: Option<(Arc<GenesisState>, u64)>,
     counted: BlocksSinceSnapshot,
     pruning: Pruning,
-    saving: PositionSaver,
+    /// The time of the last attempt to save the positions of the block stream's consumers.
+    last_save_attempt: Instant,
+    /// Whether the last attempt to save the consumers' positions failed, which is logged only once.
+    is_saving_failing: bool,
     /// The height of the state snapshot that is being checked for damage, and the index of its next range
     /// (chunk).
     scrubbed: (Height, u32),
@@ -131,7 +132,8 @@ impl Upkeep {
             genesis: Some((genesis, bytes)),
             counted: BlocksSinceSnapshot::default(),
             pruning: Pruning::new(ledger),
-            saving: PositionSaver::new(),
+            last_save_attempt: Instant::now(),
+            is_saving_failing: false,
             scrubbed: (Height::ZERO, 0),
         }
     }
@@ -145,7 +147,7 @@ impl Upkeep {
         let journal = &self.shared.journal;
         let found =
             self.shared.read_block(height, |place| read_commit_of(journal, place.hash, place.commit))?;
-        let found = found.ok_or_else(|| damaged(height, "the block is missing from the ledger"))?;
+        let found = found.ok_or_else(|| missing_block(height))?;
         take(&found.commit.changes)?;
         found.others(journal).try_for_each(|changes| take(&changes?))
     }

@@ -1,8 +1,7 @@
 //! Splits sorted state entries into a snapshot's ranges (chunks). Each range is the largest Merkle subtree
 //! that fits the size limit, or a single leaf.
 
-use crate::error::LedgerError;
-use crate::replay::damaged;
+use crate::error::{LedgerError, damaged};
 use crate::snapshot::{File, HEAD_BYTES, Item, RANGE_BYTES_MAX, Row, digest};
 use quorate_types::Height;
 use quorate_types::state::tree::{KeyHash, LEAF_KEYS_MAX, Prefix};

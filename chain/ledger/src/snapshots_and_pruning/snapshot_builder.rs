@@ -4,8 +4,7 @@
 use super::range_split::RangeSplitter;
 use super::sort::{Sorted, Sorter};
 use super::{BlocksSinceSnapshot, Upkeep};
-use crate::error::LedgerError;
-use crate::replay::damaged;
+use crate::error::{LedgerError, damaged, missing_block};
 use crate::shared::change_counter::changed_bytes;
 use crate::snapshot::{
     EARLIER_MAX, EpochBoundary, Item, Kind, Snapshot, SnapshotFile, SnapshotHeaders, SnapshotId, Task,
@@ -112,10 +111,7 @@ impl Upkeep {
     }
 
     fn note(&self, height: Height) -> Result<SnapshotHeaders, LedgerError> {
-        let certified = self
-            .reader
-            .certified(height)?
-            .ok_or_else(|| damaged(height, "the block is missing from the ledger"))?;
+        let certified = self.reader.certified(height)?.ok_or_else(|| missing_block(height))?;
         let earlier =
             (1..height.0).rev().take(EARLIER_MAX).map_while(|at| self.reader.header(Height(at)).transpose());
         let earlier =

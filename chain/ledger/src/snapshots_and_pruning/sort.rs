@@ -2,8 +2,7 @@
 //! sorted in memory, written in chunks and then merged. The temporary file has no checksums, because the
 //! state root verifies the result.
 
-use crate::error::LedgerError;
-use crate::replay::damaged;
+use crate::error::{LedgerError, damaged};
 use crate::snapshot::{File, Throttle, rest};
 use quorate_types::Height;
 use quorate_types::codec::{decode, encode};

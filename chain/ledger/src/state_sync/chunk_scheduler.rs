@@ -255,15 +255,12 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
         self.catalog.blame(self.blamed.clone());
     }
 
-    fn is_whole(&self) -> bool {
-        self.chunk_writer.as_ref().is_some_and(|chunk_writer| chunk_writer.missing.is_empty())
-    }
-
     /// Returns whether the transfer is complete or has no outstanding request. Call it after [`Self::next`]
     /// has returned `None`.
     #[must_use]
     pub fn is_over(&self) -> bool {
-        self.is_whole() || self.asked().next().is_none()
+        let is_complete = self.chunk_writer.as_ref().is_some_and(|writer| writer.missing.is_empty());
+        is_complete || self.asked().next().is_none()
     }
 
     /// Adds the downloaded snapshot to the catalog. If `Choice::discards_older_blocks` is set, the ledger also gives up its
@@ -283,7 +280,7 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
     ) -> Result<Result<(), String>, LedgerError> {
         let Some(chunk_writer) = self.chunk_writer.take_if(|chunk_writer| chunk_writer.missing.is_empty())
         else {
-            return Ok(Err(self.resource_shortage()));
+            return Ok(Err(self.describe_missing_parts()));
         };
         let is_late = |source: &Source| source.asked.values().any(|at| now >= *at + RESEND_AFTER);
         let silent = self.sources.iter().filter(|(_, source)| source.credit == 0 && is_late(source));
@@ -295,7 +292,7 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
         self.catalog.blame(self.blamed);
         let header = chunk_writer.header().clone();
         let height = self.choice.id.height;
-        chunk_writer.finish(false, pace)?;
+        chunk_writer.finish(pace)?;
         if !self.choice.discards_older_blocks {
             return Ok(Ok(()));
         }
@@ -307,7 +304,7 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
         Ok(Err(format!("the state snapshot at height {height} is no longer needed")))
     }
 
-    fn resource_shortage(&self) -> String {
+    fn describe_missing_parts(&self) -> String {
         let height = self.choice.id.height;
         match (&self.chunk_writer, self.sources.values().find_map(|source| source.lacks.first())) {
             (Some(chunk_writer), _) => {

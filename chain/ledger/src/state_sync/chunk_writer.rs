@@ -3,8 +3,7 @@
 //! only the damaged ranges.
 
 use super::snapshot_verification::SnapshotVerifier;
-use crate::error::LedgerError;
-use crate::replay::damaged;
+use crate::error::{LedgerError, damaged};
 use crate::snapshot::{
     EpochBoundary, Kind, Row, SnapshotCatalog, SnapshotFile, SnapshotHeaders, Task, TaskGuard, Throttle,
     file_bytes, rest,
@@ -87,15 +86,9 @@ impl<'a> ChunkWriter<'a> {
         Ok(verdict)
     }
 
-    /// Completes the file and adds the snapshot to the catalog. If `discards_older_blocks` is set, the ledger continues from
-    /// the snapshot when it is next opened.
-    pub(crate) fn finish(
-        mut self,
-        discards_older_blocks: bool,
-        pace: Throttle<'_>,
-    ) -> Result<(), LedgerError> {
+    /// Completes the file and adds the snapshot to the catalog.
+    pub(crate) fn finish(mut self, pace: Throttle<'_>) -> Result<(), LedgerError> {
         self.file.close(&self.rows)?;
-        self.catalog.add(&self.file, self.note, &self.ends, pace)?;
-        if discards_older_blocks { self.catalog.skip_to(self.file.id.height.next()) } else { Ok(()) }
+        self.catalog.add(&self.file, self.note, &self.ends, pace)
     }
 }

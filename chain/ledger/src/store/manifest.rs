@@ -8,6 +8,7 @@ use quorate_types::ids::Height;
 use std::fmt;
 
 /// An index whose entries never change once written, and which is stored as sorted, immutable files (runs).
+/// The position of each variant is stored on disk, so their order must not change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, BorshSerialize, BorshDeserialize)]
 pub enum Index {
     /// Block hash → height.
@@ -38,16 +39,6 @@ impl Index {
             Self::Hashes => (32, 8),
             Self::Transactions => (32, 12),
             Self::History => (44, 0),
-        }
-    }
-
-    /// Returns the byte that identifies this index at the start of the name of each of its runs (sorted
-    /// files).
-    const fn tag(self) -> u8 {
-        match self {
-            Self::Hashes => 0,
-            Self::Transactions => 1,
-            Self::History => 2,
         }
     }
 
@@ -88,7 +79,7 @@ impl Run {
     /// Returns this run's index and range of block heights as bytes, which the checksums of the pages in its
     /// file cover.
     pub(crate) fn name(&self) -> [u8; NAME_BYTES] {
-        let mut name = [self.index.tag(); NAME_BYTES];
+        let mut name = [self.index as u8; NAME_BYTES];
         name[1..9].copy_from_slice(&self.first.0.to_be_bytes());
         name[9..].copy_from_slice(&self.last.0.to_be_bytes());
         name

@@ -15,7 +15,7 @@ mod set_aside;
 mod sled_store;
 mod tree_file;
 
-pub(super) use entries::{Entries, PAGE, behind};
+pub(super) use entries::{PAGE, behind, entries};
 pub(super) use external_runs::with_run_directory;
 pub use injected_bugs::StoreBug;
 pub use manifest::{Index, Manifest, Run};
@@ -175,6 +175,14 @@ pub trait Store: Send + Sync {
 pub(super) fn guarded<T, E: From<StoreError>>(run: impl FnOnce() -> Result<T, E>) -> Result<T, E> {
     let panicked = |_| Err(StoreError::Failed("the database engine (sled) panicked".into()).into());
     catch_unwind(AssertUnwindSafe(run)).unwrap_or_else(panicked)
+}
+
+/// Drops a value that holds a sled database, which can panic even while it closes if it is damaged.
+pub(super) fn drop_guarded<T>(database: T) -> Result<(), StoreError> {
+    guarded(|| {
+        drop(database);
+        Ok(())
+    })
 }
 
 /// Returns the root cause of an error. If a store error was caused by a resource shortage, the result is that

@@ -3,11 +3,12 @@
 use super::first_shortage::FirstShortage;
 use super::{Manifest, Run, Store};
 use crate::error::{LedgerError, StoreError};
+use crate::file_io::found;
 use crate::sorted_runs::{NewFile, remove_unlisted};
 use quorate_journal::{Disk, DiskFile};
 use std::collections::BTreeSet;
 use std::fmt::Display;
-use std::io::{self, ErrorKind};
+use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -79,18 +80,12 @@ impl RunDirectory {
 
     /// Opens the file of an index run (a sorted set of index entries), or returns `None` if it is missing.
     pub(crate) fn open(&self, run: &Run) -> Result<Option<Arc<dyn DiskFile>>, StoreError> {
-        match self.disk.open(&self.path_of(run)) {
-            Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
-            opened => opened.map(Some).map_err(|error| self.failed(run, error)),
-        }
+        found(self.disk.open(&self.path_of(run))).map_err(|error| self.failed(run, error))
     }
 
     /// Removes the file of an index run (a sorted set of index entries), if it has one.
     pub(crate) fn remove(&self, run: &Run) -> Result<(), StoreError> {
-        match self.disk.remove(&self.path_of(run)) {
-            Err(error) if error.kind() != ErrorKind::NotFound => Err(self.failed(run, error)),
-            _ => Ok(()),
-        }
+        found(self.disk.remove(&self.path_of(run))).map(drop).map_err(|error| self.failed(run, error))
     }
 
     /// Makes the names of the files durable.

@@ -7,7 +7,7 @@
 use super::SledStore;
 use crate::data_directory::directory_bytes;
 use crate::error::LedgerError;
-use crate::file_errors::failed;
+use crate::file_io::failed;
 use crate::journal_records::{front, is_commit};
 use quorate_journal::{self as journal, Disk};
 use quorate_types::Height;

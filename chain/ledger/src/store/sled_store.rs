@@ -36,11 +36,14 @@ mod stuck_calls;
 mod waker;
 
 use super::{
-    Manifest, Pair, RunDirectory, Store, StoreCheckpoint, StoreError, Table, TreeFile, guarded, open, seal,
+    Manifest, Pair, RunDirectory, Store, StoreCheckpoint, StoreError, Table, TreeFile, drop_guarded, guarded,
+    open, seal,
 };
+use crate::background::BackgroundThread;
 use crate::error::LedgerError;
+use crate::file_io::{found, replace};
 use crate::locks::{Mutex, RwLock};
-use files::{APPLIED, CheckpointFile, Layout, found, replace};
+use files::{APPLIED, CheckpointFile, Layout};
 use floor::Floor;
 #[cfg(debug_assertions)]
 pub(crate) use log_format::decode_sled_files;
@@ -53,7 +56,6 @@ use std::io::{self, BufReader, BufWriter, Read};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use stuck_calls::Watchdog;
-use waker::Waker;
 
 /// The directory with sled's own files.
 const SLED: &str = "sled";
@@ -88,7 +90,8 @@ pub struct SledStore {
     /// The directory of the index files. It also remembers the store's first resource shortage.
     runs: RunDirectory,
     watch: Arc<Watchdog>,
-    waker: Waker,
+    /// The thread of `waker.rs`. It is `None` only while the store is being dropped.
+    waker: Option<BackgroundThread>,
 }
 
 /// The reason why a store could not be opened.
@@ -385,13 +388,8 @@ impl Drop for SledStore {
         // forever.
         let flushed = self.database().map(|database| guarded(|| database.flush().map_err(failed)));
         let flushed = flushed.map(|flushed| flushed.and_then(|_| self.raise_floor()));
-        self.waker.stop();
-        let tables = std::mem::take(&mut self.tables);
-        let database = self.database.take();
-        let closed = guarded::<_, StoreError>(|| {
-            drop((tables, database));
-            Ok(())
-        });
+        drop(self.waker.take());
+        let closed = drop_guarded((std::mem::take(&mut self.tables), self.database.take()));
         // If the marker stays, the only cost is an extra check at the next opening.
         if flushed.is_ok_and(|flushed| flushed.is_ok()) && closed.is_ok() {
             let _ = self.remove(OPEN);

@@ -4,9 +4,7 @@ use crate::tip::Tip;
 use quorate_types::block::{Block, BlockResult, Header};
 use quorate_types::certificate::{CertificateError, CertifiedHeader, CommitCertificate, PATH_HEADERS_MAX};
 use quorate_types::codec::List;
-use quorate_types::genesis::GenesisState;
 use quorate_types::ids::{BlockHash, ChainId, Epoch, Height, ResultHash};
-use quorate_types::state::tree;
 use quorate_types::validator::ValidatorSet;
 use std::sync::Arc;
 
@@ -45,23 +43,7 @@ pub(super) struct Link {
     pub(super) voters: Option<(Epoch, Arc<ValidatorSet>)>,
 }
 
-/// A block with the result and the certificate that are claimed to prove it.
-pub(super) struct Proof<'a> {
-    pub(super) block: &'a Block,
-    pub(super) result: &'a BlockResult,
-    pub(super) path: &'a List<Header, 0, PATH_HEADERS_MAX>,
-    pub(super) certificate: &'a CommitCertificate,
-}
-
 impl Link {
-    pub(super) fn genesis(genesis: &GenesisState) -> Result<Self, tree::Error> {
-        Ok(Self {
-            height: Height::ZERO,
-            parent: Some((genesis.chain.genesis_block(), genesis.result()?.hash())),
-            voters: Some((Epoch::ZERO, Arc::new(genesis.validators.clone()))),
-        })
-    }
-
     pub(super) fn tip(tip: &Tip) -> Self {
         Self {
             height: tip.height,
@@ -73,28 +55,35 @@ impl Link {
     /// Checks that the block is the next one, is complete, and is certified by its epoch's validators (R1,
     /// R2, R22). Signatures are verified strictly. Checks that need an unknown fact about the previous block
     /// are skipped.
-    pub(super) fn check(&self, chain: ChainId, proof: &Proof<'_>) -> Result<(), LinkError> {
-        let header = &proof.block.header;
+    pub(super) fn check(
+        &self,
+        chain: ChainId,
+        block: &Block,
+        result: &BlockResult,
+        path: &List<Header, 0, PATH_HEADERS_MAX>,
+        certificate: &CommitCertificate,
+    ) -> Result<(), LinkError> {
+        let header = &block.header;
         if header.height != self.height.next() {
             return Err(LinkError::Height(header.height));
         }
-        if let Some((block, result)) = self.parent {
-            if header.parent != block {
+        if let Some((parent, parent_result)) = self.parent {
+            if header.parent != parent {
                 return Err(LinkError::Parent);
             }
-            if header.parent_result != result {
+            if header.parent_result != parent_result {
                 return Err(LinkError::ParentResult);
             }
         }
-        if !proof.block.is_bound() {
+        if !block.is_bound() {
             return Err(LinkError::Transactions);
         }
         let Some((epoch, validators)) = &self.voters else { return Ok(()) };
         let certified = CertifiedHeader {
             header: header.clone(),
-            result: *proof.result,
-            path: proof.path.clone(),
-            commit: proof.certificate.clone(),
+            result: *result,
+            path: path.clone(),
+            commit: certificate.clone(),
         };
         Ok(certified.verify(*epoch, validators, chain)?)
     }

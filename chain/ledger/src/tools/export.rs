@@ -5,12 +5,12 @@ use super::archive::format::{ArchiveWriter, ArchivedBlock, END_BYTES, HEADER_BYT
 use super::archive::{ArchiveError, ArchiveFault, ArchiveReader};
 use crate::error::LedgerError;
 use crate::reader::{CommittedBlock, Reader};
-use crate::tools::chain_checks::{Link, LinkError, Proof};
+use crate::tip::Tip;
+use crate::tools::chain_checks::{Link, LinkError};
 use crate::tools::error::ToolError;
 use crate::tools::{Progress, Stage, report_progress};
 use quorate_types::genesis::GenesisState;
 use quorate_types::ids::{BlockHash, Height};
-use quorate_types::state::StateError;
 use std::fs::File;
 use std::io::{self, BufReader, BufWriter, Seek, SeekFrom, Write};
 use std::sync::Arc;
@@ -226,18 +226,14 @@ impl Blocks<'_> {
             let height = Height(next.0 + written);
             let outcome = report_progress(progress, Stage::Export, written, total);
             let block = outcome.and_then(|()| self.proven(&mut link, height));
-            let block = match block {
-                Ok(block) => block,
-                Err(error) => {
-                    writer.leave().and_then(|mut sink| sync(&mut sink)).map_err(failed(0))?;
-                    return Err(error);
-                }
-            };
+            if block.is_err() {
+                writer.flush_and_sync(sync).map_err(failed(0))?;
+            }
             let at = writer.bytes();
-            writer.block(&block).map_err(failed(at))?;
+            writer.block(&block?).map_err(failed(at))?;
             written += 1;
             if written % SYNC_BLOCKS == 0 {
-                writer.settle(sync).map_err(failed(at))?;
+                writer.flush_and_sync(sync).map_err(failed(at))?;
             }
         }
         // Ignore a cancellation here, because all blocks are written.
@@ -280,7 +276,7 @@ impl Blocks<'_> {
 
     /// Returns the parent block and validator set against which the block at `next` is verified.
     fn link(&self, genesis: &GenesisState, next: Height) -> Result<Link, ToolError> {
-        let mut link = Link::genesis(genesis).map_err(|error| LedgerError::from(StateError::from(error)))?;
+        let mut link = Link::tip(&Tip::genesis(genesis)?);
         if next > Height(1) {
             link.height = next.previous();
             link.parent =
@@ -291,21 +287,21 @@ impl Blocks<'_> {
         Ok(link)
     }
 
-    fn committed(&self, height: Height) -> Result<Arc<CommittedBlock>, ToolError> {
-        Ok(self.reader.block(height)?.ok_or_else(|| self.reader.lacks(height))?)
-    }
-
     /// Reads the block at a height, and verifies it against its parent and its certificate.
     fn proven(&self, link: &mut Link, height: Height) -> Result<ArchivedBlock, ToolError> {
-        let committed = self.committed(height)?;
-        let archived = ArchivedBlock::of(&committed);
-        let ArchivedBlock { block, result, certificate, path } = &archived;
+        let committed = self.reader.block(height)?.ok_or_else(|| self.reader.lacks(height))?;
+        let CommittedBlock { block, result, certificate, path, .. } = &*committed;
         let unproven = |why: LinkError| ToolError::Unproven { height, why };
-        link.check(self.reader.chain(), &Proof { block, result, path, certificate }).map_err(unproven)?;
+        link.check(self.reader.chain(), block, result, path, certificate).map_err(unproven)?;
         let epoch = block.header.epoch.next();
         let ends = link.voters.as_ref().is_some_and(|(_, set)| set.hash() != result.next_set_hash);
         let change = if ends { self.reader.validators_of(epoch)?.map(|set| (epoch, set)) } else { None };
         link.follow(block, result, change).map_err(unproven)?;
-        Ok(archived)
+        Ok(ArchivedBlock {
+            block: block.clone(),
+            result: *result,
+            certificate: certificate.clone(),
+            path: path.clone(),
+        })
     }
 }

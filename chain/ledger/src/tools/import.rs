@@ -5,7 +5,7 @@ use super::archive::ArchiveReader;
 use super::archive::format::ArchivedBlock;
 use crate::error::LedgerError;
 use crate::tip::Tip;
-use crate::tools::chain_checks::{Link, Proof};
+use crate::tools::chain_checks::Link;
 use crate::tools::error::ToolError;
 use crate::tools::{Progress, Stage, report_progress};
 use crate::writer::Ledger;
@@ -69,14 +69,13 @@ fn blocks<R: Read>(
     let mut known: Option<(Height, BlockHash)> = None;
     loop {
         report_progress(progress, Stage::Import, archive.offset(), total)?;
-        let next = match archive.next_block() {
-            Ok(next) => next,
-            Err(error) => {
-                same_chain(ledger, known.take())?;
-                return Err(error.into());
-            }
+        let record = archive.blocks();
+        let offset = archive.offset();
+        let archived = match archive.next_block() {
+            Ok(Some(archived)) => archived,
+            Ok(None) => return same_chain(ledger, known),
+            Err(error) => return same_chain(ledger, known).and(Err(error.into())),
         };
-        let Some(archived) = next else { return same_chain(ledger, known) };
         let height = archived.block.header.height;
         if height <= ledger.tip().height {
             known = Some((height, archived.block.hash()));
@@ -85,7 +84,7 @@ fn blocks<R: Read>(
         }
         same_chain(ledger, known.take())?;
         done.transactions += archived.block.transactions.len() as u64;
-        commit(ledger, archived, archive.place())?;
+        commit(ledger, archived, record, offset)?;
         done.committed += 1;
         done.tip = height;
     }
@@ -105,12 +104,11 @@ fn same_chain(ledger: &Ledger, known: Option<(Height, BlockHash)>) -> Result<(),
     if own == archived { Ok(()) } else { Err(ToolError::Fork { height, archived, own }) }
 }
 
-fn commit(ledger: &mut Ledger, archived: ArchivedBlock, place: (u64, u64)) -> Result<(), ToolError> {
+/// Verifies, executes and commits one block. `record` and `offset` locate it in the archive, for error messages.
+fn commit(ledger: &mut Ledger, archived: ArchivedBlock, record: u64, offset: u64) -> Result<(), ToolError> {
     let ArchivedBlock { block, result, certificate, path } = archived;
     let height = block.header.height;
-    let (record, offset) = place;
-    let proof = Proof { block: &block, result: &result, path: &path, certificate: &certificate };
-    let proven = Link::tip(ledger.tip()).check(ledger.chain, &proof);
+    let proven = Link::tip(ledger.tip()).check(ledger.chain, &block, &result, &path, &certificate);
     proven.map_err(|why| ToolError::Refused { record, offset, height, why })?;
     let hash = block.hash();
     let mut take = || {

@@ -43,11 +43,11 @@ pub use repair::{Repaired, repair_index};
 pub use stats::{KindStats, Stats, stats};
 pub use verify::{DAMAGE_LISTED_MAX, Damage, Findings, Part, Remedy, StateVerdict, Verified, VerifyOptions};
 
-use crate::data_directory::{self, journal_directory};
+use crate::data_directory::{self, journal_directory, store_directory};
 use crate::error::LedgerError;
 use crate::fetched_blocks;
 use crate::store::StoreCheckpoint;
-use quorate_journal::{self as journal, DamageScan, Disk, FsDisk, Owner};
+use quorate_journal::{self as journal, DamageScan, FsDisk, Owner};
 use quorate_types::genesis::GenesisState;
 use quorate_types::ids::{ChainId, Height};
 use std::ops::ControlFlow;
@@ -139,26 +139,19 @@ fn missing_end(last: Height, checkpoint: Option<StoreCheckpoint>) -> Option<Stri
     })
 }
 
-/// Returns the directory of the state store within a data directory.
-fn store_directory(data: &Path) -> PathBuf {
-    data.join("state")
-}
-
 /// Locks the ledger in a data directory and opens its journal for a scan. Fails if there is no ledger of this
 /// chain.
 fn survey(data: &Path, genesis: &GenesisState) -> Result<DamageScan, ToolError> {
-    let chain = genesis.chain;
-    let directory = journal_directory(data);
-    if !data_directory::is_of(data, chain)? || !directory.is_dir() {
-        return Err(ToolError::NoLedger(data.to_path_buf()));
-    }
-    let survey = survey_on(Arc::new(FsDisk), &directory, chain);
+    let directory = existing_journal(data, genesis.chain)?;
+    let survey = DamageScan::open(Arc::new(FsDisk), &directory, Owner::Chain(genesis.chain));
     // With the lock held, no replacement can begin after this check.
     refuse_replacement(&directory)?;
-    survey
+    Ok(survey.map_err(LedgerError::from)?)
 }
 
-fn survey_on(disk: Arc<dyn Disk>, directory: &Path, chain: ChainId) -> Result<DamageScan, ToolError> {
-    DamageScan::open(disk, directory, Owner::Chain(chain))
-        .map_err(|error: journal::Error| LedgerError::from(error).into())
+/// Returns the journal's directory within a data directory. Fails if there is no ledger of this chain.
+fn existing_journal(data: &Path, chain: ChainId) -> Result<PathBuf, ToolError> {
+    let directory = journal_directory(data);
+    let exists = data_directory::is_of(data, chain)? && directory.is_dir();
+    if exists { Ok(directory) } else { Err(ToolError::NoLedger(data.to_path_buf())) }
 }

@@ -22,13 +22,9 @@ impl<'a> Pages<'a> {
         Self { store, table, from: Some(Vec::new()), page: Vec::new().into_iter(), damaged: None }
     }
 
-    fn range(&self, first: &[u8], last: &[u8]) -> Result<Vec<Pair>, StoreError> {
-        guarded(|| self.store.range(self.table, first, last, PAGE))
-    }
-
     /// Loads the next page of table entries, which ends early at the end of the table or at a damaged entry.
     fn load_page(&mut self, from: &[u8]) -> Result<(), StoreError> {
-        let page = match self.range(from, &ABOVE) {
+        let page = match guarded(|| self.store.range(self.table, from, &ABOVE, PAGE)) {
             Err(StoreError::Damaged { table, key }) => {
                 let damaged = StoreError::Damaged { table, key: key.clone() };
                 let key = hex::decode(&key).map_err(|_| damaged.clone())?;
@@ -52,18 +48,13 @@ impl<'a> Pages<'a> {
         let mut first = from.to_vec();
         // Read one entry at a time, because the range is inclusive and the key just below `key` is unknown.
         while first.as_slice() < key {
-            let next = guarded(|| self.store.range(self.table, &first, key, 1));
-            match next {
-                Ok(mut found) => match found.pop() {
-                    Some((found, value)) => {
-                        first = behind(&found);
-                        pairs.push((found, value));
-                    }
-                    None => break,
-                },
-                Err(StoreError::Damaged { .. }) => break,
-                Err(error) => return Err(error),
-            }
+            let next = match guarded(|| self.store.range(self.table, &first, key, 1)) {
+                Err(StoreError::Damaged { .. }) => None,
+                read => read?.pop(),
+            };
+            let Some(pair) = next else { break };
+            first = behind(&pair.0);
+            pairs.push(pair);
         }
         Ok(pairs)
     }

@@ -2,7 +2,7 @@
 
 use super::error::ToolError;
 use super::{Progress, Stage, missing_end, report_progress, store_directory, survey};
-use crate::error::LedgerError;
+use crate::file_io::failed;
 use crate::journal_records;
 use crate::options::LedgerOptions;
 use crate::snapshot::SnapshotCatalog;
@@ -62,19 +62,19 @@ pub fn repair_index(
         return Err(catalog.no_snapshot().into());
     }
     let directory = store_directory(data);
-    // The scan cannot notice that segments are missing at either end.
+    // The scan cannot notice that segments are missing at either end. The start is missing if the first commit is above the
+    // first kept block, or if a ledger that was never pruned lacks segment 1.
     let kept = catalog.first();
-    let lacks_start = journal_records::starts_above(&survey.reader(), kept)?
+    let is_start_missing = journal_records::starts_above(&survey.reader(), kept)?
         || (kept == Height(1) && survey.reader().first().segment > 1);
-    let missing_start = lacks_start.then(|| format!("its start is missing, from block {kept} on"));
+    let missing_start = is_start_missing.then(|| format!("its start is missing, from block {kept} on"));
     let last = Height(blocks).max(kept.previous());
     if let Some(first) = missing_start.or_else(|| missing_end(last, SledStore::read_checkpoint(&directory))) {
         return Err(ToolError::JournalDamaged { places: 1, first });
     }
     report_progress(progress, Stage::Rebuild, 0, blocks)?;
-    let move_aside = || SledStore::move_aside(&directory);
-    let aside = directory.is_dir().then(move_aside).transpose();
-    let aside = aside.map_err(|source| LedgerError::Io { path: directory.clone(), source })?;
+    let aside = directory.is_dir().then(|| SledStore::move_aside(&directory));
+    let aside = aside.transpose().map_err(failed(&directory))?;
     // Release the lock, because opening takes it again. A node that starts in between performs the same
     // rebuild.
     drop(survey);

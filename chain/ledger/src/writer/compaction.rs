@@ -2,18 +2,16 @@
 //! compressed in the background.
 
 use super::Ledger;
-use crate::background::{IDLE_AFTER, Urgency, sleep_time, stagger};
+use crate::background::{BackgroundThread, IDLE_AFTER, Urgency, pause, sleep_time, stagger};
 use crate::error::LedgerError;
 use crate::journal_records::{self, BODY, CommitRef, find_references};
-use crate::scrub::pause;
 use crate::shared::Shared;
 use crate::snapshot::Throttle;
-use quorate_journal::{Compressor, Position, ResourceShortage};
+use quorate_journal::{Compressor, Position};
 use quorate_types::block::Block;
 use std::ops::ControlFlow;
 use std::sync::Arc;
-use std::sync::mpsc::{Receiver, Sender, channel};
-use std::thread::JoinHandle;
+use std::sync::mpsc::Receiver;
 use std::time::{Duration, Instant};
 
 /// Time between two checks for a newly closed segment.
@@ -30,20 +28,9 @@ const STAGGER: Duration = Duration::from_secs(10);
 /// compressing.
 #[derive(Default)]
 pub(super) struct Compaction {
+    _thread: Option<BackgroundThread>,
     /// The compression worker, or `None` while compaction is off.
     worker: Option<Worker>,
-    /// The thread stops when the sender is dropped.
-    thread: Option<(Sender<()>, JoinHandle<()>)>,
-}
-
-impl Drop for Compaction {
-    fn drop(&mut self) {
-        if let Some((stop, thread)) = self.thread.take() {
-            drop(stop);
-            // A panic has been logged, and has left the journal intact.
-            let _ = thread.join();
-        }
-    }
 }
 
 #[derive(Clone)]
@@ -65,7 +52,8 @@ impl Worker {
         Ok(())
     }
 
-    /// Compresses a segment with pauses. It is behind if it has waited for another, or once the next one is closed too.
+    /// Compresses a segment with pauses. `is_old` says that it was closed before compaction was turned on. The pauses are
+    /// shorter if the segment `has_waited` for the compression of another one, or once its successor is closed too.
     fn compress_throttled(
         &self,
         segment: u64,
@@ -115,9 +103,7 @@ impl Worker {
 
 /// Logs why a segment was not compressed.
 fn log_failure(segment: u64, error: &LedgerError) {
-    if matches!(error, LedgerError::Journal(_))
-        && !error.resource_shortage().is_some_and(ResourceShortage::is_temporary)
-    {
+    if matches!(error, LedgerError::Journal(_)) && !error.is_temporary_shortage() {
         tracing::warn!(
             segment,
             %error,
@@ -144,11 +130,10 @@ impl Ledger {
         }
         let worker = Worker { shared: Arc::clone(&self.shared), compressor: self.journal.compressor(BODY) };
         if self.shared.options.background {
-            let (stop, stopped) = channel();
             let worker = worker.clone();
             let first_new_segment = self.journal.end().segment;
-            let thread = super::threads::spawn("compress", move || worker.run(first_new_segment, &stopped))?;
-            self.compaction.thread = Some((stop, thread));
+            let thread = super::threads::spawn("compress", move |stop| worker.run(first_new_segment, stop))?;
+            self.compaction._thread = Some(thread);
         }
         self.compaction.worker = Some(worker);
         Ok(())

@@ -28,9 +28,13 @@ impl Ledger {
 
     /// Takes a checkpoint if the next opening would have to replay a segment that is damaged or was copied back.
     pub(super) fn checkpoint_after_damage(&mut self) -> Result<(), LedgerError> {
-        let Some(last) = self.shared.journal.damaged_segments().pop() else { return Ok(()) };
-        let replayed_from = self.shared.store.applied().map_or(0, |applied| applied.scan_from.segment);
-        if last >= replayed_from { self.checkpoint() } else { Ok(()) }
+        if self.would_replay(&self.shared.journal.damaged_segments()) { self.checkpoint() } else { Ok(()) }
+    }
+
+    /// Returns whether the next opening would replay any of these journal segments, which must be in ascending order.
+    pub(super) fn would_replay(&self, segments: &[u64]) -> bool {
+        let replayed_from = || self.shared.store.applied().map_or(0, |applied| applied.scan_from.segment);
+        segments.last().is_some_and(|last| *last >= replayed_from())
     }
 
     /// Reads the end of the previous epoch while its block can still be read.

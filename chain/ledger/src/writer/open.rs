@@ -5,32 +5,31 @@ use super::Ledger;
 use super::speculative_execution::Context;
 use super::threads::Threads;
 use crate::consumers::{self, CloseOnDrop, Registry};
-use crate::data_directory::{self, journal_directory};
-use crate::error::{LedgerError, StoreError};
+use crate::data_directory::{self, journal_directory, store_directory};
+use crate::error::{LedgerError, StoreError, damaged};
 use crate::executor::{BlockExecutor, NativeExecutor, WithExecutor};
 use crate::fetched_blocks;
+use crate::file_io::failed;
 use crate::index_runs::legacy;
 use crate::journal_records::{read_body, starts_above};
 use crate::options::{IndexLevel, LedgerOptions};
 use crate::reader::Reader;
-use crate::replay::{ReplayCallback, Replayed, Sources, catch_up, damaged, reindex};
+use crate::replay::{ReplayCallback, Replayed, Sources, catch_up, reindex};
 use crate::scrub::Scrub;
 use crate::shared::Shared;
 use crate::snapshot::SnapshotCatalog;
 use crate::store::{
-    OpenError, SledStore, Store, Table, cause, guarded, make_room_for_store, with_run_directory,
+    OpenError, SledStore, Store, Table, cause, drop_guarded, guarded, make_room_for_store, with_run_directory,
 };
-use crate::tip::Tip;
 use crate::write_behind::WriteBehind;
 use quorate_journal::{Disk, FsDisk, Journal, Owner, TornTail};
 use quorate_types::block::Block;
 use quorate_types::genesis::GenesisState;
 use quorate_types::ids::Height;
-use quorate_types::parameters::Parameters;
 use quorate_types::state::{StateKey, StateReader, StateValue, Version};
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::Arc;
 
 /// A report of the recovery work that opening a ledger performed.
@@ -120,19 +119,19 @@ impl WithExecutor<LedgerOptions> {
         genesis: &GenesisState,
     ) -> Result<Opened, LedgerError> {
         let (journal, recovered) =
-            Journal::open(Arc::clone(&disk), directory, owner(genesis), self.options.segments)?;
+            Journal::open(Arc::clone(&disk), directory, Owner::Chain(genesis.chain), self.options.segments)?;
         let consumers =
             Registry::open(Arc::clone(&disk), directory.join(consumers::DIRECTORY), genesis.chain)?;
         let store = with_run_directory(store, &disk, directory);
         let catalog = SnapshotCatalog::open_with(disk, directory, genesis)?;
         catalog.settle()?;
-        let must_rebuild = |store: Box<dyn Store>| {
+        let empty_store = |store: Box<dyn Store>| {
             store.clear()?;
             Ok(store)
         };
         let from = (genesis, catalog, consumers);
         let mut opened =
-            start(journal, store, must_rebuild, from, None, self, &mut |_| ControlFlow::Continue(()))?;
+            start(journal, store, empty_store, from, None, self, &mut |_| ControlFlow::Continue(()))?;
         opened.report.torn_tail = recovered.torn_tail;
         Ok(opened)
     }
@@ -163,23 +162,24 @@ pub(super) fn open_directory(
     on_damage: OnDamage,
 ) -> Result<Opened, LedgerError> {
     let options = &setup.options;
-    FsDisk.create_dir_all(data).map_err(|source| io(data, source))?;
-    match data_directory::is_of(data, genesis.chain) {
-        Err(error) if on_damage == OnDamage::Repair && data_directory::is_damage(data, &error) => {
-            tracing::warn!(
-                "data/chain is damaged, so it is written again if the journal belongs to this chain"
-            );
+    FsDisk.create_dir_all(data).map_err(failed(data))?;
+    if let Err(error) = data_directory::is_of(data, genesis.chain) {
+        if on_damage == OnDamage::Fail || !data_directory::is_damage(data, &error) {
+            return Err(error);
         }
-        Err(error) => return Err(error),
-        Ok(_) => {}
+        tracing::warn!("data/chain is damaged, so it is written again if the journal belongs to this chain");
     }
     let open_journal = if on_damage == OnDamage::Repair { Journal::open_damaged } else { Journal::open };
-    let directory = data.join("state");
+    let directory = store_directory(data);
     let disk: Arc<dyn Disk> = Arc::new(FsDisk);
     fetched_blocks::replace_journal(data, genesis)?;
     // The journal's lock comes first: it guards the store too.
-    let (journal, recovered) =
-        open_journal(Arc::clone(&disk), &journal_directory(data), owner(genesis), options.segments)?;
+    let (journal, recovered) = open_journal(
+        Arc::clone(&disk),
+        &journal_directory(data),
+        Owner::Chain(genesis.chain),
+        options.segments,
+    )?;
     data_directory::claim(data, genesis.chain)?;
     let catalog = SnapshotCatalog::open(data, genesis)?;
     catalog.settle()?;
@@ -193,7 +193,7 @@ pub(super) fn open_directory(
     // After a state transfer the old store is obsolete but not damaged, so delete it instead of moving it
     // aside.
     if SledStore::read_checkpoint(&directory).is_some_and(|applied| applied.height.next() < catalog.first()) {
-        SledStore::delete(&directory).map_err(|source| io(&directory, source))?;
+        SledStore::delete(&directory).map_err(failed(&directory))?;
     }
     let cache_bytes = options.store_cache_bytes();
     let records = journal.reader();
@@ -214,15 +214,12 @@ pub(super) fn open_directory(
         }
     };
     // sled may be too damaged even to be emptied.
-    let must_rebuild = |store: Box<dyn Store>| -> Result<Box<dyn Store>, LedgerError> {
-        let _ = guarded::<_, StoreError>(|| {
-            drop(store);
-            Ok(())
-        });
+    let empty_store = |store: Box<dyn Store>| -> Result<Box<dyn Store>, LedgerError> {
+        let _ = drop_guarded(store);
         Ok(Box::new(new_store(&directory, cache_bytes, make_room)?))
     };
     let from = (genesis, catalog, consumers);
-    let mut opened = start(journal, Box::new(store), must_rebuild, from, Some(&directory), setup, watch)?;
+    let mut opened = start(journal, Box::new(store), empty_store, from, Some(&directory), setup, watch)?;
     opened.report.torn_tail = recovered.torn_tail;
     opened.report.rebuilt = rebuilt.or(opened.report.rebuilt);
     Ok(opened)
@@ -237,10 +234,6 @@ fn expect_first_block(journal: &Journal, first: Height) {
     }
 }
 
-const fn owner(genesis: &GenesisState) -> Owner {
-    Owner::Chain(genesis.chain)
-}
-
 /// Runs the configured probe (a trial opening, for example in a child process) on a store that was not closed
 /// cleanly, to check that opening it is safe.
 fn probed(directory: &Path, options: &LedgerOptions) -> Result<(), OpenError> {
@@ -252,18 +245,20 @@ fn probed(directory: &Path, options: &LedgerOptions) -> Result<(), OpenError> {
     }
 }
 
+/// Brings the store up to the journal's last commit, assembles the ledger and starts its threads. `empty_store` replaces a store
+/// that must be rebuilt with an empty one.
 fn start(
     journal: Journal,
     store: Box<dyn Store>,
-    must_rebuild: impl FnOnce(Box<dyn Store>) -> Result<Box<dyn Store>, LedgerError>,
+    empty_store: impl FnOnce(Box<dyn Store>) -> Result<Box<dyn Store>, LedgerError>,
     (genesis, catalog, consumers): (&GenesisState, SnapshotCatalog, Registry),
-    store_directory: Option<&Path>,
+    store_path: Option<&Path>,
     WithExecutor { options, executor }: &WithExecutor<LedgerOptions>,
     watch: ReplayCallback<'_>,
 ) -> Result<Opened, LedgerError> {
     let level = options.index;
     let sources = Sources { genesis, catalog: &catalog, journal: &journal };
-    let (store, mut replayed, rebuilt) = replay_or_rebuild(sources, store, must_rebuild, level, watch)?;
+    let (store, mut replayed, rebuilt) = replay_or_rebuild(sources, store, empty_store, level, watch)?;
     let report = OpenReport {
         replayed: replayed.replayed,
         from_kept_tree: replayed.from_kept_tree,
@@ -274,7 +269,7 @@ fn start(
     // After the loss of a last segment without commits, the next replay would skip what is appended now.
     let is_ahead = store.applied().is_some_and(|applied| applied.scan_from > journal.end());
     if indexed < level {
-        raise_index(sources, store.as_ref(), &mut replayed, (indexed, level))?;
+        raise_index(sources, store.as_ref(), &mut replayed, indexed, level)?;
     }
     let Replayed { tip, tree, runs, bodies, .. } = replayed;
     let run_set = Arc::clone(runs.runs());
@@ -283,7 +278,7 @@ fn start(
         Shared::new((catalog, consumers), store, run_set, from, tip.clone(), tree.clone(), options.clone());
     let shared = Arc::new(shared);
     let write_behind = Arc::new(WriteBehind::new(Arc::clone(&shared), runs));
-    let scrub = Arc::new(Scrub::new(Arc::clone(&shared), store_directory));
+    let scrub = Arc::new(Scrub::new(Arc::clone(&shared), store_path));
     let reader = Reader::new(Arc::clone(&shared), Arc::clone(&scrub), Arc::clone(executor));
     let mut positions: Vec<_> = bodies.values().copied().collect();
     positions.sort_unstable_by_key(|(_, position)| std::cmp::Reverse(*position));
@@ -293,7 +288,7 @@ fn start(
         positions.iter().map(|(_, position)| read_body(&shared.journal, *position)).collect();
     let mut ledger = Ledger {
         chain: genesis.chain,
-        context: context(&tip, parameters(&shared, &tip)?, reader.rules_entry()?.version),
+        context: context(&shared, &reader)?,
         journal,
         version: Version::stored(tree),
         tip,
@@ -326,20 +321,20 @@ fn start(
     Ok(Opened { reader: ledger.reader(), ledger, uncommitted: uncommitted?, report })
 }
 
-/// Builds the indexes that the second level keeps and the first did not.
+/// Builds the indexes that `level` keeps and the previous level `indexed` did not.
 fn raise_index(
     sources: Sources<'_>,
     store: &dyn Store,
     replayed: &mut Replayed,
-    levels: (IndexLevel, IndexLevel),
+    indexed: IndexLevel,
+    level: IndexLevel,
 ) -> Result<(), LedgerError> {
     let tip = replayed.tip.height;
-    match guarded(|| reindex(sources, store, &mut replayed.runs, tip, levels)) {
+    match guarded(|| reindex(sources, store, &mut replayed.runs, tip, indexed, level)) {
         // The store is intact, so this must not look like damage that keeps the state from being restored.
         Err(LedgerError::Journal(error)) if !matches!(error, quorate_journal::Error::Io { .. }) => {
             let what = format!(
-                "cannot build further indexes: {error}. Start with index = {}, and let the node repair its journal first",
-                levels.0
+                "cannot build further indexes: {error}. Start with index = {indexed}, and let the node repair its journal first"
             );
             Err(damaged(tip, &what))
         }
@@ -354,7 +349,7 @@ type ReplayedStore = (Box<dyn Store>, Replayed, Option<String>);
 fn replay_or_rebuild(
     sources: Sources<'_>,
     mut store: Box<dyn Store>,
-    must_rebuild: impl FnOnce(Box<dyn Store>) -> Result<Box<dyn Store>, LedgerError>,
+    empty_store: impl FnOnce(Box<dyn Store>) -> Result<Box<dyn Store>, LedgerError>,
     level: IndexLevel,
     watch: ReplayCallback<'_>,
 ) -> Result<ReplayedStore, LedgerError> {
@@ -381,7 +376,7 @@ fn replay_or_rebuild(
                 %error,
                 "the state store is damaged or does not match the journal, so it is being rebuilt"
             );
-            store = must_rebuild(store)?;
+            store = empty_store(store)?;
             let replayed = catch_up(sources, store.as_ref(), level, watch);
             let replayed = replayed.map_err(|error| cause(store.as_ref(), error))?;
             Ok((store, replayed, Some(error.to_string())))
@@ -406,34 +401,28 @@ fn check_checkpoint_file(store: &dyn Store, catalog: &SnapshotCatalog) -> Result
     ))
 }
 
-fn parameters(shared: &Shared, tip: &Tip) -> Result<Parameters, LedgerError> {
-    match shared.read(None, &StateKey::Parameters)? {
-        Some(StateValue::Parameters(parameters)) => Ok(parameters),
-        _ => Err(damaged(tip.height, "the chain parameters are missing from the state")),
-    }
-}
-
-fn context(tip: &Tip, parameters: Parameters, rules: u16) -> Context {
-    Context {
-        rules,
+/// Reads the parameters, protocol version and validators that apply to the children of the tip.
+fn context(shared: &Shared, reader: &Reader) -> Result<Context, LedgerError> {
+    let tip = shared.tip();
+    let Some(StateValue::Parameters(parameters)) = shared.read(None, &StateKey::Parameters)? else {
+        return Err(damaged(tip.height, "the chain parameters are missing from the state"));
+    };
+    Ok(Context {
+        rules: reader.rules_entry()?.version,
         parameters: Arc::new(parameters),
         epoch: tip.epoch,
         validators: Arc::clone(&tip.validators),
         validators_hash: tip.result.next_set_hash,
-    }
+    })
 }
 
 /// Moves the damaged store aside, and creates an empty one in its place.
 fn new_store(directory: &Path, cache_bytes: u64, make_room: impl Fn()) -> Result<SledStore, LedgerError> {
-    let aside = SledStore::move_aside(directory).map_err(|source| io(directory, source))?;
+    let aside = SledStore::move_aside(directory).map_err(failed(directory))?;
     tracing::warn!(
         aside = %aside.display(),
         "moved the damaged state store aside. You can delete it after the rebuild"
     );
     make_room();
     SledStore::try_open(directory, cache_bytes).map_err(|why| why.into_error(directory))
-}
-
-pub(super) fn io(path: &Path, source: std::io::Error) -> LedgerError {
-    LedgerError::Io { path: PathBuf::from(path), source }
 }

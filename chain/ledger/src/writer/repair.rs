@@ -2,10 +2,11 @@
 //! segments.
 
 use super::Ledger;
-use super::open::{OnDamage, Opened, io, open_directory};
-use crate::data_directory::journal_directory;
+use super::open::{OnDamage, Opened, open_directory};
+use crate::data_directory::{journal_directory, store_directory};
 use crate::error::LedgerError;
 use crate::executor::WithExecutor;
+use crate::file_io::failed;
 use crate::journal_records::read_body_of;
 use crate::options::LedgerOptions;
 use crate::store::SledStore;
@@ -27,12 +28,12 @@ impl WithExecutor<LedgerOptions> {
     /// # Errors
     /// Returns the same errors as [`LedgerOptions::open`].
     pub fn open_for_repair(&self, data: &Path, genesis: &GenesisState) -> Result<Opened, LedgerError> {
-        let store = data.join("state");
+        let store = store_directory(data);
         let stored = SledStore::read_checkpoint(&store);
         let mut opened = self.open_damaged(data, genesis);
         // Bringing an old saved tree up to date reads blocks that nothing else needs.
         if first_unusable(&opened).is_some()
-            && SledStore::remove_saved_tree(&store).map_err(|error| io(&store, error))?
+            && SledStore::remove_saved_tree(&store).map_err(failed(&store))?
         {
             opened = self.open_damaged(data, genesis);
         }
@@ -96,7 +97,7 @@ fn first_unusable(opened: &Result<Opened, LedgerError>) -> Option<(u64, &Error)>
 /// Durably removes the state store, if there is one. `keeps` moves it aside instead of deleting it.
 fn discard_store(data: &Path, store: &Path, keeps: bool) -> Result<(), LedgerError> {
     let lock = journal_directory(data).join("lock");
-    let _lock = FsDisk.lock(&lock).map_err(|error| io(&lock, error))?;
+    let _lock = FsDisk.lock(&lock).map_err(failed(&lock))?;
     if !store.exists() {
         return Ok(());
     }
@@ -109,7 +110,7 @@ fn discard_store(data: &Path, store: &Path, keeps: bool) -> Result<(), LedgerErr
         }
         std::fs::remove_dir_all(aside)
     };
-    discard().map_err(|error| io(store, error))
+    discard().map_err(failed(store))
 }
 
 impl Ledger {
@@ -137,9 +138,7 @@ impl Ledger {
             body.map_or(Ok(()), |body| self.append_body(&body))?;
         }
         // The next opening must not start its replay in a repaired segment, where a record may have another length.
-        let replayed_from = self.shared.store.applied().map_or(0, |applied| applied.scan_from.segment);
-        let is_replayed = damaged.last().is_some_and(|last| *last >= replayed_from);
-        if self.journal.end() != end || !uncommitted.is_empty() || is_replayed {
+        if self.journal.end() != end || !uncommitted.is_empty() || self.would_replay(&damaged) {
             self.checkpoint()?;
         }
         Ok(damaged)

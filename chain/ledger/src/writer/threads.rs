@@ -1,6 +1,7 @@
 //! The ledger's background threads, and the calls that do the same work in a ledger without them.
 
 use super::Ledger;
+use crate::background::BackgroundThread;
 use crate::error::LedgerError;
 use crate::options::LedgerOptions;
 use crate::scrub::Scrub;
@@ -8,15 +9,15 @@ use crate::unwritten_commits::Batch;
 use crate::write_behind::WriteBehind;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
-use std::sync::mpsc::{Sender, channel};
-use std::thread::JoinHandle;
+use std::sync::mpsc::Receiver;
 
 /// The ledger's background threads. Dropping this value stops them after their current step of work.
 pub(super) struct Threads {
+    /// The thread of the scrub, the background check of stored data.
+    _scrub: Option<BackgroundThread>,
+    /// The thread that runs `write_behind`.
+    _store_writer: Option<BackgroundThread>,
     write_behind: Arc<WriteBehind>,
-    /// A sender that is dropped to end the scrub, the background check of stored data.
-    scrubs: Option<Sender<()>>,
-    running: Vec<JoinHandle<()>>,
 }
 
 impl Threads {
@@ -26,41 +27,33 @@ impl Threads {
         write_behind: &Arc<WriteBehind>,
         scrub: &Arc<Scrub>,
     ) -> Result<Self, LedgerError> {
-        let (scrubs, closes) = channel();
-        let mut threads =
-            Self { write_behind: Arc::clone(write_behind), scrubs: Some(scrubs), running: Vec::new() };
+        let mut threads = Self { _scrub: None, _store_writer: None, write_behind: Arc::clone(write_behind) };
         if options.background {
             let write_behind = Arc::clone(write_behind);
-            threads.spawn("write-behind", move || write_behind.run())?;
+            threads._store_writer = Some(spawn("write-behind", move |_| write_behind.run())?);
             if !options.scrub_interval.is_zero() {
                 let scrub = Arc::clone(scrub);
                 let interval = options.scrub_interval;
-                threads.spawn("scrub", move || scrub.run(interval, &closes))?;
+                threads._scrub = Some(spawn("scrub", move |stop| scrub.run(interval, stop))?);
             }
         }
         Ok(threads)
     }
-
-    fn spawn(&mut self, name: &str, run: impl FnOnce() + Send + 'static) -> Result<(), LedgerError> {
-        self.running.push(spawn(name, run)?);
-        Ok(())
-    }
 }
 
 /// Starts a named background thread.
-pub(super) fn spawn(name: &str, run: impl FnOnce() + Send + 'static) -> Result<JoinHandle<()>, LedgerError> {
-    let spawned = std::thread::Builder::new().name(name.into()).spawn(run);
-    spawned.map_err(|error| LedgerError::Failed(format!("cannot start a background thread: {error}")))
+pub(super) fn spawn(
+    name: &str,
+    run: impl FnOnce(&Receiver<()>) + Send + 'static,
+) -> Result<BackgroundThread, LedgerError> {
+    BackgroundThread::spawn(name, run)
+        .map_err(|error| LedgerError::Failed(format!("cannot start a background thread: {error}")))
 }
 
 impl Drop for Threads {
     fn drop(&mut self) {
+        // The store's writer waits on a condition variable, so it needs its own signal before its thread is joined.
         self.write_behind.close();
-        drop(self.scrubs.take());
-        for thread in self.running.drain(..) {
-            // Any panic in sled has already been caught and recorded.
-            let _ = thread.join();
-        }
     }
 }
 

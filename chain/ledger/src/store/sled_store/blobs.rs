@@ -26,7 +26,7 @@ pub(super) struct Blobs {
     /// The size of each blob (file of a large log record) that sled still needs, by sled page id and file
     /// name.
     live: BTreeMap<(u64, u64), u64>,
-    live_bytes: u64,
+    pub(super) live_bytes: u64,
     /// The names of the blobs (files of large log records) that no sled page needs at the log position
     /// `position`.
     dead: Vec<u64>,
@@ -54,10 +54,6 @@ impl Blobs {
             }
         }
         Ok(blobs)
-    }
-
-    pub(super) const fn live_bytes(&self) -> u64 {
-        self.live_bytes
     }
 
     /// Returns the path of a blob (sled's file for a large log record), whose name is the position of the

@@ -2,7 +2,8 @@
 
 use super::state::Layer;
 use super::{DAMAGED, DAMAGED_BYTES_MAX};
-pub(super) use crate::file_errors::found;
+pub(super) use crate::file_io::found;
+use crate::file_io::replace;
 use crate::store::{Manifest, StoreCheckpoint};
 use borsh::BorshDeserialize;
 use quorate_types::codec::encode;
@@ -152,18 +153,4 @@ pub(super) fn read_note(directory: &Path) -> io::Result<CheckpointFile> {
         Some(CheckpointFile { checkpoint, layout, has_run_files })
     };
     Ok(found(fs::read(directory.join(APPLIED)))?.and_then(read).unwrap_or_default())
-}
-
-/// Replaces a file atomically and durably.
-pub(super) fn replace(
-    directory: &Path,
-    name: &str,
-    write: impl FnOnce(&File) -> io::Result<()>,
-) -> io::Result<()> {
-    let new = directory.join(format!("{name}.new"));
-    let file = File::create(&new)?;
-    write(&file)?;
-    file.sync_all()?;
-    fs::rename(&new, directory.join(name))?;
-    File::open(directory)?.sync_all()
 }

@@ -104,7 +104,7 @@ impl Floor {
         self.note.sync_data()?;
         *at = written;
         self.changed_bytes.store(0, Ordering::Relaxed);
-        self.disk_bytes.store(self.log.metadata()?.len() + blobs.live_bytes(), Ordering::Relaxed);
+        self.disk_bytes.store(self.log.metadata()?.len() + blobs.live_bytes, Ordering::Relaxed);
         blobs.remove_dead()
     }
 }

@@ -4,8 +4,7 @@ use super::files::{self, CheckpointFile, Layout, found};
 use super::floor::{self, Floor};
 use super::state::{self, Buffer, Layer, StateWriter};
 use super::stuck_calls::{WHEN_STUCK, Watchdog, checker};
-use super::waker::Waker;
-use super::{DAMAGED, LOG, OPEN, OpenError, PAGES, SLED, SledStore, Tables, failed, name, rewrite};
+use super::{DAMAGED, LOG, OPEN, OpenError, PAGES, SLED, SledStore, Tables, failed, name, rewrite, waker};
 use crate::locks::{Mutex, Rank, RwLock};
 use crate::store::run_directory::RUNS;
 use crate::store::{RunDirectory, StoreCheckpoint, StoreError, Table, guarded};
@@ -81,7 +80,7 @@ impl SledStore {
         File::open(directory.join(".."))?.sync_all()?;
         let floor = Floor::new(directory, &database)?;
         let watch = Arc::new(Watchdog::new());
-        let waker = Waker::start(&database, checker(Arc::clone(&watch), directory.to_path_buf()))
+        let waker = waker::start(&database, checker(Arc::clone(&watch), directory.to_path_buf()))
             .map_err(no_threads)?;
         let runs = RunDirectory::new(Arc::new(FsDisk), directory.join(RUNS));
         let store = Self {
@@ -94,7 +93,7 @@ impl SledStore {
             noted,
             runs,
             watch,
-            waker,
+            waker: Some(waker),
         };
         guarded(|| store.load_state()).map_err(|error| store.unopened(error))?;
         Ok(store)

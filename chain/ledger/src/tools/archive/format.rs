@@ -1,6 +1,5 @@
 //! The binary format of a block archive, and its writer.
 
-use crate::reader::CommittedBlock;
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_types::block::{Block, BlockResult, Header};
 use quorate_types::certificate::{CommitCertificate, PATH_HEADERS_MAX};
@@ -41,13 +40,6 @@ pub struct ArchivedBlock {
     pub certificate: CommitCertificate,
     /// The headers that lead from this block to a certified descendant (R22). It is usually empty.
     pub path: List<Header, 0, PATH_HEADERS_MAX>,
-}
-
-impl ArchivedBlock {
-    pub(crate) fn of(committed: &CommittedBlock) -> Self {
-        let CommittedBlock { block, result, certificate, path, .. } = committed;
-        Self { block: block.clone(), result: *result, certificate: certificate.clone(), path: path.clone() }
-    }
 }
 
 pub(crate) fn header(chain: ChainId, first: Height) -> [u8; HEADER_BYTES] {
@@ -127,18 +119,11 @@ impl<W: Write> ArchiveWriter<W> {
         Ok(self.sink)
     }
 
-    /// Flushes and returns the sink without writing the end record. The output is a valid prefix of an
-    /// archive.
-    ///
-    /// # Errors
-    /// Returns the sink's error.
-    pub(crate) fn leave(mut self) -> io::Result<W> {
-        self.sink.flush()?;
-        Ok(self.sink)
-    }
-
-    /// Flushes the archive's output and passes it to `sync`.
-    pub(crate) fn settle(&mut self, sync: &mut dyn FnMut(&mut W) -> io::Result<()>) -> io::Result<()> {
+    /// Flushes the archive's output and passes it to `sync`. The output is then a valid prefix of an archive.
+    pub(crate) fn flush_and_sync(
+        &mut self,
+        sync: &mut dyn FnMut(&mut W) -> io::Result<()>,
+    ) -> io::Result<()> {
         self.sink.flush()?;
         sync(&mut self.sink)
     }

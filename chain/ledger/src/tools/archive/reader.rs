@@ -2,8 +2,8 @@
 //! allocates no memory.
 
 use super::format::{
-    ARCHIVE_RECORD_BYTES_MAX, ARCHIVE_VERSION, ArchivedBlock, BLOCK, CHECKSUM_BYTES, END, HEADER_BYTES,
-    MAGIC, RECORD_HEADER_BYTES, header, record_checksum, record_key,
+    ARCHIVE_RECORD_BYTES_MAX, ARCHIVE_VERSION, ArchivedBlock, BLOCK, END, HEADER_BYTES, MAGIC,
+    RECORD_HEADER_BYTES, header, record_checksum, record_key,
 };
 use quorate_types::codec::{DecodeError, decode};
 use quorate_types::ids::{ChainId, Height};
@@ -92,8 +92,6 @@ pub struct ArchiveReader<R> {
     number: u64,
     /// The byte offset just after the last complete block.
     offset: u64,
-    /// Where the record that was read last begins.
-    record_at: u64,
     ended: bool,
 }
 
@@ -117,12 +115,8 @@ impl<R: Read> ArchiveReader<R> {
         if version != ARCHIVE_VERSION {
             return Err(fail(ArchiveFault::Version(version)));
         }
-        let mut chain = [0; 32];
-        let mut first = [0; 8];
-        chain.copy_from_slice(&found[16..48]);
-        first.copy_from_slice(&found[48..56]);
-        let chain = ChainId(chain);
-        let first = Height(u64::from_le_bytes(first));
+        let chain = ChainId(std::array::from_fn(|at| found[16 + at]));
+        let first = Height(u64::from_le_bytes(std::array::from_fn(|at| found[48 + at])));
         // Encoding the header again checks its checksum and padding. No block can have height 0 or
         // `u64::MAX`.
         if header(chain, first) != found || first == Height::ZERO || first.0 == u64::MAX {
@@ -130,7 +124,7 @@ impl<R: Read> ArchiveReader<R> {
         }
         let offset = HEADER_BYTES as u64;
         let key = record_key(&found);
-        Ok(Self { source, chain, first, key, number: 0, offset, record_at: offset, ended: false })
+        Ok(Self { source, chain, first, key, number: 0, offset, ended: false })
     }
 
     /// Returns the chain id that the archive's header states.
@@ -157,12 +151,6 @@ impl<R: Read> ArchiveReader<R> {
         self.offset
     }
 
-    /// Returns the record number and byte offset of the block that was read last.
-    #[must_use]
-    pub const fn place(&self) -> (u64, u64) {
-        (self.number.saturating_sub(1), self.record_at)
-    }
-
     pub(crate) const fn key(&self) -> &[u8; 32] {
         &self.key
     }
@@ -175,8 +163,7 @@ impl<R: Read> ArchiveReader<R> {
         if self.ended {
             return Ok(None);
         }
-        let read = self.record();
-        read.map_err(|fault| {
+        self.record().map_err(|fault| {
             self.ended = true;
             ArchiveError { record: self.number, offset: self.offset, fault }
         })
@@ -187,10 +174,8 @@ impl<R: Read> ArchiveReader<R> {
         if fill(&mut self.source, &mut found)? < RECORD_HEADER_BYTES {
             return Err(ArchiveFault::Cut);
         }
-        let mut start = [0; 8];
-        let mut checksum = [0; CHECKSUM_BYTES];
-        start.copy_from_slice(&found[..8]);
-        checksum.copy_from_slice(&found[8..]);
+        // The record's length (4 bytes), its kind and three zeros precede its checksum.
+        let start: [u8; 8] = std::array::from_fn(|at| found[at]);
         let length = u32::from_le_bytes([start[0], start[1], start[2], start[3]]);
         if length as usize > ARCHIVE_RECORD_BYTES_MAX {
             return Err(ArchiveFault::TooLong(length.into()));
@@ -201,7 +186,7 @@ impl<R: Read> ArchiveReader<R> {
         if payload.len() < length as usize {
             return Err(ArchiveFault::Cut);
         }
-        if record_checksum(&self.key, self.number, &start, &payload) != checksum {
+        if record_checksum(&self.key, self.number, &start, &payload) != found[8..] {
             return Err(ArchiveFault::Checksum);
         }
         match (start[4], &start[5..]) {
@@ -219,7 +204,6 @@ impl<R: Read> ArchiveReader<R> {
             return Err(ArchiveFault::Height { expected, found });
         }
         self.number += 1;
-        self.record_at = self.offset;
         self.offset += (RECORD_HEADER_BYTES + payload.len()) as u64;
         Ok(archived)
     }
@@ -238,15 +222,6 @@ impl<R: Read> ArchiveReader<R> {
 }
 
 /// Reads until `into` is full or the stream ends, and returns the number of bytes read.
-fn fill(source: &mut impl Read, into: &mut [u8]) -> io::Result<usize> {
-    let mut count = 0;
-    while count < into.len() {
-        match source.read(&mut into[count..]) {
-            Ok(0) => break,
-            Ok(read) => count += read,
-            Err(error) if error.kind() == io::ErrorKind::Interrupted => {}
-            Err(error) => return Err(error),
-        }
-    }
-    Ok(count)
+fn fill(source: &mut impl Read, mut into: &mut [u8]) -> io::Result<usize> {
+    io::copy(&mut source.by_ref().take(into.len() as u64), &mut into).map(|count| count as usize)
 }

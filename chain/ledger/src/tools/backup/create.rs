@@ -6,16 +6,16 @@
 
 use super::held_files::HeldFiles;
 use super::{Backup, BackupError, MAGIC, REQUIREMENT_FILES, refused};
-use crate::data_directory::{self, journal_directory};
 use crate::error::LedgerError;
-use crate::file_errors::failed;
+use crate::file_io::failed;
 use crate::journal_records::{self, CommitRecord, front, read_body};
 use crate::snapshot::{Snapshot, SnapshotCatalog};
 use crate::state_sync::SnapshotVerifier;
 use crate::tip::Tip;
-use crate::tools::chain_checks::{Link, Proof};
+use crate::tools::chain_checks::Link;
 use crate::tools::{
-    ArchiveWriter, ArchivedBlock, Progress, Stage, ToolError, refuse_replacement, report_progress,
+    ArchiveWriter, ArchivedBlock, Progress, Stage, ToolError, existing_journal, refuse_replacement,
+    report_progress,
 };
 use quorate_journal::{self as journal, DamageScan, Entry, Owner, Position};
 use quorate_types::codec::encode;
@@ -43,10 +43,7 @@ pub fn create_backup(
     progress: &mut dyn Progress,
 ) -> Result<Backup, BackupError> {
     let chain = genesis.chain;
-    let directory = journal_directory(data);
-    if !data_directory::is_of(data, chain)? || !directory.is_dir() {
-        return Err(ToolError::NoLedger(data.to_owned()).into());
-    }
+    let directory = existing_journal(data, chain)?;
     refuse_replacement(&directory)?;
     let catalog = SnapshotCatalog::open(data, genesis)?;
     let snapshot = catalog.snapshots().pop();
@@ -183,7 +180,7 @@ fn proven(
     let link = Link::tip(tip);
     *tip = tip.after(&block.header, &commit.as_ref());
     let CommitRecord { height, result, certificate, path, .. } = commit;
-    let proof = Proof { block: &block, result: &result, path: &path, certificate: &certificate };
-    link.check(chain, &proof).map_err(|why| ToolError::Unproven { height, why })?;
+    link.check(chain, &block, &result, &path, &certificate)
+        .map_err(|why| ToolError::Unproven { height, why })?;
     Ok(ArchivedBlock { block, result, certificate, path })
 }

@@ -5,7 +5,7 @@ use super::{Backup, BackupError, MAGIC, REQUIREMENT_FILES, refused};
 use crate::data_directory::{self, journal_directory};
 use crate::error::LedgerError;
 use crate::executor::BlockExecutor;
-use crate::file_errors::failed;
+use crate::file_io::failed;
 use crate::options::LedgerOptions;
 use crate::snapshot::{SnapshotCatalog, SnapshotId};
 use crate::state_sync::{ChunkWriter, SnapshotRequest, SnapshotVerifier};
@@ -128,9 +128,7 @@ pub(in crate::tools) fn start_from_snapshot(
     mut answer: impl FnMut(SnapshotRequest) -> Result<Vec<u8>, BackupError>,
 ) -> Result<(), BackupError> {
     let journal = journal_directory(data);
-    FsDisk
-        .create_dir_all(&journal)
-        .map_err(|source| ToolError::from(LedgerError::Io { path: journal, source }))?;
+    FsDisk.create_dir_all(&journal).map_err(failed(&journal))?;
     data_directory::claim(data, genesis.chain)?;
     let catalog = SnapshotCatalog::open(data, genesis)?;
     let pace = &mut || ControlFlow::Continue(());
@@ -142,5 +140,6 @@ pub(in crate::tools) fn start_from_snapshot(
     for index in 0..id.ranges {
         chunk_writer.take(index, &answer(SnapshotRequest::Range(id.height, index))?)?.map_err(refused)?;
     }
-    Ok(chunk_writer.finish(true, pace)?)
+    chunk_writer.finish(pace)?;
+    Ok(catalog.skip_to(id.height.next())?)
 }

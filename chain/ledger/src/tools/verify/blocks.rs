@@ -2,17 +2,17 @@
 
 use super::execute::Execution;
 use super::findings::{Findings, Part};
-use super::store::StoreCheck;
-use super::{ToolError, VerifyOptions};
+use super::store::{StateVerdict, StoreCheck};
+use super::{ToolError, Verified, VerifyOptions};
 use crate::error::LedgerError;
 use crate::executor::WithExecutor;
 use crate::journal_records::{self, CommitRecord, LongCommit, read_body};
 use crate::snapshot::SnapshotCatalog;
 use crate::state_and_index_updates::next_epoch;
 use crate::tip::Tip;
-use crate::tools::chain_checks::{Link, Proof};
+use crate::tools::chain_checks::Link;
 use borsh::BorshDeserialize;
-use quorate_journal::{self as journal, DamageScan, Entry, Position};
+use quorate_journal::{self as journal, DamageScan, Entry, Position, TornTail};
 use quorate_types::block::{Block, Header};
 use quorate_types::genesis::GenesisState;
 use quorate_types::ids::{ChainId, Epoch, Height, StateRoot, TimestampMs};
@@ -27,9 +27,12 @@ pub(super) struct Blocks {
     /// The lowest height that is kept. The journal may still hold records of earlier blocks, which are
     /// ignored.
     first: Height,
+    /// The first height of the range in which parent links, certificates and receipts are verified.
     from: Height,
+    /// The last height of that range.
     to: Height,
-    state_root: Option<StateRoot>,
+    /// The state root after the last block so far.
+    pub(super) state_root: StateRoot,
     time_ms: TimestampMs,
     proven: u64,
     transactions: u64,
@@ -64,7 +67,7 @@ impl Blocks {
             first,
             from: options.from.unwrap_or(Height(1)),
             to: options.to.unwrap_or(Height(u64::MAX)),
-            state_root: Some(tip.result.state_root),
+            state_root: tip.result.state_root,
             time_ms: tip.timestamp_ms,
             proven: 0,
             transactions: 0,
@@ -86,40 +89,32 @@ impl Blocks {
         self.link.height.next()
     }
 
-    pub(super) const fn tip_time_ms(&self) -> TimestampMs {
-        self.time_ms
-    }
-
-    /// The state's root after the tip.
-    pub(super) const fn tip_result(&self) -> Option<StateRoot> {
-        self.state_root
-    }
-
-    pub(super) const fn proven(&self) -> u64 {
-        self.proven
-    }
-
-    pub(super) const fn transactions(&self) -> u64 {
-        self.transactions
-    }
-
-    pub(super) const fn epochs(&self) -> u64 {
-        self.epochs
-    }
-
-    pub(super) fn uncommitted(&self) -> u64 {
-        self.bodies.len() as u64
-    }
-
-    pub(super) fn executed(&self) -> Option<Height> {
-        self.execution.as_ref().map(Execution::height)
+    /// Returns the result of the verification, once the journal and the store have been checked.
+    pub(super) fn finish(
+        self,
+        torn_tail: Option<TornTail>,
+        state: StateVerdict,
+        findings: Findings,
+    ) -> Verified {
+        Verified {
+            tip: self.tip(),
+            tip_time_ms: self.time_ms,
+            proven: self.proven,
+            transactions: self.transactions,
+            epochs: self.epochs,
+            uncommitted: self.bodies.len() as u64,
+            torn_tail,
+            state,
+            executed: self.execution.as_ref().map(|execution| execution.height),
+            findings,
+        }
     }
 
     /// Stops re-execution after journal records were lost, because the next records may belong to later
     /// heights.
     pub(super) fn stop_execution(&mut self) {
         if let Some(execution) = &mut self.execution {
-            execution.stop();
+            execution.stopped = true;
         }
     }
 
@@ -133,17 +128,14 @@ impl Blocks {
     ) -> Result<(), ToolError> {
         let place = || format!("{} at byte {}", survey.path(entry.position).display(), entry.position.offset);
         let next = self.next_height();
+        let mut report = |what: &str| findings.add(Part::Journal, Some(next), format!("{}: {what}", place()));
         match entry.kind {
             journal_records::BODY => match Header::deserialize(&mut entry.payload.as_slice()) {
                 Ok(header) if header.height < self.first => {}
                 Ok(header) => {
                     self.bodies.insert(entry.position, header.height);
                 }
-                Err(_) => findings.add(
-                    Part::Journal,
-                    Some(next),
-                    format!("{}: cannot decode the block record", place()),
-                ),
+                Err(_) => report("cannot decode the block record"),
             },
             // These are checked with the commit that follows them, or are left over from an interrupted
             // commit.
@@ -157,20 +149,10 @@ impl Blocks {
                             self.others(&found, survey, &place(), store, findings);
                         }
                     }
-                    Err(_) => findings.add(
-                        Part::Journal,
-                        Some(next),
-                        format!("{}: cannot decode the commit record", place()),
-                    ),
+                    Err(_) => report("cannot decode the commit record"),
                 }
             }
-            kind => {
-                findings.add(
-                    Part::Journal,
-                    Some(next),
-                    format!("{}: the record has the unknown kind {kind}", place()),
-                );
-            }
+            kind => report(&format!("the record has the unknown kind {kind}")),
         }
         Ok(())
     }
@@ -241,7 +223,7 @@ impl Blocks {
                 format!("the block's body at {} is missing or belongs to another block", commit.body),
             );
             self.skip(commit);
-            store.commit(commit);
+            store.changes(height, &commit.changes);
             return Ok(());
         };
         if (self.from..=self.to).contains(&height) {
@@ -258,7 +240,7 @@ impl Blocks {
         if let Err(error) = self.link.follow(&block, &commit.result, change) {
             report(height, error.to_string());
         }
-        self.settle(commit, block.header.timestamp_ms);
+        self.advance(commit, block.header.timestamp_ms);
         if let Some(execution) = &mut self.execution
             && height <= self.to
             && let Some(what) = execution.block(&block, commit)?
@@ -272,8 +254,7 @@ impl Blocks {
     /// Verifies one block's link to its parent, its certificate and its receipts.
     fn check(&self, commit: &CommitRecord, block: &Block) -> Result<(), String> {
         let CommitRecord { result, certificate, path, receipts, .. } = commit;
-        let proof = Proof { block, result, path, certificate };
-        self.link.check(self.chain, &proof).map_err(|error| error.to_string())?;
+        self.link.check(self.chain, block, result, path, certificate).map_err(|error| error.to_string())?;
         if self.link.voters.is_none() {
             return Err(
                 "cannot verify the block, because earlier damage has made its validator set unknown".into()
@@ -293,13 +274,13 @@ impl Blocks {
             self.link.voters = Some((epoch, std::sync::Arc::new(set.clone())));
         }
         self.stop_execution();
-        let time_ms = self.time_ms;
-        self.settle(commit, time_ms);
+        self.advance(commit, self.time_ms);
     }
 
-    fn settle(&mut self, commit: &CommitRecord, time_ms: TimestampMs) {
+    /// Records the time and the state root of the new last block, and forgets the bodies up to its height.
+    fn advance(&mut self, commit: &CommitRecord, time_ms: TimestampMs) {
         self.time_ms = time_ms;
-        self.state_root = Some(commit.result.state_root);
+        self.state_root = commit.result.state_root;
         self.bodies.retain(|_, height| *height > commit.height);
     }
 }

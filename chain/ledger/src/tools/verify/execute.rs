@@ -3,7 +3,7 @@
 use super::ToolError;
 use crate::error::LedgerError;
 use crate::executor::{BlockExecutor, WithExecutor};
-use crate::file_errors::remove_directory;
+use crate::file_io::remove_directory;
 use crate::journal_records::CommitRecord;
 use crate::options::LedgerOptions;
 use crate::snapshot::SnapshotCatalog;
@@ -25,8 +25,10 @@ pub(super) struct Execution {
     genesis: GenesisState,
     setup: WithExecutor<LedgerOptions>,
     opened: Option<Opened>,
-    height: Height,
-    stopped: bool,
+    /// The height up to which execution has produced the certified results.
+    pub(super) height: Height,
+    /// Whether execution has ended, because a block is missing or has failed, so that its successor has no parent state.
+    pub(super) stopped: bool,
 }
 
 impl Execution {
@@ -59,16 +61,6 @@ impl Execution {
             height,
             stopped: catalog.cannot_rebuild_state(),
         })
-    }
-
-    /// Returns the height up to which execution has produced the certified results.
-    pub(super) const fn height(&self) -> Height {
-        self.height
-    }
-
-    /// Stops execution, because a block is missing and its successor has no parent state.
-    pub(super) fn stop(&mut self) {
-        self.stopped = true;
     }
 
     /// Executes and commits the next block. Returns a description of the problem if the result differs from

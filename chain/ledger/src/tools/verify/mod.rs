@@ -25,13 +25,13 @@ pub use store::StateVerdict;
 
 use super::error::ToolError;
 use super::store_opening::open_store;
-use super::{Progress, Stage, missing_end, pages, report_progress, store_directory, survey, survey_on};
-use crate::error::StoreError;
+use super::{Progress, Stage, missing_end, pages, report_progress, store_directory, survey};
+use crate::error::{LedgerError, StoreError};
 use crate::executor::{BlockExecutor, WithExecutor};
 use crate::snapshot::SnapshotCatalog;
 use crate::store::{SledStore, Store, with_run_directory};
 use blocks::Blocks;
-use quorate_journal::{DamageScan, Disk, ScanItem, TornTail};
+use quorate_journal::{DamageScan, Disk, Owner, ScanItem, TornTail};
 use quorate_types::genesis::GenesisState;
 use quorate_types::ids::{Height, TimestampMs};
 use std::path::{Path, PathBuf};
@@ -106,15 +106,11 @@ impl WithExecutor<VerifyOptions> {
         } else {
             Err(StoreError::Failed(format!("there is no state store in {}", directory.display())))
         };
-        let verified = walk(
-            (survey, SnapshotCatalog::open(data, genesis)?),
-            store.map_err(|error| error.to_string()),
-            genesis,
-            self,
-            progress,
-        );
+        let catalog = SnapshotCatalog::open(data, genesis)?;
+        let verified =
+            walk(survey, catalog, store.map_err(|error| error.to_string()), genesis, self, progress);
         if let Some(scratch) = &self.options.execute_in {
-            crate::file_errors::remove_directory(&execute::scratch(scratch))?;
+            crate::file_io::remove_directory(&execute::scratch(scratch))?;
         }
         verified
     }
@@ -131,20 +127,18 @@ impl WithExecutor<VerifyOptions> {
         genesis: &GenesisState,
         progress: &mut dyn Progress,
     ) -> Result<Verified, ToolError> {
-        let survey = survey_on(Arc::clone(&disk), directory, genesis.chain)?;
+        let survey = DamageScan::open(Arc::clone(&disk), directory, Owner::Chain(genesis.chain))
+            .map_err(LedgerError::from)?;
         let store = with_run_directory(store, &disk, directory);
-        walk(
-            (survey, SnapshotCatalog::open_with(disk, directory, genesis)?),
-            Ok(store),
-            genesis,
-            self,
-            progress,
-        )
+        let catalog = SnapshotCatalog::open_with(disk, directory, genesis)?;
+        walk(survey, catalog, Ok(store), genesis, self, progress)
     }
 }
 
+/// Checks the snapshots, then the journal, and then the store. `store` is an error if it could not be opened.
 fn walk(
-    (mut survey, catalog): (DamageScan, SnapshotCatalog),
+    mut survey: DamageScan,
+    catalog: SnapshotCatalog,
     store: Result<Box<dyn Store>, String>,
     genesis: &GenesisState,
     setup: &WithExecutor<VerifyOptions>,
@@ -153,16 +147,15 @@ fn walk(
     let mut findings = Findings::default();
     catalog.check(&mut || progress.at(Stage::Journal, 0, survey.bytes())).map_err(ToolError::of_long_work)?;
     let damage = catalog.status().bases.into_iter().filter_map(|(_, damage)| damage);
-    for what in damage.chain(
-        catalog
-            .cannot_rebuild_state()
-            .then(|| "the ledger is pruned, and no state snapshot is intact".to_owned()),
-    ) {
+    let no_snapshot = catalog
+        .cannot_rebuild_state()
+        .then(|| "the ledger is pruned, and no state snapshot is intact".to_owned());
+    for what in damage.chain(no_snapshot) {
         findings.add(Part::Store, None, format!("{what}. Start the node, which repairs state snapshots"));
     }
-    let first = (catalog.first(), catalog.validators_at(catalog.first())?.0);
+    let (first_epoch, _) = catalog.validators_at(catalog.first())?;
     let checkpoint = store.as_ref().ok().and_then(|store| store.applied());
-    let mut store = StoreCheck::new(store, first, &mut findings);
+    let mut store = StoreCheck::new(store, catalog.first(), first_epoch, &mut findings);
     let mut blocks = Blocks::new(genesis, &catalog, setup, survey.reader())?;
     let mut torn_tail = None;
     while let Some(found) = survey.next() {
@@ -184,20 +177,9 @@ fn walk(
         {
             findings.add(Part::Journal, Some(blocks.next_height()), what);
         }
-        store.finish(blocks.tip_result(), &mut findings, progress)?
+        store.finish(blocks.state_root, &mut findings, progress)?
     } else {
         StateVerdict::NotChecked("the requested range ends before the latest block".into())
     };
-    Ok(Verified {
-        tip: blocks.tip(),
-        tip_time_ms: blocks.tip_time_ms(),
-        proven: blocks.proven(),
-        transactions: blocks.transactions(),
-        epochs: blocks.epochs(),
-        uncommitted: blocks.uncommitted(),
-        torn_tail,
-        state,
-        executed: blocks.executed(),
-        findings,
-    })
+    Ok(blocks.finish(torn_tail, state, findings))
 }

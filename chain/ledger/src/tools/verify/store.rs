@@ -7,7 +7,7 @@ use super::{Progress, Stage, ToolError, report_progress};
 use crate::error::StoreError;
 use crate::journal_records::CommitRecord;
 use crate::state_and_index_updates::{Commit, EpochStart, index_entries, state_value_hash};
-use crate::store::{Store, StoreCheckpoint, Table, guarded};
+use crate::store::{Store, StoreCheckpoint, Table, drop_guarded, guarded};
 use quorate_journal::Position;
 use quorate_types::block::Block;
 use quorate_types::codec::decode;
@@ -15,6 +15,7 @@ use quorate_types::ids::{Epoch, Height, StateRoot};
 use quorate_types::state::tree::{KeyHash, Pair, Tree, ValueHash};
 use quorate_types::state::{Changes, Entry, StateKey, StateValue, value_hash};
 use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 
 /// Entries between two reports of progress.
 const PROGRESS_ENTRIES: u64 = 4_096;
@@ -53,7 +54,8 @@ pub(super) struct StoreCheck {
 impl StoreCheck {
     pub(super) fn new(
         store: Result<Box<dyn Store>, String>,
-        (first, epoch): (Height, Epoch),
+        first: Height,
+        epoch: Epoch,
         findings: &mut Findings,
     ) -> Self {
         let store = store.and_then(|store| {
@@ -75,11 +77,6 @@ impl StoreCheck {
         }
     }
 
-    /// Records a commit's state changes. This needs no block body, so it also works if the body is lost.
-    pub(super) fn commit(&mut self, commit: &CommitRecord) {
-        self.changes(commit.height, &commit.changes);
-    }
-
     /// Records all or part of a block's state changes, if the block is above the store's last checkpoint.
     pub(super) fn changes(&mut self, height: Height, changes: &Changes) {
         let Some((_, applied)) = &self.store else { return };
@@ -99,7 +96,7 @@ impl StoreCheck {
         block: &Block,
         findings: &mut Findings,
     ) {
-        self.commit(commit);
+        self.changes(commit.height, &commit.changes);
         let Some((store, applied)) = &self.store else { return };
         if commit.height > applied.height {
             return;
@@ -124,7 +121,7 @@ impl StoreCheck {
     /// Compares the state with its root, and looks for index entries that no block created.
     pub(super) fn finish(
         self,
-        root: Option<StateRoot>,
+        root: StateRoot,
         findings: &mut Findings,
         progress: &mut dyn Progress,
     ) -> Result<StateVerdict, ToolError> {
@@ -133,40 +130,31 @@ impl StoreCheck {
         let before = findings.count();
         let journal_is_whole = findings.in_journal() == 0;
         let mut walk = Walk { store: store.as_ref(), findings, progress, done: 0, holdings: 0 };
-        let verdict = walk.tree(&later)?;
+        let tree = walk.tree(&later)?;
         // Compare entry counts only with intact sources, because the indexes may still have what those have
         // lost.
-        let holdings = (verdict.is_some() && later.is_empty()).then_some(walk.holdings);
+        let holdings = (tree.is_some() && later.is_empty()).then_some(walk.holdings);
         let expected = journal_is_whole.then_some(&expected);
-        walk.extra(expected, (first, applied.height), holdings)?;
+        walk.extra(expected, first..=applied.height, holdings)?;
         if let Some(runs) = runs {
-            walk.runs(runs)?;
+            runs.finish(walk.store, walk.findings, || count_entry(&mut walk.done, walk.progress))?;
         }
         report_progress(walk.progress, Stage::Store, walk.done, walk.done)?;
-        // A damaged sled may panic even when it is closed.
-        let closed = guarded::<_, StoreError>(|| {
-            drop(store);
-            Ok(())
-        });
-        if let Err(error) = closed {
+        if let Err(error) = drop_guarded(store) {
             findings.add(Part::Store, None, error.to_string());
         }
-        let Some(tree) = verdict else { return Ok(StateVerdict::Damaged) };
-        match root {
-            Some(root) if !journal_is_whole && tree.root() != root.0 => {
-                let why = "the missing journal records may have changed the state";
-                Ok(StateVerdict::NotChecked(why.into()))
-            }
-            Some(root) if findings.count() == before && tree.root() != root.0 => {
-                let what = "the stored state does not match the certified state root of the latest block";
-                findings.add(Part::Store, None, what.into());
-                Ok(StateVerdict::Damaged)
-            }
-            Some(_) if findings.count() == before => {
-                Ok(StateVerdict::Whole { entries: tree.len(), applied: applied.height })
-            }
-            _ => Ok(StateVerdict::Damaged),
-        }
+        let Some(tree) = tree else { return Ok(StateVerdict::Damaged) };
+        Ok(if !journal_is_whole && tree.root() != root.0 {
+            StateVerdict::NotChecked("the missing journal records may have changed the state".into())
+        } else if findings.count() != before {
+            StateVerdict::Damaged
+        } else if tree.root() != root.0 {
+            let what = "the stored state does not match the certified state root of the latest block";
+            findings.add(Part::Store, None, what.into());
+            StateVerdict::Damaged
+        } else {
+            StateVerdict::Whole { entries: tree.len(), applied: applied.height }
+        })
     }
 }
 
@@ -181,15 +169,6 @@ struct Walk<'a> {
 }
 
 impl Walk<'_> {
-    /// Counts one entry, and reports progress periodically.
-    fn step(&mut self) -> Result<(), ToolError> {
-        self.done += 1;
-        if self.done.is_multiple_of(PROGRESS_ENTRIES) {
-            report_progress(self.progress, Stage::Store, self.done, 0)?;
-        }
-        Ok(())
-    }
-
     fn damaged(&mut self, what: String) {
         self.findings.add(Part::Store, None, what);
     }
@@ -201,6 +180,7 @@ impl Walk<'_> {
         let mut later = later.iter().peekable();
         let mut stopped = None;
         let mut whole = true;
+        // Both sequences ascend by key hash. Merge them, and let a later change replace the stored entry.
         let pairs = std::iter::from_fn(|| {
             loop {
                 let key = match stored.peek() {
@@ -208,12 +188,12 @@ impl Walk<'_> {
                     Some(Err(_)) => None,
                     None => Some(KeyHash([0xff; 32])),
                 };
-                let behind = stored.peek().is_none();
+                let is_store_done = stored.peek().is_none();
                 if let Some((changed, value)) = later.peek().copied()
-                    && key.is_some_and(|key| *changed <= key || behind)
+                    && key.is_some_and(|key| *changed <= key || is_store_done)
                 {
                     later.next();
-                    if key == Some(*changed) && !behind {
+                    if key == Some(*changed) && !is_store_done {
                         stored.next();
                     }
                     if let Some(value) = value {
@@ -222,7 +202,7 @@ impl Walk<'_> {
                     continue;
                 }
                 let next = stored.next()?;
-                if let Err(error) = self.step() {
+                if let Err(error) = count_entry(&mut self.done, self.progress) {
                     stopped = Some(error);
                     return None;
                 }
@@ -273,15 +253,15 @@ impl Walk<'_> {
     fn extra(
         &mut self,
         expected: Option<&BTreeMap<Table, u64>>,
-        applied: (Height, Height),
+        applied: RangeInclusive<Height>,
         holdings: Option<u64>,
     ) -> Result<(), ToolError> {
         for table in [Table::Holdings, Table::Blocks, Table::Epochs] {
             let mut found = 0;
             for pair in Pages::new(self.store, table) {
-                self.step()?;
+                count_entry(&mut self.done, self.progress)?;
                 match pair {
-                    Ok((key, value)) => found += u64::from(is_applied(table, &key, &value, applied)),
+                    Ok((key, value)) => found += u64::from(is_applied(table, &key, &value, &applied)),
                     Err(error) => self.damaged(error.to_string()),
                 }
             }
@@ -296,19 +276,15 @@ impl Walk<'_> {
         }
         Ok(())
     }
+}
 
-    /// Reads the index files, and compares them with the entries that the blocks should have added.
-    fn runs(&mut self, runs: RunCheck) -> Result<(), ToolError> {
-        let Self { store, findings, progress, done, .. } = self;
-        runs.finish(*store, findings, || {
-            *done += 1;
-            if done.is_multiple_of(PROGRESS_ENTRIES) {
-                report_progress(*progress, Stage::Store, *done, 0)
-            } else {
-                Ok(())
-            }
-        })
+/// Adds one checked entry to `done`, and reports progress periodically.
+fn count_entry(done: &mut u64, progress: &mut dyn Progress) -> Result<(), ToolError> {
+    *done += 1;
+    if done.is_multiple_of(PROGRESS_ENTRIES) {
+        report_progress(progress, Stage::Store, *done, 0)?;
     }
+    Ok(())
 }
 
 /// Converts a key of the state table into a key hash, or returns `None` if it has the wrong length.
@@ -316,13 +292,15 @@ fn key_hash(key: &[u8]) -> Option<KeyHash> {
     key.try_into().ok().map(KeyHash)
 }
 
-/// Returns whether an index entry belongs to a kept block at or below the store's last checkpoint. An entry
-/// that cannot be decoded counts as such.
-fn is_applied(table: Table, key: &[u8], value: &[u8], (first, applied): (Height, Height)) -> bool {
+/// Returns whether an index entry belongs to the blocks that the store has `applied`, from the first kept one to its last
+/// checkpoint. The entries of earlier epochs count too, and so does an entry that cannot be decoded.
+fn is_applied(table: Table, key: &[u8], value: &[u8], applied: &RangeInclusive<Height>) -> bool {
     let height = match table {
         Table::Blocks => key.try_into().ok().map(|key| Height(u64::from_be_bytes(key))),
         Table::Epochs => decode::<EpochStart>(value).ok().map(|start| start.first.previous()),
         Table::State | Table::Holdings | Table::Runs => None,
     };
-    height.is_none_or(|height| height <= applied && (height >= first || table != Table::Blocks))
+    height.is_none_or(|height| {
+        height <= *applied.end() && (height >= *applied.start() || table != Table::Blocks)
+    })
 }
