@@ -5,7 +5,6 @@
 //! node has restarted.
 
 use crate::errors::ApiError;
-use crate::handlers::blocks::find_block;
 use crate::handlers::bulk::OUTCOME_WAIT_MAX;
 use crate::handlers::{Api, PAGE_BYTES_MAX, SEARCH_TIME_MAX, find_match, page_bytes, stopped};
 use crate::narrow::excerpts::check_query;
@@ -93,10 +92,7 @@ impl Follower {
         if !is_committed {
             return Ok(None);
         }
-        let block = match self.api.view.reader.recent_block(height) {
-            Some(block) => block,
-            None => self.api.reads.run(move |reader| find_block(reader, At::Height(height))).await?,
-        };
+        let block = self.api.committed_block(At::Height(height)).await?;
         let mut notices = match self.api.limit.clone() {
             _ if !self.filter.covers(height) => Vec::new(),
             Some(limit) if !self.filter.blocks => {

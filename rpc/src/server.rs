@@ -49,17 +49,6 @@ enum Kind {
     Service(Arc<dyn JsonRpcService>, LiveTokens),
 }
 
-impl Kind {
-    fn name(&self) -> &'static str {
-        match self {
-            Self::Clients(_) => "rpc",
-            Self::Operator => "admin",
-            Self::Probes => "probe",
-            Self::Service(service, _) => service.namespace(),
-        }
-    }
-}
-
 impl Server {
     /// Binds the server of the public API and the explorer.
     ///
@@ -118,7 +107,12 @@ impl Server {
         };
         let api = Api::new(&config, view, sources, stops)?;
         let mut guard = Guard::new(&config, port, tokens, api.monitor.clone());
-        let name = kind.name();
+        let name = match &kind {
+            Kind::Clients(_) => "rpc",
+            Kind::Operator => "admin",
+            Kind::Probes => "probe",
+            Kind::Service(service, _) => service.namespace(),
+        };
         let routes = match kind {
             Kind::Clients(explorer) => {
                 tokio::spawn(recent_activity::follow(api.clone()));

@@ -83,11 +83,6 @@ impl Error {
         Self::pruned(cause).or_native(ApiError::NotIndexed(cause.to_owned()))
     }
 
-    fn behind(wanted: Height, height: Height) -> Self {
-        Self::rejected(format!("{}. Retry later", HistoryError::Behind { wanted, height }))
-            .or_native(ApiError::Behind { wanted, height })
-    }
-
     pub(crate) fn stopping() -> Self {
         Self::rejected("the node is stopping. Retry after it has restarted, or use another node")
             .or_native(ApiError::Stopping)
@@ -171,7 +166,9 @@ impl From<HistoryError> for Error {
         match error {
             HistoryError::Pruned { first, last } => Self::pruned_state(first, last),
             HistoryError::NotIndexed(_) => Self::without_history(),
-            HistoryError::Behind { wanted, height } => Self::behind(wanted, height),
+            HistoryError::Behind { wanted, height } => {
+                Self::rejected(format!("{error}. Retry later")).or_native(ApiError::Behind { wanted, height })
+            }
             HistoryError::Ledger(error) => error.into(),
             error => Self::internal(error),
         }

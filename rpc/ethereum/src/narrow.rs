@@ -84,16 +84,13 @@ impl Narrow {
     }
 }
 
-fn covers(state: &dyn StateReader, limit: &AccountLimit, address: Address) -> Result<bool> {
-    Ok(state.address_owner(address)?.map_or(Ok(false), |owner| limit.covers(state, owner))?)
-}
-
 fn covers_sender(state: &dyn StateReader, limit: &AccountLimit, address: Address) -> Result<bool> {
     Ok(state.address_owner(address)?.map_or(Ok(false), |owner| limit.covers_sender(state, owner))?)
 }
 
 fn require(state: &dyn StateReader, limit: &AccountLimit, address: Address) -> Result<()> {
-    if covers(state, limit, address)? { Ok(()) } else { Err(foreign()) }
+    let is_covered = state.address_owner(address)?.map_or(Ok(false), |owner| limit.covers(state, owner))?;
+    if is_covered { Ok(()) } else { Err(foreign()) }
 }
 
 fn require_sender(state: &dyn StateReader, limit: &AccountLimit, address: Address) -> Result<()> {

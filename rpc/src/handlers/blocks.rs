@@ -22,6 +22,9 @@ impl Api {
     /// # Errors
     /// Fails if the block is pruned or does not exist.
     pub async fn committed_block(&self, at: At) -> Result<Arc<CommittedBlock>, ApiError> {
+        if let Some(block) = at.height().and_then(|height| self.view.reader.recent_block(height)) {
+            return Ok(block);
+        }
         self.reads.run(move |reader| find_block(reader, at)).await
     }
 

@@ -75,9 +75,9 @@ impl Api {
         let genesis_time = self.genesis_time.unwrap_or_default();
         let has_predecessor = self.has_predecessor;
         let read = move |reader: &Reader| {
-            match query(
-                &Query::new(reader, history.as_ref(), height, genesis_time).with_predecessor(has_predecessor),
-            ) {
+            let mut index = Query::new(reader, history.as_ref(), height, genesis_time);
+            index.has_predecessor = has_predecessor;
+            match query(&index) {
                 // The index is rebuilt after it has found damage.
                 Err(HistoryError::Unusable(_)) => {
                     Err(ApiError::Behind { wanted: height, height: Height::ZERO })

@@ -1,7 +1,6 @@
 //! Keeps statistics of recent activity in memory: the signers of the last blocks, throughput and latency per
 //! second, and the consensus views that the node has entered.
 
-use super::blocks::find_block;
 use super::{Api, now, stopped};
 use crate::view::NodeStatus;
 use parking_lot::Mutex;
@@ -202,11 +201,7 @@ pub(crate) async fn follow(api: Api) {
 }
 
 async fn note(api: &Api, height: Height, at: Option<TimestampMs>) {
-    let block = match api.view.reader.recent_block(height) {
-        Some(block) => Ok(block),
-        None => api.reads.run(move |reader| find_block(reader, At::Height(height))).await,
-    };
-    match block {
+    match api.committed_block(At::Height(height)).await {
         Ok(block) => api.recent.note_block(&block, at),
         Err(error) => {
             tracing::debug!(%error, height = height.0, "cannot read a block for the signing statistics");

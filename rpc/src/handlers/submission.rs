@@ -161,7 +161,15 @@ impl Api {
 
     async fn checked(&self, checked: AdmissionReceiver, deadline: Instant) -> Result<(), ApiError> {
         match timeout_at(deadline, checked).await {
-            Ok(Ok(verdict)) => Ok(verdict.inspect_err(log_failure)?),
+            Ok(Ok(verdict)) => {
+                if let Err(Rejection::Internal(what)) = &verdict {
+                    tracing::error!(
+                        what,
+                        "cannot check a submitted transaction because of an internal error"
+                    );
+                }
+                Ok(verdict?)
+            }
             Ok(Err(_)) => Err(ApiError::Stopping),
             Err(_) => Err(Rejection::Busy.into()),
         }
@@ -327,12 +335,6 @@ impl Api {
 /// was not accepted.
 fn unless_damaged<T>(read: Result<Option<T>, LedgerError>) -> Result<Option<T>, LedgerError> {
     read.or_else(|error| if error.is_under_repair() { Ok(None) } else { Err(error) })
-}
-
-fn log_failure(rejection: &Rejection) {
-    if let Rejection::Internal(what) = rejection {
-        tracing::error!(what, "cannot check a submitted transaction because of an internal error");
-    }
 }
 
 #[cfg(test)]

@@ -74,21 +74,7 @@ struct Positions<'a> {
     block: Option<Arc<CommittedBlock>>,
 }
 
-impl<'a> Positions<'a> {
-    fn new(
-        query: &'a Query<'a>,
-        filter: &'a Filter,
-        before: Option<Cursor>,
-        time: Duration,
-        clock: fn() -> Instant,
-    ) -> Self {
-        let top = Cursor { height: filter.last.min(query.reader.tip().height), index: None };
-        // A cursor without an index sorts after all transactions of its block.
-        let at = before.filter(|before| before.height <= top.height).unwrap_or(top);
-        let until = clock() + time;
-        Self { query, filter, at, until, clock, found: Vec::new(), block: None }
-    }
-
+impl Positions<'_> {
     /// Returns the block and index of the next candidate transaction, or `None` at the end or when the time
     /// limit expires.
     fn next(&mut self) -> Result<Option<(Arc<CommittedBlock>, u32)>, ApiError> {
@@ -254,7 +240,13 @@ impl Api {
     ) -> Result<T, ApiError> {
         let clock = self.search_clock;
         let wait = self.has_history() && !filter.accounts.is_empty();
-        let run = move |query: &Query<'_>| Ok(read(Positions::new(query, &filter, before, time, clock)));
+        let run = move |query: &Query<'_>| {
+            let top = Cursor { height: filter.last.min(query.reader.tip().height), index: None };
+            // A cursor without an index sorts after all transactions of its block.
+            let at = before.filter(|before| before.height <= top.height).unwrap_or(top);
+            let until = clock() + time;
+            Ok(read(Positions { query, filter: &filter, at, until, clock, found: Vec::new(), block: None }))
+        };
         self.indexed_at(self.view.reader.tip().height, wait, run).await?
     }
 }

@@ -129,19 +129,16 @@ pub(super) async fn blocking<T: Send + 'static>(
     tokio::task::spawn_blocking(request).await.map_err(|error| SsoError(error.to_string()))?
 }
 
-fn request_failure(url: &str, error: &ureq::Error) -> SsoError {
-    match http::rejected_certificate(error) {
-        Some(rejected) => failure(url, rejected.with_remedy("ca_file")),
-        None => failure(url, error),
-    }
-}
-
 /// Parses a JSON response. No error quotes the body except for OAuth's error code, because it may contain tokens.
 fn read<T: DeserializeOwned>(
     url: &str,
     response: Result<Response<Body>, ureq::Error>,
 ) -> Result<T, SsoError> {
-    let (head, body) = response.map_err(|error| request_failure(url, &error))?.into_parts();
+    let response = response.map_err(|error| match http::rejected_certificate(&error) {
+        Some(rejected) => failure(url, rejected.with_remedy("ca_file")),
+        None => failure(url, error),
+    });
+    let (head, body) = response?.into_parts();
     let body = body.into_with_config().limit(DOCUMENT_BYTES_MAX).read_to_vec();
     let json: Value = serde_json::from_slice(&body.map_err(|error| failure(url, error))?).unwrap_or_default();
     if !head.status.is_success() {

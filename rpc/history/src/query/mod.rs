@@ -43,8 +43,10 @@ pub struct Query<'a> {
     indexed: Option<Indexed>,
     height: Height,
     genesis_time: TimestampMs,
-    has_predecessor: bool,
-    search_time: Duration,
+    /// Whether the chain replaced another one in a disaster recovery. If so, a period must not start before genesis.
+    pub has_predecessor: bool,
+    /// The time after which a search returns a short page. The default is 250 ms.
+    pub search_time: Duration,
 }
 
 impl<'a> Query<'a> {
@@ -67,20 +69,6 @@ impl<'a> Query<'a> {
             has_predecessor: false,
             search_time: SEARCH_TIME,
         }
-    }
-
-    /// Sets whether the chain replaced another one in a disaster recovery. If so, a period must not start before genesis.
-    #[must_use]
-    pub const fn with_predecessor(mut self, has_predecessor: bool) -> Self {
-        self.has_predecessor = has_predecessor;
-        self
-    }
-
-    /// Sets the time after which a search returns a short page. The default is 250 ms.
-    #[must_use]
-    pub const fn with_search_time(mut self, time: Duration) -> Self {
-        self.search_time = time;
-        self
     }
 
     /// Runs `query`, and repeats it if it has failed because the node pruned blocks while it ran. A request without a start

@@ -11,7 +11,7 @@ use quorate_ledger::journal::{Disk, FsDisk};
 use quorate_types::Height;
 use std::io::{self, ErrorKind};
 use std::path::Path;
-use std::sync::atomic::{AtomicU64, AtomicUsize};
+use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, OnceLock};
 
 impl Store {
@@ -93,7 +93,7 @@ impl Store {
     /// the blocks from `first_block` on. Returns whether it did. The next opening then ends the store before that run.
     pub(crate) fn remove_damaged_run(&self, first_block: Height) -> bool {
         let (coverage, runs) = self.committed.read().clone();
-        let Some(run) = runs.iter().find(|run| run.is_damaged()) else { return false };
+        let Some(run) = runs.iter().find(|run| run.is_damaged.load(Ordering::Relaxed)) else { return false };
         coverage.before(run.id, first_block).is_some() && self.remove_file(run).is_ok()
     }
 
@@ -104,7 +104,7 @@ impl Store {
 
     /// Returns whether the disk has failed a read of a run. The damage that the read has reported may then pass.
     pub(crate) fn has_read_error(&self) -> bool {
-        self.runs().iter().any(|run| run.has_read_error())
+        self.runs().iter().any(|run| run.has_read_error.load(Ordering::Relaxed))
     }
 }
 

@@ -40,9 +40,10 @@ pub(super) struct Run {
     pub(super) bytes: u64,
     file: Arc<dyn DiskFile>,
     pub(super) directory: Directory,
-    is_damaged: AtomicBool,
+    /// Whether a read has met damage.
+    pub(super) is_damaged: AtomicBool,
     /// Whether the disk has failed a read, in which case the file may be intact.
-    has_read_error: AtomicBool,
+    pub(super) has_read_error: AtomicBool,
 }
 
 impl Run {
@@ -65,15 +66,6 @@ impl Run {
             })
         };
         open().map_err(|error| classify_open_error(&format!("the run {}", id.number), error))
-    }
-
-    /// Returns whether a read has met damage.
-    pub(super) fn is_damaged(&self) -> bool {
-        self.is_damaged.load(Ordering::Relaxed)
-    }
-
-    pub(super) fn has_read_error(&self) -> bool {
-        self.has_read_error.load(Ordering::Relaxed)
     }
 
     fn read(&self, number: usize, page: &mut PageReader) -> io::Result<()> {

@@ -191,7 +191,9 @@ fn a_search_that_runs_out_of_time_continues_without_gaps() {
         let mut chain = Chain::new(3);
         chain.start_index(history);
         chain.grow(25);
-        check_searches(&chain, &chain.query().with_search_time(Duration::ZERO), 2);
+        let mut hurried = chain.query();
+        hurried.search_time = Duration::ZERO;
+        check_searches(&chain, &hurried, 2);
     }
 }
 

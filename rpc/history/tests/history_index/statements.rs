@@ -246,7 +246,8 @@ fn a_period_before_genesis_is_reported_and_on_a_successor_chain_refused() {
     chain.grow(5);
     let (parameters, answer) = proven(&chain.query(), json!({ "address": id(0), "from": "2025" }));
     assert!(verify(&parameters, &answer).unwrap()["unproven"].to_string().contains("disaster recovery"));
-    let query = chain.query().with_predecessor(true);
+    let mut query = chain.query();
+    query.has_predecessor = true;
     let refused = query.statement(&request(parameters)).unwrap_err();
     assert!(refused.to_string().contains("2026-01-01 00:00:00"), "{refused}");
     query.list_transactions(&request(json!({ "from": "2025" }))).unwrap_err();
