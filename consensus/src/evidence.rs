@@ -1,9 +1,9 @@
 //! Evidence of equivocation (double signing).
 //!
 //! A validator equivocates when it signs two different messages where the protocol allows only one. The two signed
-//! messages form an [`Evidence`], which anyone who knows the epoch's validator set can check with
-//! [`Evidence::verify`]. A replica reports the evidence that it finds as an
-//! [`Effect::Evidence`](crate::Effect::Evidence) (R37).
+//! messages form an [`Evidence`], which anyone who knows the epoch's validator set can check with [`Evidence::verify`].
+//! A replica reports the evidence that it finds as an [`Effect::Evidence`](crate::Effect::Evidence) (R37). Rules such
+//! as R37 are in `docs/internals/protocol.md`.
 
 use crate::message::{EpochContext, Invalid, NewView, ProposalClaim, Signed, SignedViewChange};
 use borsh::{BorshDeserialize, BorshSerialize};
@@ -93,27 +93,27 @@ impl Evidence {
         let context = context.verifier();
         let contradict = match self {
             Self::Proposals(a, b) => {
-                context.one(Domain::Proposal, a.payload.epoch, a)?;
-                context.one(Domain::Proposal, b.payload.epoch, b)?;
+                context.message(Domain::Proposal, a.payload.epoch, a)?;
+                context.message(Domain::Proposal, b.payload.epoch, b)?;
                 let slot = |s: &Signed<ProposalClaim>| (s.signer, s.payload.view, s.payload.height);
                 slot(a) == slot(b) && a.payload != b.payload
             }
             Self::Prepares(a, b) => {
-                context.one(Domain::Prepare, a.payload.epoch, a)?;
-                context.one(Domain::Prepare, b.payload.epoch, b)?;
+                context.message(Domain::Prepare, a.payload.epoch, a)?;
+                context.message(Domain::Prepare, b.payload.epoch, b)?;
                 let slot = |s: &Signed<PrepareVote>| (s.signer, s.payload.view, s.payload.height);
                 slot(a) == slot(b) && a.payload != b.payload
             }
             Self::Commits(a, b) => {
-                context.one(Domain::Commit, a.payload.epoch, a)?;
-                context.one(Domain::Commit, b.payload.epoch, b)?;
+                context.message(Domain::Commit, a.payload.epoch, a)?;
+                context.message(Domain::Commit, b.payload.epoch, b)?;
                 let slot = |s: &Signed<CommitVote>| (s.signer, s.payload.view, s.payload.height);
                 slot(a) == slot(b) && a.payload != b.payload
             }
             Self::ViewChanges(pair) => {
                 let (a, b) = pair.as_ref();
-                context.one(Domain::ViewChange, a.payload.epoch, a)?;
-                context.one(Domain::ViewChange, b.payload.epoch, b)?;
+                context.message(Domain::ViewChange, a.payload.epoch, a)?;
+                context.message(Domain::ViewChange, b.payload.epoch, b)?;
                 (a.signer, a.payload.target) == (b.signer, b.payload.target) && a.payload != b.payload
             }
             Self::NewViews(primary, a, b) => {

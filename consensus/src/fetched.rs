@@ -1,10 +1,10 @@
 //! Verification of blocks that were downloaded from peers.
 //!
-//! A replica that has fallen behind asks its driver (the code that performs its I/O) to download blocks. The
-//! driver may ask any peer, trusted or not, because it verifies every response before the replica sees it.
-//! Use [`certified`] for the committed blocks that an [`Effect::Sync`](crate::Effect::Sync) requests, and
-//! [`body`] for the single block that an [`Effect::FetchBlock`](crate::Effect::FetchBlock) requests by its
-//! hash.
+//! A replica that has fallen behind asks its driver (the code that performs its I/O) to download blocks. The driver may
+//! ask any peer, trusted or not, because it verifies every response before the replica sees it. Use [`certified`] for
+//! the committed blocks that an [`Effect::Sync`](crate::Effect::Sync) requests, and [`body`] for the single block that
+//! an [`Effect::FetchBlock`](crate::Effect::FetchBlock) requests by its hash. Rules such as R22 are in
+//! `docs/internals/protocol.md`.
 
 use crate::message::{EpochContext, SealedBlock, Verified};
 use quorate_types::certificate::{CertificateError, PATH_HEADERS_MAX};
@@ -54,7 +54,7 @@ pub enum Unproven {
 /// Verifies consecutive committed blocks that start at height `from`, and returns them with their certificates.
 ///
 /// Verification stops without an error at the first certificate of a later epoch than that of `context`. Request
-/// the remaining blocks again when their epoch has started and its validator set is known. `holds` checks
+/// the remaining blocks again when their epoch has started and its validator set is known. `check_signature` checks
 /// each signature.
 ///
 /// # Errors
@@ -63,7 +63,7 @@ pub fn certified(
     blocks: impl IntoIterator<Item = Claimed>,
     from: Height,
     context: &EpochContext,
-    holds: SignatureCheck,
+    check_signature: SignatureCheck,
 ) -> Result<Vec<Certified>, Unproven> {
     let mut expected = from;
     let mut checked = Vec::new();
@@ -81,7 +81,7 @@ pub fn certified(
         if certified != certificate.block_hash {
             return Err(Unproven::Other);
         }
-        certificate.verify_by(&context.set, context.chain, holds)?;
+        certificate.verify_by(&context.set, context.chain, check_signature)?;
         expected = expected.next();
         checked.push((block, Verified::vouched(certificate)));
     }

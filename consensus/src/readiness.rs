@@ -1,8 +1,8 @@
 //! The readiness check before a validator set change.
 //!
-//! If the new validator set cannot commit blocks, it cannot commit a change that restores the old set either.
-//! So before you submit a change, find out which validators of the new set are running, and pass their
-//! observed states to [`check_readiness()`] (R46b).
+//! If the new validator set cannot commit blocks, it cannot commit a change that restores the old set either. So before
+//! you submit a change, find out which validators of the new set are running, and pass their observed states to
+//! [`check_readiness()`] (R46b). Rules such as R46 are in `docs/internals/protocol.md`.
 
 use quorate_types::validator::Validator;
 use quorate_types::{ValidatorIndex, ValidatorSet};
@@ -32,19 +32,20 @@ pub enum NotReady {
 /// Checks that a quorum of the new validator set `next` is running, and that all running validators receive the
 /// messages of the joining validator.
 ///
-/// `reply` returns the observed state of each validator.
+/// `state_of` returns the observed state of each validator.
 ///
 /// # Errors
 /// Returns the validators that prevent the change.
 pub fn check_readiness(
     next: &ValidatorSet,
-    reply: impl Fn(&Validator) -> ValidatorState,
+    state_of: impl Fn(&Validator) -> ValidatorState,
 ) -> Result<(), NotReady> {
-    let those = |wanted: ValidatorState| -> Vec<_> {
-        next.enumerate().filter(|(_, validator)| reply(validator) == wanted).map(|(index, _)| index).collect()
+    let in_state = |wanted: ValidatorState| -> Vec<_> {
+        let matching = next.enumerate().filter(|(_, validator)| state_of(validator) == wanted);
+        matching.map(|(index, _)| index).collect()
     };
-    let deaf = those(ValidatorState::Deaf);
-    let down = those(ValidatorState::Down);
+    let deaf = in_state(ValidatorState::Deaf);
+    let down = in_state(ValidatorState::Down);
     if !deaf.is_empty() {
         return Err(NotReady::Deaf(deaf));
     }

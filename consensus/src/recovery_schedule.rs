@@ -1,9 +1,9 @@
 //! The schedule for proactive recovery.
 //!
-//! In proactive recovery, each validator regularly restarts from a clean program, verifies its ledger and
-//! rotates its keys, so that an undetected intruder loses control of the program and of the keys. It does not
-//! remove an intruder who controls the supervisor or the identity key. A [`RecoverySchedule`] spreads these recoveries
-//! evenly over a period, so that the validators take turns (R55).
+//! In proactive recovery, each validator regularly restarts from a clean program, verifies its ledger and rotates its
+//! keys, so that an undetected intruder loses control of the program and of the keys. It does not remove an intruder
+//! who controls the supervisor or the identity key. A [`RecoverySchedule`] spreads these recoveries evenly over a
+//! period, so that the validators take turns (R55). Rules such as R55 are in `docs/internals/protocol.md`.
 
 use quorate_types::validator::KEYS_KEPT_MS;
 use quorate_types::{TimestampMs, ValidatorIndex};
@@ -40,6 +40,7 @@ impl RecoverySchedule {
     /// even if an intruder has falsified the validator's index or the number of validators (R53, R55).
     #[must_use]
     pub fn due(&self, index: ValidatorIndex, since: TimestampMs) -> TimestampMs {
+        // The validator's turns are at `turn` plus any multiple of the period. `left` is the time until the next one.
         let period = i128::from(self.every_ms.max(1));
         let turn = i128::from(self.began.0) + i128::from(self.share_ms()) * (i128::from(index.0) + 1);
         let left = period - (i128::from(since.0) - turn).rem_euclid(period);

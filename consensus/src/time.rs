@@ -1,4 +1,4 @@
-//! The current time, which the driver passes to every step.
+//! The current time, which the driver passes to every step. Rules such as R6 are in `docs/internals/protocol.md`.
 
 use quorate_types::TimestampMs;
 use std::ops::Add;

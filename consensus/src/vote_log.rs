@@ -6,7 +6,8 @@
 //! to [`Replica::start`](crate::Replica::start).
 //!
 //! To compact the log, call [`DurableState::forget`], append the state as a [`Record::Snapshot`], and delete the
-//! earlier records once the snapshot is durable. Each consensus key has its own vote log (R9–R14, R47).
+//! earlier records once the snapshot is durable. Each consensus key has its own vote log (R9–R14, R47). Rules such as
+//! R9 are in `docs/internals/protocol.md`.
 
 use crate::message::{NewView, ViewChangeClaims};
 use borsh::{BorshDeserialize, BorshSerialize, io};

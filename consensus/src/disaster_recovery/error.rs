@@ -1,5 +1,5 @@
-//! Errors in creating, reading and combining validators' signed statements of their last blocks, from which
-//! disaster recovery starts a new chain.
+//! Errors in creating, reading and combining validators' signed statements of their last blocks, from which disaster
+//! recovery starts a new chain. Rules such as R47 are in `docs/internals/protocol.md`.
 
 use crate::message::Invalid;
 use quorate_types::codec::DecodeError;

@@ -1,5 +1,5 @@
-//! The final signed statement of its last blocks that a surviving validator writes for disaster recovery,
-//! before it erases its consensus keys.
+//! The final signed statement of its last blocks that a surviving validator writes for disaster recovery, before it
+//! erases its consensus keys. Rules such as R43 are in `docs/internals/protocol.md`.
 
 use super::error::FinalStatementError;
 use crate::message::{EpochContext, SealedBlock, Signed, ViewChange, ViewChangeClaims};

@@ -14,7 +14,8 @@
 //! if the signers are honest. Each Byzantine signer requires one more statement. The remaining q − 1 keys are
 //! too few to commit anything else (R19, R49).
 //!
-//! `docs/operating/disaster-recovery.md` describes the procedure for operators.
+//! `docs/operating/disaster-recovery.md` describes the procedure for operators. Rules such as R19 are in
+//! `docs/internals/protocol.md`.
 
 mod error;
 mod format;

@@ -1,5 +1,6 @@
-//! Combines the surviving validators' signed statements of their last blocks, to determine for disaster
-//! recovery where the chain ends, and whether there are enough statements to rule out a lost committed block.
+//! Combines the surviving validators' signed statements of their last blocks, to determine for disaster recovery where
+//! the chain ends, and whether there are enough statements to rule out a lost committed block. Rules such as R49 are in
+//! `docs/internals/protocol.md`.
 
 use super::error::FinalStatementError;
 use super::format::{FinalMessage, FinalStatement, NO_INDEX, SEAL_VIEW};
@@ -85,7 +86,7 @@ impl Survivors {
         }
     }
 
-    /// Verifies a validator's final statement for disaster recovery and adds it to the collection. `holds` checks
+    /// Verifies a validator's final statement for disaster recovery and adds it to the collection. `check_signature` checks
     /// each signature.
     ///
     /// A statement from an earlier epoch still counts for its keys, because they have signed nothing since.
@@ -96,14 +97,15 @@ impl Survivors {
     pub fn add(
         &mut self,
         statement: &FinalStatement,
-        holds: SignatureCheck,
+        check_signature: SignatureCheck,
     ) -> Result<(), FinalStatementError> {
         if statement.chain != self.context.chain {
             return Err(FinalStatementError::Chain(statement.chain));
         }
-        let claims: Result<Vec<_>, _> = statement.words.iter().map(|word| self.verify(word, holds)).collect();
+        let claims: Result<Vec<_>, _> =
+            statement.words.iter().map(|message| self.verify(message, check_signature)).collect();
         self.claims.extend(claims?.into_iter().flatten());
-        self.keys.extend(statement.words.iter().map(|word| word.key));
+        self.keys.extend(statement.words.iter().map(|message| message.key));
         self.bodies.extend(statement.blocks.iter().map(|block| (block.hash(), block.clone())));
         Ok(())
     }
@@ -112,15 +114,15 @@ impl Survivors {
     /// if the key is in the validator set of the ledger's epoch.
     fn verify(
         &self,
-        word: &FinalMessage,
-        holds: SignatureCheck,
+        message: &FinalMessage,
+        check_signature: SignatureCheck,
     ) -> Result<Option<ViewChangeClaims>, FinalStatementError> {
-        let signed = &word.view_change.claims;
+        let signed = &message.view_change.claims;
         let context = &self.context;
         let claims = signed.payload;
         let bytes = signed_bytes(Domain::ViewChange, context.chain, &claims);
-        if claims.target != SEAL_VIEW || !holds(word.key, &bytes, &signed.signature) {
-            return Err(FinalStatementError::Signature(word.key));
+        if claims.target != SEAL_VIEW || !check_signature(message.key, &bytes, &signed.signature) {
+            return Err(FinalStatementError::Signature(message.key));
         }
         if claims.epoch > context.epoch {
             return Err(FinalStatementError::Ahead { found: claims.epoch, ledger: context.epoch });
@@ -129,12 +131,12 @@ impl Survivors {
             return Ok(None);
         }
         // The signature does not cover the index. Changing it must not let a key count without its claims.
-        let validator = context.set.index_of(word.key);
+        let validator = context.set.index_of(message.key);
         if signed.signer != validator.unwrap_or(NO_INDEX) {
-            return Err(FinalStatementError::Signature(word.key));
+            return Err(FinalStatementError::Signature(message.key));
         }
         if validator.is_some() {
-            verify_by(Message::ViewChange(Arc::new(word.view_change.clone())), context, holds)?;
+            verify_by(Message::ViewChange(Arc::new(message.view_change.clone())), context, check_signature)?;
         }
         Ok(validator.map(|_| claims))
     }

@@ -88,7 +88,7 @@ impl<T> Verified<T> {
 /// An epoch's context, together with the function that verifies signatures.
 pub(crate) struct MessageVerifier<'a> {
     pub(super) context: &'a EpochContext,
-    pub(super) holds: SignatureCheck,
+    pub(super) check_signature: SignatureCheck,
 }
 
 impl std::ops::Deref for MessageVerifier<'_> {
@@ -100,6 +100,7 @@ impl std::ops::Deref for MessageVerifier<'_> {
 }
 
 impl MessageVerifier<'_> {
+    /// Verifies a signature of the validator `signer` over `payload`.
     pub(crate) fn signed<T: BorshSerialize>(
         &self,
         domain: Domain,
@@ -109,11 +110,12 @@ impl MessageVerifier<'_> {
     ) -> Result<(), Invalid> {
         let validator = self.set.get(signer).ok_or(Invalid::Signature(signer))?;
         let bytes = signed_bytes(domain, self.chain, payload);
-        let holds = (self.holds)(validator.consensus, &bytes, signature);
-        if holds { Ok(()) } else { Err(Invalid::Signature(signer)) }
+        let is_valid = (self.check_signature)(validator.consensus, &bytes, signature);
+        if is_valid { Ok(()) } else { Err(Invalid::Signature(signer)) }
     }
 
-    pub(crate) fn one<T: BorshSerialize>(
+    /// Verifies that a message, whose payload names `epoch`, is of this epoch and has a valid signature.
+    pub(crate) fn message<T: BorshSerialize>(
         &self,
         domain: Domain,
         epoch: Epoch,
@@ -124,18 +126,18 @@ impl MessageVerifier<'_> {
     }
 
     pub(super) fn committed(&self, certificate: &CommitCertificate) -> Result<(), Invalid> {
-        Ok(certificate.verify_by(&self.set, self.chain, self.holds)?)
+        Ok(certificate.verify_by(&self.set, self.chain, self.check_signature)?)
     }
 
     pub(super) fn prepared(&self, certificate: &PreparedCertificate) -> Result<(), Invalid> {
-        Ok(certificate.verify_by(&self.set, self.chain, self.holds)?)
+        Ok(certificate.verify_by(&self.set, self.chain, self.check_signature)?)
     }
 }
 
 impl EpochContext {
     /// Returns a verifier for this epoch that uses a node's strict signature check.
     pub(crate) const fn verifier(&self) -> MessageVerifier<'_> {
-        MessageVerifier { context: self, holds: strict }
+        MessageVerifier { context: self, check_signature: strict }
     }
 
     pub(crate) fn in_epoch(&self, epoch: Epoch) -> Result<(), Invalid> {

@@ -11,9 +11,9 @@
 //! wrapper that the replica requires. The replica emits its own messages as [`Unsigned`] values, which the driver
 //! signs with [`Unsigned::sign`].
 //!
-//! Every signature covers a domain tag for the kind of message, the chain id and the payload. Signers are
-//! identified by their index in the epoch's validator set. Any peer may relay a message, unless
-//! [`Message::is_first_hand`] returns `true` for it (R34).
+//! Every signature covers a domain tag for the kind of message, the chain id and the payload. Signers are identified by
+//! their index in the epoch's validator set. Any peer may relay a message, unless [`Message::is_first_hand`] returns
+//! `true` for it (R34). Rules such as R34 are in `docs/internals/protocol.md`.
 
 mod compact;
 mod context;

@@ -1,4 +1,5 @@
-//! The messages with which a restarted validator checks that its vote log is complete (R42, R47).
+//! The messages with which a restarted validator checks that its vote log is complete (R42, R47). Rules such as R42 are
+//! in `docs/internals/protocol.md`.
 
 use super::{NewView, ProposalClaim, Signed, SignedViewChange};
 use borsh::{BorshDeserialize, BorshSerialize};
@@ -61,6 +62,7 @@ fn raise<T: Clone, K: Ord>(known: &mut Option<T>, new: &T, key: impl Fn(&T) -> K
     }
 }
 
+// Each method records a message of its kind, unless a newer one is already known.
 impl NewestSigned {
     pub(crate) fn proposal(&mut self, claim: &Signed<ProposalClaim>) {
         raise(&mut self.proposal, claim, |c| (c.payload.view, c.payload.height));

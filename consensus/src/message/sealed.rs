@@ -9,7 +9,7 @@ use std::sync::Arc;
 /// A block whose transactions are known to match its header, together with its cached hash.
 ///
 /// Cloning is cheap because the block is reference-counted. This type is unrelated to the final signed statements
-/// of the [`seal`](crate::disaster_recovery) module.
+/// of the [`disaster_recovery`](crate::disaster_recovery) module.
 #[derive(Clone, Debug)]
 pub struct SealedBlock {
     hash: BlockHash,

@@ -1,5 +1,6 @@
-//! Stateless verification of messages: signatures, certificates and internal consistency. These checks need only
-//! the epoch's context, so they can run outside the replica on any thread.
+//! Stateless verification of messages: signatures, certificates and internal consistency. These checks need only the
+//! epoch's context, so they can run outside the replica on any thread. Rules such as R47 are in
+//! `docs/internals/protocol.md`.
 
 use super::compact::check_proposal;
 use super::context::{EpochContext, Invalid, MessageVerifier, Verified};
@@ -18,28 +19,28 @@ pub fn verify(message: Message, context: &EpochContext) -> Result<Verified<Messa
     verify_by(message, context, strict)
 }
 
-/// Verifies a message like [`verify()`], but checks signatures with the function `holds`.
+/// Verifies a message like [`verify()`], but checks signatures with the function `check_signature`.
 ///
 /// # Errors
 /// Returns the check that failed. [`Invalid::Epoch`] does not mean that the sender is faulty.
 pub fn verify_by(
     message: Message,
     context: &EpochContext,
-    holds: SignatureCheck,
+    check_signature: SignatureCheck,
 ) -> Result<Verified<Message>, Invalid> {
-    let context = &MessageVerifier { context, holds };
+    let context = &MessageVerifier { context, check_signature };
     match &message {
         Message::Proposal(proposal) => {
             check_proposal(&proposal.claim(), proposal.block.header(), &proposal.signature, context)?;
         }
-        Message::Prepare(vote) => context.one(Domain::Prepare, vote.payload.epoch, vote)?,
-        Message::Commit(vote) => context.one(Domain::Commit, vote.payload.epoch, vote)?,
-        Message::Ask(ask) => context.one(Domain::Ask, ask.payload.epoch, ask)?,
-        Message::Status(status) => context.one(Domain::Status, status.payload.epoch, status)?,
+        Message::Prepare(vote) => context.message(Domain::Prepare, vote.payload.epoch, vote)?,
+        Message::Commit(vote) => context.message(Domain::Commit, vote.payload.epoch, vote)?,
+        Message::Ask(ask) => context.message(Domain::Ask, ask.payload.epoch, ask)?,
+        Message::Status(status) => context.message(Domain::Status, status.payload.epoch, status)?,
         Message::ViewChange(view_change) => verify_view_change(view_change, context)?,
         Message::NewView(new_view) => verify_new_view(new_view, context)?,
-        Message::Suspect(suspect) => context.one(Domain::Suspect, suspect.payload.epoch, suspect)?,
-        Message::Recall(recall) => context.one(Domain::Recall, recall.payload.epoch, recall)?,
+        Message::Suspect(suspect) => context.message(Domain::Suspect, suspect.payload.epoch, suspect)?,
+        Message::Recall(recall) => context.message(Domain::Recall, recall.payload.epoch, recall)?,
         Message::Newest(newest) => verify_newest(newest, context)?,
         Message::Certificate(certificate) => {
             context.in_epoch(certificate.epoch)?;
@@ -53,7 +54,7 @@ pub fn verify_by(
 /// including that the requester signed every message in the response (R47).
 fn verify_newest(newest: &Signed<Newest>, context: &MessageVerifier<'_>) -> Result<(), Invalid> {
     let Newest { asker, recall, seen } = &newest.payload;
-    context.one(Domain::Newest, recall.epoch, newest)?;
+    context.message(Domain::Newest, recall.epoch, newest)?;
     let signers = [
         seen.proposal.as_ref().map(|claim| claim.signer),
         seen.prepare.as_ref().map(|vote| vote.signer),
@@ -68,16 +69,16 @@ fn verify_newest(newest: &Signed<Newest>, context: &MessageVerifier<'_>) -> Resu
         ));
     }
     if let Some(claim) = &seen.proposal {
-        context.one(Domain::Proposal, claim.payload.epoch, claim)?;
+        context.message(Domain::Proposal, claim.payload.epoch, claim)?;
     }
     if let Some(vote) = &seen.prepare {
-        context.one(Domain::Prepare, vote.payload.epoch, vote)?;
+        context.message(Domain::Prepare, vote.payload.epoch, vote)?;
     }
     if let Some(vote) = &seen.commit {
-        context.one(Domain::Commit, vote.payload.epoch, vote)?;
+        context.message(Domain::Commit, vote.payload.epoch, vote)?;
     }
     if let Some(claims) = &seen.view_change {
-        context.one(Domain::ViewChange, claims.payload.epoch, claims)?;
+        context.message(Domain::ViewChange, claims.payload.epoch, claims)?;
     }
     if let Some(new_view) = &seen.new_view {
         context.in_epoch(new_view.contents.epoch)?;
@@ -119,7 +120,7 @@ fn check_claims(claims: &ViewChangeClaims, context: &EpochContext) -> Result<(),
 fn verify_view_change(view_change: &ViewChange, context: &MessageVerifier<'_>) -> Result<(), Invalid> {
     let claims = &view_change.claims.payload;
     check_claims(claims, context)?;
-    context.one(Domain::ViewChange, claims.epoch, &view_change.claims)?;
+    context.message(Domain::ViewChange, claims.epoch, &view_change.claims)?;
     match (&view_change.committed, claims.committed.view) {
         (None, None) => {}
         (Some(c), _) if c.epoch == claims.epoch && claims.committed == c.into() => context.committed(c)?,
@@ -167,7 +168,7 @@ fn verify_new_view(new_view: &NewView, context: &MessageVerifier<'_>) -> Result<
             ));
         }
         check_claims(&one.payload, context)?;
-        context.one(Domain::ViewChange, one.payload.epoch, one)?;
+        context.message(Domain::ViewChange, one.payload.epoch, one)?;
     }
     let Some(highest) = HighestCertificates::of(view_changes.iter().map(|one| &one.payload)) else {
         return Err(Invalid::Contradiction(

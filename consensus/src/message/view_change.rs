@@ -1,4 +1,5 @@
-//! The ViewChange and NewView messages, and the computation of the block from which a new view starts.
+//! The ViewChange and NewView messages, and the computation of the block from which a new view starts. Rules such as
+//! R18 are in `docs/internals/protocol.md`.
 
 use super::{EpochContext, Signed};
 use borsh::{BorshDeserialize, BorshSerialize};

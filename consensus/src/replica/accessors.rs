@@ -1,4 +1,4 @@
-//! Read-only access to the state of a replica.
+//! Read-only access to the state of a replica. Rules such as R47 are in `docs/internals/protocol.md`.
 
 use super::{CommittedTip, Halt, Phase, Replica};
 use crate::message::Anchor;

@@ -1,4 +1,5 @@
-//! Keeps a minimum interval between blocks that are not full, and keeps the view timer from blaming a primary for it (R76).
+//! Enforces a minimum interval between blocks that are not full, and extends the view timer by that interval, so that
+//! backups do not replace a primary for observing it (R76). Rules such as R76 are in `docs/internals/protocol.md`.
 
 use super::Replica;
 use super::retransmission::WaitReason;
@@ -7,13 +8,14 @@ use crate::time::Time;
 impl Replica {
     /// Returns the earliest time at which this primary may propose a block that is not full.
     pub(super) fn interval_ends_at(&self) -> Time {
+        // `inherited` covers the heights from before a restart, so this asks whether it has proposed since.
         let has_proposed = self.view.proposing.proposed_up_to > self.view.proposing.inherited;
         if has_proposed { self.epoch.proposed_at + self.block_interval_ms } else { self.now.time }
     }
 
     /// Defers a view timer that runs only for transactions, so that it starts when the primary's interval has certainly ended.
-    ///
-    /// The half-time relay is not deferred, because the primary must hold the transactions by then (R33).
+    /// A backup still relays its transactions after half the usual timeout (`timer.half`), because the primary must
+    /// have them when the interval ends (R33).
     pub(super) fn allow_for_interval(&mut self, waits_for: Option<WaitReason>) {
         let now = self.now.time;
         let timeout_ms = self.epoch.timeout.ms();

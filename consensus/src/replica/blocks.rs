@@ -1,4 +1,5 @@
-//! The table of uncommitted blocks, which tracks whether each is stored, validated and executed.
+//! The table of uncommitted blocks, which tracks whether each is stored, validated and executed. Rules such as R43 are
+//! in `docs/internals/protocol.md`.
 
 use crate::message::SealedBlock;
 use crate::time::Time;
@@ -19,7 +20,7 @@ const _: () =
 /// the response, or answered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum RequestState<T> {
-    No,
+    NotSent,
     Waiting,
     Answer(T),
 }
@@ -32,6 +33,7 @@ pub(super) struct Execution {
     pub(super) ends_epoch: bool,
 }
 
+/// An uncommitted block, with the progress of the driver's work on it.
 #[derive(Clone, Debug)]
 pub(super) struct Entry {
     pub(super) block: SealedBlock,
@@ -45,6 +47,7 @@ pub(super) struct Entry {
     sequence: u64,
 }
 
+/// The uncommitted blocks in memory, by hash. The *tip* is the highest committed block.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Blocks {
     entries: BTreeMap<BlockHash, Entry>,
@@ -75,9 +78,9 @@ impl Blocks {
         self.insertions += 1;
         self.entries.entry(block.hash()).or_insert_with(|| Entry {
             block: block.clone(),
-            stored: RequestState::No,
-            valid: RequestState::No,
-            executed: RequestState::No,
+            stored: RequestState::NotSent,
+            valid: RequestState::NotSent,
+            executed: RequestState::NotSent,
             prepared: false,
             sequence: self.insertions,
         });
@@ -174,9 +177,9 @@ impl Blocks {
             if keep.contains(hash) {
                 return true;
             }
-            if entry.executed != RequestState::No {
+            if entry.executed != RequestState::NotSent {
                 discarded.push(*hash);
-                entry.executed = RequestState::No;
+                entry.executed = RequestState::NotSent;
             }
             entry.prepared
         });

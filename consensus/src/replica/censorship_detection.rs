@@ -1,4 +1,5 @@
-//! Detects a primary that censors a transaction by leaving it out of blocks that have room for it (R38, R40).
+//! Detects a primary that censors a transaction by leaving it out of blocks that have room for it (R38, R40). Rules
+//! such as R38 are in `docs/internals/protocol.md`.
 
 use super::effect::Effect;
 use super::{Pending, Replica};
@@ -63,7 +64,7 @@ pub(super) struct OmittedTransactions(VecDeque<(TransactionId, BTreeSet<Validato
 
 impl OmittedTransactions {
     /// Records that a primary left out a transaction. Returns how many different primaries have done so.
-    fn by(&mut self, primary: ValidatorIndex, transaction: TransactionId) -> usize {
+    fn record(&mut self, primary: ValidatorIndex, transaction: TransactionId) -> usize {
         let place = self.0.iter().position(|(other, _)| *other == transaction);
         let (_, mut primaries) = place.and_then(|place| self.0.remove(place)).unwrap_or_default();
         primaries.insert(primary);
@@ -83,7 +84,7 @@ impl OmittedTransactions {
 impl Replica {
     /// Processes a new summary of the mempool, which the driver sends after a change or a commit.
     pub(super) fn on_pending(&mut self, pending: Pending) {
-        (self.pending, self.nothing_on) = (pending, None);
+        (self.pending, self.exhausted_parent) = (pending, None);
         self.watch();
     }
 
@@ -122,9 +123,9 @@ impl Replica {
             return;
         }
         let primary = self.primary();
-        let count = self.epoch.passed_over.by(primary, transaction);
+        let count = self.epoch.omitted.record(primary, transaction);
         if count >= self.epoch.quorum().one_honest() && !has_bug!(self, ExcusesNothing) {
-            self.epoch.passed_over.forget(transaction);
+            self.epoch.omitted.forget(transaction);
             self.out.push(Effect::Excuse(transaction));
         }
     }
@@ -150,14 +151,14 @@ mod tests {
 
     #[test]
     fn r40_what_was_passed_over_is_remembered_for_so_many() {
-        let mut passed_over = OmittedTransactions::default();
+        let mut omitted = OmittedTransactions::default();
         let id = |i: usize| TransactionId([u8::try_from(i).unwrap(); 32]);
         for i in 0..=SUSPECTED_MAX {
-            assert_eq!(passed_over.by(ValidatorIndex(0), id(i)), 1);
+            assert_eq!(omitted.record(ValidatorIndex(0), id(i)), 1);
         }
-        assert_eq!(passed_over.0.len(), SUSPECTED_MAX);
-        assert_eq!(passed_over.by(ValidatorIndex(0), id(1)), 1, "the same primary");
-        assert_eq!(passed_over.by(ValidatorIndex(2), id(1)), 2);
-        assert_eq!(passed_over.by(ValidatorIndex(2), id(0)), 1, "the oldest went");
+        assert_eq!(omitted.0.len(), SUSPECTED_MAX);
+        assert_eq!(omitted.record(ValidatorIndex(0), id(1)), 1, "the same primary");
+        assert_eq!(omitted.record(ValidatorIndex(2), id(1)), 2);
+        assert_eq!(omitted.record(ValidatorIndex(2), id(0)), 1, "the oldest went");
     }
 }

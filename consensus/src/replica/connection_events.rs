@@ -1,10 +1,10 @@
 //! Reacts to new and lost connections, so that a replica which missed messages need not wait for
 //! half the view timeout (R33).
 //!
-//! If a primary crashes during a broadcast, only some validators have its last proposals. All validators lose
-//! their connection to it at about the same time. Each then sends a progress report (`Status`), and those
-//! that hold more proposals relay them (R34). Correctness does not depend on these events. They cost at most
-//! one Status per validator every `status_ms`.
+//! If a primary crashes during a broadcast, only some validators have its last proposals. All validators lose their
+//! connection to it at about the same time. Each then sends a progress report (`Status`), and those that hold more
+//! proposals relay them (R34). Correctness does not depend on these events. They cost at most one Status per validator
+//! every `status_ms`. Rules such as R33 are in `docs/internals/protocol.md`.
 
 use super::retransmission::ResponseKind;
 use super::{Phase, Replica};
@@ -19,12 +19,12 @@ impl Replica {
     /// Handles a new connection by sending the peer a progress report (`Status`), and retransmitting messages
     /// that it may have missed.
     pub(super) fn on_connected(&mut self, peer: ValidatorIndex) {
-        let mute = self.view.phase != Phase::Normal && has_bug!(self, MuteRelaysNothing);
-        if self.epoch.me.is_some() && !mute && self.may_respond(peer, ResponseKind::Connected) {
+        let is_muted_by_bug = self.view.phase != Phase::Normal && has_bug!(self, MuteRelaysNothing);
+        if self.epoch.me.is_some() && !is_muted_by_bug && self.may_respond(peer, ResponseKind::Connected) {
             self.send_status_to(peer);
             self.resend_now();
         }
-        self.repeat_recall(peer, ResponseKind::RecallOnNewWire);
+        self.repeat_recall(peer, ResponseKind::RecallOnConnect);
         self.repeat_answer(peer);
     }
 
@@ -46,9 +46,9 @@ impl Replica {
 
     /// Returns whether `peer` has just connected, or the primary has just disconnected. In both cases, a
     /// single progress report (`Status`) from `peer` is enough to relay the proposals that it lacks.
-    pub(super) fn has_new_wire(&self, peer: ValidatorIndex) -> bool {
+    pub(super) fn has_connection_changed(&self, peer: ValidatorIndex) -> bool {
         let recent = |at: &Time| *at + self.settings.status_ms > self.now.time;
         let changed = [(peer, ResponseKind::Connected), (self.primary(), ResponseKind::Disconnected)];
-        changed.iter().any(|key| self.epoch.sent.helped.get(key).is_some_and(recent))
+        changed.iter().any(|key| self.epoch.sent.responses.get(key).is_some_and(recent))
     }
 }

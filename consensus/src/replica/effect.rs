@@ -1,4 +1,5 @@
-//! The inputs that a replica processes and the effects that it returns.
+//! The inputs that a replica processes and the effects that it returns. Rules such as R32 are in
+//! `docs/internals/protocol.md`.
 
 use crate::evidence::Evidence;
 use crate::message::{EpochContext, Message, Outgoing, SealedBlock, Signed, Unsigned, Verified};
@@ -174,7 +175,7 @@ pub enum Hint {
     /// The network's round trip to the nearest validators that form a quorum with the replica, in milliseconds.
     ///
     /// With it, a primary keeps as many blocks in flight as the delay calls for, and the view timeout has a smaller margin for
-    /// the part of a commit that is spent on the wire (R31).
+    /// the part of a commit's latency that is network delay (R31).
     RoundTripMs(u64),
     /// Whether the transport has lost contact with the current primary. Send this before an [`Input::Tick`].
     ///

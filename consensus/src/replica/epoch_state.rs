@@ -1,4 +1,5 @@
-//! The part of a replica's state that lasts for one epoch, and is replaced as a whole by the next (R45).
+//! The part of a replica's state that lasts for one epoch, and is replaced as a whole by the next (R45). Rules such as
+//! R45 are in `docs/internals/protocol.md`.
 
 use super::blocks::{Blocks, BrokenChain};
 use super::censorship_detection::OmittedTransactions;
@@ -74,7 +75,7 @@ pub(super) struct EpochState {
     pub(super) asks: ViewChangeRequests,
 
     /// The transactions for whose censorship primaries were suspected (R40).
-    pub(super) passed_over: OmittedTransactions,
+    pub(super) omitted: OmittedTransactions,
     /// How often this replica has suspected a primary of proposing late (R60).
     pub(super) suspicions: Suspicions,
     /// The adaptive view timeout (R31).
@@ -84,7 +85,7 @@ pub(super) struct EpochState {
     /// The time of this replica's last proposal, from which the wait for the next batch is measured.
     pub(super) proposed_at: Time,
     /// The measurements that decide whether pipelining blocks is worthwhile.
-    pub(super) overlap: PipelineLatencies,
+    pub(super) pipelining: PipelineLatencies,
     /// The times of recent messages, which rate-limit retransmissions and responses (R30).
     pub(super) sent: LastSent,
 }
@@ -120,12 +121,12 @@ impl EpochState {
             votes: Votes::default(),
             late: LateVotes::default(),
             asks: ViewChangeRequests::default(),
-            passed_over: OmittedTransactions::default(),
+            omitted: OmittedTransactions::default(),
             suspicions: Suspicions::default(),
             timeout: Timeout::new(settings.timeout_base_ms, settings.timeout_max_ms, quorum.f()),
             timers: Timers::default(),
             proposed_at: now,
-            overlap: PipelineLatencies::default(),
+            pipelining: PipelineLatencies::default(),
             sent: LastSent::default(),
             tip,
         }

@@ -1,4 +1,5 @@
-//! Epoch changes, in which a replica moves from one validator set to the next (R45, R46).
+//! Epoch changes, in which a replica moves from one validator set to the next (R45, R46). Rules such as R45 are in
+//! `docs/internals/protocol.md`.
 
 use super::Replica;
 use super::effect::{Effect, OldEpoch, Peer};
@@ -26,9 +27,9 @@ impl Replica {
         if context.epoch.0 != self.epoch.context.epoch.0 + 1 || context.start_block != self.epoch.tip.block {
             return;
         }
-        let is_recorded = self.later.as_ref().is_some_and(|durable| durable.epoch >= context.epoch);
+        let is_recorded = self.later_vote_log.as_ref().is_some_and(|durable| durable.epoch >= context.epoch);
         if of_new_key.is_some() {
-            self.later = None;
+            self.later_vote_log = None;
             self.has_lost_record &= has_bug!(self, LossFollowsNode);
         } else if !is_recorded {
             self.persist(Record::Epoch(context.epoch));
@@ -65,16 +66,16 @@ impl Replica {
             }
             None => self.epoch.me = None,
         }
-        self.later = Some(Box::new(durable));
+        self.later_vote_log = Some(Box::new(durable));
     }
 
     /// Restores the votes that the replica signed in this epoch before it lost its ledger, if there are any.
     fn resume_later_epoch(&mut self) {
-        let Some(durable) = self.later.take() else { return };
+        let Some(durable) = self.later_vote_log.take() else { return };
         let epoch = self.epoch.context.epoch;
         if durable.epoch > epoch {
             self.epoch.me = None;
-            self.later = Some(durable);
+            self.later_vote_log = Some(durable);
         } else if durable.epoch == epoch {
             self.restore(*durable, Vec::new());
         }
@@ -86,12 +87,12 @@ impl Replica {
     pub(super) fn on_other_epoch(&mut self, peer: Peer, epoch: Epoch) {
         let now = self.now.time;
         let again_ms = self.settings.status_ms;
-        self.epoch.sent.peers_helped.retain(|_, at| *at + again_ms > now);
-        if self.epoch.sent.peers_helped.contains_key(&peer) || self.epoch.sent.peers_helped.len() >= PEERS_MAX
-        {
+        let responses = &mut self.epoch.sent.other_epoch_responses;
+        responses.retain(|_, at| *at + again_ms > now);
+        if responses.contains_key(&peer) || responses.len() >= PEERS_MAX {
             return;
         }
-        self.epoch.sent.peers_helped.insert(peer, now);
+        responses.insert(peer, now);
         if epoch < self.epoch.context.epoch {
             self.out.push(Effect::ShowEpochEnd { peer, epoch });
         } else if epoch > self.epoch.context.epoch {
@@ -128,7 +129,7 @@ impl Replica {
     /// another vote in that epoch.
     pub(super) fn release_old_epoch(&mut self) {
         // A vote log of a later epoch must keep its votes for this one, because the replica still uses them.
-        if self.later.is_none() {
+        if self.later_vote_log.is_none() {
             self.persist(Record::Released);
         }
         self.out.push(Effect::ReleaseOldEpoch(OldEpoch::Key));

@@ -1,5 +1,5 @@
-//! Processes commit certificates: executes their blocks in order, advances the committed tip and
-//! discards obsolete data (R8, R22, R36, R42, R43).
+//! Processes commit certificates: executes their blocks in order, advances the committed tip and discards obsolete data
+//! (R8, R22, R36, R42, R43). Rules such as R8 are in `docs/internals/protocol.md`.
 
 use super::blocks::{BrokenChain, Execution};
 use super::effect::{Effect, Halt};
@@ -113,6 +113,7 @@ impl Replica {
         true
     }
 
+    /// Requests what is missing below a certificate: all blocks from its signers, or only `hash` if it is the next one.
     fn fetch_decided(&mut self, hash: BlockHash, certificate: &CommitCertificate) {
         if certificate.height > self.epoch.tip.height.next() {
             for signature in certificate.signatures.iter() {
@@ -130,6 +131,7 @@ impl Replica {
         }
     }
 
+    /// Makes an executed block the tip. `path` leads from that block up to the one that `certificate` names.
     fn commit_block(&mut self, block: &SealedBlock, certificate: CommitCertificate, path: &[SealedBlock]) {
         let height = block.height();
         let hash = block.hash();
@@ -137,7 +139,7 @@ impl Replica {
         let path = path.iter().skip(1).map(|block| block.header().clone()).collect();
         self.out.push(Effect::Commit { block: block.clone(), certificate: certificate.clone(), path });
         let timestamp_ms = block.header().timestamp_ms;
-        let opens = self.is_opening();
+        let is_first_of_epoch = self.is_opening();
         self.epoch.tip =
             CommittedTip { height, block: hash, result, timestamp_ms, certificate: Some(certificate) };
         self.epoch.tip_at = self.now.time;
@@ -159,7 +161,7 @@ impl Replica {
         let latency_ms = accepted.map(|accepted| self.now.time.0.saturating_sub(accepted.0));
         self.epoch.timeout.committed(latency_ms, self.round_trip_ms);
         if let Some(latency_ms) = latency_ms {
-            self.epoch.overlap.committed(latency_ms, self.view.accepted_up_to() > height);
+            self.epoch.pipelining.committed(latency_ms, self.view.accepted_up_to() > height);
         }
         self.check_tip_time();
         self.forget(height);
@@ -169,7 +171,7 @@ impl Replica {
             self.view.timer.stop();
         }
         self.withdraw_ask();
-        if opens {
+        if is_first_of_epoch {
             self.release_old_epoch();
         }
         if ends_epoch {

@@ -1,5 +1,5 @@
-//! Lets a primary give up its view, so that the others need not wait for a timeout (R58). It does
-//! so before a planned shutdown, or if it may not propose after a crash.
+//! Lets a primary give up its view, so that the others need not wait for a timeout (R58). It does so before a planned
+//! shutdown, or if it may not propose after a crash. Rules such as R58 are in `docs/internals/protocol.md`.
 
 use super::{Effect, Input, Phase, Replica};
 use crate::message::{Signed, Suspect, Unsigned};
@@ -22,6 +22,7 @@ impl Replica {
         self.step(now, Input::Tick)
     }
 
+    /// Makes a primary relay its transactions and complain about itself, on which the others request the next view.
     pub(super) fn give_view_up(&mut self) {
         if self.is_primary() && self.votes_now() && !self.view.is_given_up {
             let suspect =
@@ -41,6 +42,7 @@ impl Replica {
         self.view.is_given_up
     }
 
+    /// Marks the view as given up if `suspect` is the primary's complaint about itself.
     pub(super) fn notice_hand_over(&mut self, suspect: &Signed<Suspect>) {
         let Suspect { view, transaction, .. } = suspect.payload;
         self.view.is_given_up |=

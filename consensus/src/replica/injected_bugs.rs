@@ -1,5 +1,5 @@
-//! Injected bugs, which show that the tests detect a violation of each rule. They can be injected only in
-//! builds with debug assertions.
+//! Injected bugs, which show that the tests detect a violation of each rule. They can be injected only in builds with
+//! debug assertions. Rules such as R19 are in `docs/internals/protocol.md`.
 
 use super::blocks::RequestState;
 use super::outbox::WithheldMessage;

@@ -1,8 +1,8 @@
 //! Defers the signature verification of votes that can no longer affect the outcome (R59).
 //!
-//! Of the n − 1 votes that a replica receives in each phase, n − q arrive after it has formed the
-//! certificate. They matter only as the newest message that their signer has signed (R42), or as
-//! half of the evidence of double signing (R37).
+//! Of the n − 1 votes that a replica receives in each phase, n − q arrive after it has formed the certificate. They
+//! matter only as the newest message that their signer has signed (R42), or as half of the evidence of double signing
+//! (R37). Rules such as R59 are in `docs/internals/protocol.md`.
 
 use super::Replica;
 use crate::message::Message;
@@ -37,10 +37,10 @@ pub(super) struct LateVotes(BTreeMap<ValidatorIndex, BTreeMap<Slot, Message>>);
 impl LateVotes {
     /// Stores an unverified vote. Of its signer's votes, keeps only those of the current view above
     /// the tip, and the newest of each kind.
-    fn keep(&mut self, signer: ValidatorIndex, (slot, vote): (Slot, Message), (view, tip): (View, Height)) {
+    fn keep(&mut self, signer: ValidatorIndex, slot: Slot, vote: Message, view: View, tip: Height) {
         let kept = self.0.entry(signer).or_default();
         kept.insert(slot, vote);
-        let newest = [false, true].map(|kind| kept.keys().rfind(|slot| slot.is_commit == kind).copied());
+        let newest = [false, true].map(|is_commit| kept.keys().rfind(|s| s.is_commit == is_commit).copied());
         kept.retain(|slot, _| slot.view == view && slot.height > tip || newest.contains(&Some(*slot)));
     }
 
@@ -78,7 +78,7 @@ impl Replica {
         let quorum = self.q() - usize::from(has_bug!(self, SetsNeededVoteAside));
         let is_late = is_usual && (slot.height <= tip || self.epoch.votes.has_enough_of(vote, quorum));
         if is_late {
-            self.epoch.late.keep(signer, (slot, vote.clone()), (view, tip));
+            self.epoch.late.keep(signer, slot, vote.clone(), view, tip);
         }
         is_late
     }

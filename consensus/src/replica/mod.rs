@@ -37,6 +37,8 @@
 //! | `votes.rs`, `view_change_requests.rs`, `blocks.rs`, `timers.rs` | Tables of votes, view requests, blocks and timers | |
 //! | `effect.rs`, `accessors.rs` | Inputs, effects and accessors | |
 //! | `injected_bugs.rs` | Injected bugs, for test builds only | |
+//!
+//! Rules such as R3 are in `docs/internals/protocol.md`.
 
 #[macro_use]
 mod injected_bugs;
@@ -232,7 +234,7 @@ pub struct Replica {
     overdue: Overdue,
     /// The parent block on top of which the mempool has no transactions left to propose. The transactions
     /// that are still pending may already be in uncommitted blocks.
-    nothing_on: Option<BlockHash>,
+    exhausted_parent: Option<BlockHash>,
 
     /// The network's round trip to a quorum in milliseconds, as far as the driver has measured it.
     round_trip_ms: u64,
@@ -246,7 +248,7 @@ pub struct Replica {
     /// Whether a peer has shown that this key's vote log is incomplete (R47).
     has_lost_record: bool,
     /// The state of the vote log, if it belongs to an epoch that the ledger has not reached yet (R14).
-    later: Option<Box<DurableState>>,
+    later_vote_log: Option<Box<DurableState>>,
     /// The number of times that the replica has started.
     starts: u64,
     /// The id of the vote log record that counts this start of the replica. No view change request (`Ask`) is

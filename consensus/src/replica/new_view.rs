@@ -1,5 +1,5 @@
-//! Creates and processes NewView messages, and starts a view from the block that they determine (the anchor)
-//! (R12, R16, R17, R19–R25, R29; PBFT §4.4).
+//! Creates and processes NewView messages, and starts a view from the block that they determine (the anchor) (R12, R16,
+//! R17, R19–R25, R29; PBFT §4.4). Rules such as R12 are in `docs/internals/protocol.md`.
 
 use super::blocks::{BrokenChain, RequestState};
 use super::effect::{Effect, Halt};

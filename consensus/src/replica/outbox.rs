@@ -1,5 +1,5 @@
-//! Withholds outgoing messages until their records in the vote log (the protection against double signing)
-//! are durable (R9–R13).
+//! Withholds outgoing messages until their records in the vote log (the protection against double signing) are durable
+//! (R9–R13). Rules such as R9 are in `docs/internals/protocol.md`.
 
 use super::Replica;
 use super::effect::{Effect, Halt};
@@ -38,6 +38,7 @@ pub(super) struct OwnVote<T> {
 }
 
 impl Replica {
+    /// Asks the driver to write a vote log record, and returns the id with which the driver will confirm it.
     pub(super) fn persist(&mut self, record: Record) -> PersistId {
         self.last_persist = PersistId(self.last_persist.0 + 1);
         self.out.push(Effect::Persist(self.last_persist, record));

@@ -14,13 +14,13 @@ const DISTANT_MS: u64 = 4;
 /// commit takes three one-way delays, and the rest of its latency is processing. At most two blocks are in
 /// that part at once, so busy processors get fewer and larger blocks.
 pub(super) fn distant_wait_ms(latency_ms: u64, round_trip_ms: u64, window: u64) -> Option<u64> {
-    let wire_ms = round_trip_ms.saturating_add(round_trip_ms / 2);
-    let spread_ms = latency_ms.max(wire_ms).div_ceil(window.saturating_sub(1).max(2));
-    (round_trip_ms >= DISTANT_MS).then(|| spread_ms.max(latency_ms.saturating_sub(wire_ms) / 2))
+    let network_ms = round_trip_ms.saturating_add(round_trip_ms / 2);
+    let spread_ms = latency_ms.max(network_ms).div_ceil(window.saturating_sub(1).max(2));
+    (round_trip_ms >= DISTANT_MS).then(|| spread_ms.max(latency_ms.saturating_sub(network_ms) / 2))
 }
 
 /// The number of commits for which pipelining is suspended after it has increased latency.
-const ONE_BY_ONE_FOR: u32 = 64;
+const SUSPENDED_COMMITS: u32 = 64;
 
 /// The recent commit latencies from which the primary decides whether to pipeline blocks.
 #[derive(Clone, Copy, Debug, Default)]
@@ -30,14 +30,14 @@ pub(super) struct PipelineLatencies {
     /// Whether the next block to be committed was in flight with its parent.
     has_followed: bool,
     /// The number of commits until pipelining is tried again, or 0 if it is active.
-    held_for: u32,
+    suspended_for: u32,
 }
 
 impl PipelineLatencies {
     /// Records the latency from a block's acceptance to its commit. `is_followed` is whether its
     /// child is already in flight.
     pub(super) fn committed(&mut self, latency_ms: u64, is_followed: bool) {
-        self.held_for = self.held_for.saturating_sub(1);
+        self.suspended_for = self.suspended_for.saturating_sub(1);
         let was_alone = !self.has_followed && !is_followed;
         self.has_followed = is_followed;
         if was_alone {
@@ -48,7 +48,7 @@ impl PipelineLatencies {
         {
             // With two blocks in flight, a transaction waits for a quarter of a commit instead of
             // half. A commit that takes a fifth longer cancels that gain.
-            self.held_for = ONE_BY_ONE_FOR;
+            self.suspended_for = SUSPENDED_COMMITS;
         }
     }
 
@@ -56,7 +56,7 @@ impl PipelineLatencies {
     /// latency. With pipelining, it is half that latency, which keeps two or three blocks in
     /// flight. Otherwise, the batch waits for the commit, for at most four times the latency.
     pub(super) const fn wait_ms(self, latency_ms: u64) -> u64 {
-        if self.held_for == 0 { latency_ms / 2 } else { latency_ms.saturating_mul(4) }
+        if self.suspended_for == 0 { latency_ms / 2 } else { latency_ms.saturating_mul(4) }
     }
 }
 
@@ -82,7 +82,7 @@ mod tests {
             assert_eq!(overlap.wait_ms(100), 50);
         }
         overlap.committed(121, false);
-        for _ in 0..ONE_BY_ONE_FOR {
+        for _ in 0..SUSPENDED_COMMITS {
             assert_eq!(overlap.wait_ms(100), 400);
             overlap.committed(200, false);
         }

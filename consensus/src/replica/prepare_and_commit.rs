@@ -1,5 +1,5 @@
-//! PBFT's normal case, in which a replica accepts a proposal and sends its Prepare and Commit votes
-//! (R4–R11, R15–R17; PBFT §4.2).
+//! PBFT's normal case, in which a replica accepts a proposal and sends its Prepare and Commit votes (R4–R11, R15–R17;
+//! PBFT §4.2). Rules such as R4 are in `docs/internals/protocol.md`.
 
 use super::blocks::{Execution, RequestState};
 use super::effect::Effect;
@@ -39,6 +39,8 @@ impl Replica {
         if view < self.view.number || !self.in_reach(height) {
             return;
         }
+        // The current view keeps one proposal per height. For later views, each primary has a single slot, which
+        // holds the lowest height of its highest view.
         let early = self.epoch.early.get(&primary).filter(|_| view > self.view.number);
         let known = if view == self.view.number { self.view.proposals.get(&height) } else { early };
         match known {
@@ -166,7 +168,7 @@ impl Replica {
             }
             let Some(entry) = self.epoch.blocks.get_mut(block.hash()) else { return };
             match entry.valid {
-                RequestState::No => {
+                RequestState::NotSent => {
                     entry.valid = RequestState::Waiting;
                     self.out.push(Effect::Validate(block));
                     return;
@@ -193,7 +195,7 @@ impl Replica {
     pub(super) fn store(&mut self, hash: BlockHash) {
         let Some(entry) = self.epoch.blocks.get_mut(hash) else { return };
         entry.prepared = true;
-        if entry.stored == RequestState::No {
+        if entry.stored == RequestState::NotSent {
             entry.stored = RequestState::Waiting;
             self.out.push(Effect::StoreBody(entry.block.clone()));
         }
@@ -202,7 +204,7 @@ impl Replica {
     pub(super) fn store_and_execute(&mut self, hash: BlockHash) {
         self.store(hash);
         let Some(entry) = self.epoch.blocks.get_mut(hash) else { return };
-        if entry.executed == RequestState::No {
+        if entry.executed == RequestState::NotSent {
             entry.executed = RequestState::Waiting;
             self.out.push(Effect::Execute(entry.block.clone()));
         }

@@ -1,5 +1,5 @@
-//! The primary's duties: reserving heights in its vote log (leases), requesting batches of transactions, and
-//! proposing blocks, including empty ones (R6, R10).
+//! The primary's duties: reserving heights in its vote log (leases), requesting batches of transactions, and proposing
+//! blocks, including empty ones (R6, R10). Rules such as R6 are in `docs/internals/protocol.md`.
 
 use super::blocks::RequestState;
 use super::effect::Effect;
@@ -44,9 +44,9 @@ impl Replica {
         }
         let parent = self.parent()?;
         let height = parent.height.next();
-        let free =
+        let is_unused =
             height > self.view.proposing.proposed_up_to && !self.view.own_prepares.contains_key(&height);
-        (self.within_window(height) && free).then_some(parent)
+        (self.within_window(height) && is_unused).then_some(parent)
     }
 
     /// Returns whether the next block has a height that this primary may have proposed before it
@@ -76,8 +76,8 @@ impl Replica {
             return;
         }
         let in_flight = parent.height > self.epoch.tip.height;
-        let left = self.nothing_on != Some(parent.block);
-        let pending = if left { self.pending } else { Pending::Nothing };
+        let may_have_more = self.exhausted_parent != Some(parent.block);
+        let pending = if may_have_more { self.pending } else { Pending::Nothing };
         let due = match pending {
             Pending::Some { full, .. } if full || !in_flight => Some(self.now.time),
             Pending::Some { .. } => Some(self.epoch.proposed_at + self.batch_wait_ms()),
@@ -115,7 +115,7 @@ impl Replica {
     fn batch_wait_ms(&self) -> u64 {
         let latency_ms = self.commit_ms();
         let paced = distant_wait_ms(latency_ms, self.round_trip_ms, self.settings.window)
-            .unwrap_or_else(|| self.epoch.overlap.wait_ms(latency_ms));
+            .unwrap_or_else(|| self.epoch.pipelining.wait_ms(latency_ms));
         self.settings.batch_wait_ms.max(paced.min(self.settings.timeout_base_ms / 4))
     }
 
@@ -123,13 +123,14 @@ impl Replica {
     ///
     /// - An epoch without a block gets one immediately (R46).
     /// - An idle chain gets one every `max_idle_ms`, if that is set.
-    /// - A view without a certificate gets one, which withdraws view change requests (R26) and
-    ///   opens the window (R7).
+    /// - A view without a certificate gets one, whose commit makes the validators withdraw their view change
+    ///   requests (R26) and allows more than one block in flight (R7).
     fn heartbeat_at(&self) -> Option<Time> {
-        let untried = self.view.number > View::ZERO && self.epoch.commit_view < Some(self.view.number);
-        let tail = untried.then(|| self.view.entered_at + IDLE_STATUS_FACTOR * self.settings.status_ms);
+        let has_no_commit = self.view.number > View::ZERO && self.epoch.commit_view < Some(self.view.number);
+        let first_of_view =
+            has_no_commit.then(|| self.view.entered_at + IDLE_STATUS_FACTOR * self.settings.status_ms);
         let opening = self.is_opening().then_some(self.view.entered_at);
-        [opening, tail, self.idle_block_at()].into_iter().flatten().min()
+        [opening, first_of_view, self.idle_block_at()].into_iter().flatten().min()
     }
 
     /// Returns the time at which `max_idle_ms` calls for an empty block, if that is set.
@@ -176,7 +177,7 @@ impl Replica {
         }
         self.view.proposing.batch_requested = None;
         if transactions.is_empty() {
-            self.nothing_on = Some(parent);
+            self.exhausted_parent = Some(parent);
             return;
         }
         if let Some(parent) = self.next_parent().filter(|next| next.block == parent) {
@@ -193,7 +194,7 @@ impl Replica {
                 entry.valid = RequestState::Answer(true);
             }
             // The block holds all pending transactions. The driver will report any new ones.
-            self.nothing_on = (!self.pending.is_full()).then(|| block.hash());
+            self.exhausted_parent = (!self.pending.is_full()).then(|| block.hash());
             self.broadcast(Unsigned::Proposal(self.epoch.context.epoch, self.view.number, block));
         }
     }

@@ -1,4 +1,5 @@
-//! Suspects a primary that delays transactions (R39), and replaces one that has become silent.
+//! Suspects a primary that delays transactions (R39), and replaces one that has become silent. Rules such as R39 are in
+//! `docs/internals/protocol.md`.
 
 use super::retransmission::IDLE_STATUS_FACTOR;
 use super::{Phase, Replica};

@@ -1,5 +1,5 @@
-//! The checks before a validator votes for a proposal: no conflicting vote, the right parent and proposer, and a timestamp
-//! near its own clock.
+//! The checks before a validator votes for a proposal: no conflicting vote, the right parent and proposer, and a
+//! timestamp near its own clock. Rules such as R6 are in `docs/internals/protocol.md`.
 
 use super::Replica;
 use super::prepare_and_commit::Parent;

@@ -1,4 +1,5 @@
-//! Starts a replica from only its vote log, its ledger's tip and its stored uncommitted blocks (R14).
+//! Starts a replica from only its vote log, its ledger's tip and its stored uncommitted blocks (R14). Rules such as R14
+//! are in `docs/internals/protocol.md`.
 
 use super::blocks::{ABANDONED_MAX, RequestState};
 use super::epoch_state::EpochState;
@@ -71,14 +72,14 @@ impl Replica {
             out: Vec::new(),
             recent,
             pending: Pending::Nothing,
-            nothing_on: None,
+            exhausted_parent: None,
             round_trip_ms: 0,
             block_interval_ms: 0,
             unreachable: None,
             overdue: Overdue::Unreported,
             halted: None,
             has_lost_record: false,
-            later: None,
+            later_vote_log: None,
             starts: 0,
             start_record: PersistId(0),
             next_ask_sequence: 0,

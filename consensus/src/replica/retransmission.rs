@@ -1,5 +1,5 @@
-//! Progress reports (`Status`), retransmission and timer handling, with which a replica catches up and helps
-//! lagging peers (R28–R34, R48).
+//! Progress reports (`Status`), retransmission and timer handling, with which a replica catches up and helps lagging
+//! peers (R28–R34, R48). Rules such as R28 are in `docs/internals/protocol.md`.
 
 use super::effect::{Effect, Peer};
 use super::timers::take_due;
@@ -33,22 +33,22 @@ pub(super) enum ResponseKind {
     EarlierNewest,
     /// The response to the validator's latest request for the messages that it has signed (`Recall`),
     /// repeated because it has just connected.
-    NewestOnNewWire,
+    NewestOnConnect,
     /// This replica's request for the messages that peers have seen it sign (`Recall`), repeated for a
     /// validator whose own Recall shows that it has entered the epoch.
     Recall,
     /// This replica's request for the messages that peers have seen it sign (`Recall`), repeated because the
     /// validator has just connected.
-    RecallOnNewWire,
+    RecallOnConnect,
 }
 
 /// The times at which rate-limited messages were last sent.
 #[derive(Clone, Debug, Default)]
 pub(super) struct LastSent {
     /// The time of the last response of each kind to each validator.
-    pub(super) helped: BTreeMap<(ValidatorIndex, ResponseKind), Time>,
+    pub(super) responses: BTreeMap<(ValidatorIndex, ResponseKind), Time>,
     /// The time of the last response to each peer that is in another epoch.
-    pub(super) peers_helped: BTreeMap<Peer, Time>,
+    pub(super) other_epoch_responses: BTreeMap<Peer, Time>,
     /// The time at which this replica last broadcast its progress report (`Status`).
     pub(super) status: Option<Time>,
     /// The recent requests for committed blocks: the validator asked, the target height and the time (R34).
@@ -112,16 +112,17 @@ impl Replica {
                 }
             }
             Phase::Changing { target } => {
-                let there = if has_bug!(self, TimerForExactView) {
+                let ready_for_target = if has_bug!(self, TimerForExactView) {
                     self.epoch.asks.view_changes(target).len()
                 } else {
                     self.epoch.asks.at_least(target)
                 };
-                (there >= self.q()).then_some(WaitReason::View)
+                (ready_for_target >= self.q()).then_some(WaitReason::View)
             }
         }
     }
 
+    /// Starts and stops the timers according to what the replica now waits for. It runs after every step.
     pub(super) fn arm_timers(&mut self) {
         let now = self.now.time;
         self.epoch.timers.resend.get_or_insert(now + self.settings.status_ms);
@@ -257,7 +258,8 @@ impl Replica {
             return;
         }
         let before = self.epoch.asks.status(signer, &status.payload, self.now.time);
-        if view == self.view.number && (before == Some(status.payload) || self.has_new_wire(signer)) {
+        if view == self.view.number && (before == Some(status.payload) || self.has_connection_changed(signer))
+        {
             self.help_with_proposals(signer, prepared);
         }
         if tip > self.epoch.tip.height {
@@ -285,13 +287,14 @@ impl Replica {
         }
     }
 
-    pub(super) fn may_respond(&mut self, peer: ValidatorIndex, help: ResponseKind) -> bool {
+    /// Returns whether the rate limit allows a response of this kind to `peer` now, and if so counts it as sent.
+    pub(super) fn may_respond(&mut self, peer: ValidatorIndex, kind: ResponseKind) -> bool {
         let now = self.now.time;
-        let again =
-            self.epoch.sent.helped.get(&(peer, help)).is_none_or(|at| *at + self.settings.status_ms <= now);
+        let last = self.epoch.sent.responses.get(&(peer, kind));
+        let again = last.is_none_or(|at| *at + self.settings.status_ms <= now);
         let allowed = again && Some(peer) != self.epoch.me;
         if allowed {
-            self.epoch.sent.helped.insert((peer, help), now);
+            self.epoch.sent.responses.insert((peer, kind), now);
         }
         allowed
     }

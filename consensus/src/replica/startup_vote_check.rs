@@ -1,5 +1,5 @@
-//! The startup check against double signing. Before its first vote, a replica asks its peers for
-//! the newest messages that they have seen it sign (R42, R47).
+//! The startup check against double signing. Before its first vote, a replica asks its peers for the newest messages
+//! that they have seen it sign (R42, R47). Rules such as R42 are in `docs/internals/protocol.md`.
 
 use super::Replica;
 use super::effect::{Effect, Lost};
@@ -15,7 +15,7 @@ use std::collections::{BTreeMap, BTreeSet};
 #[derive(Clone, Debug)]
 pub(super) struct StartupCheck {
     /// This replica's request to its peers for the newest messages that they have seen it sign.
-    pub(super) question: Recall,
+    pub(super) request: Recall,
     /// The validators that have responded without showing a message signed by this replica that its vote log
     /// lacks.
     pub(super) answered: BTreeSet<ValidatorIndex>,
@@ -110,15 +110,15 @@ impl Replica {
         if self.epoch.me.is_none() || has_bug!(self, VotesUnasked) {
             return;
         }
-        let question = Recall { epoch: self.epoch.context.epoch, start: self.starts, clock: self.now.clock };
-        self.epoch.recalling = Some(StartupCheck { question, answered: BTreeSet::new() });
+        let request = Recall { epoch: self.epoch.context.epoch, start: self.starts, clock: self.now.clock };
+        self.epoch.recalling = Some(StartupCheck { request, answered: BTreeSet::new() });
         self.settle_recall();
         self.resend_recall();
     }
 
     pub(super) fn resend_recall(&mut self) {
-        if let Some(question) = self.epoch.recalling.as_ref().map(|recalling| recalling.question) {
-            self.broadcast(Unsigned::Recall(question));
+        if let Some(request) = self.epoch.recalling.as_ref().map(|recalling| recalling.request) {
+            self.broadcast(Unsigned::Recall(request));
         }
     }
 
@@ -127,13 +127,14 @@ impl Replica {
     /// previous epoch or changing its network key, and the next block may be waiting for its response.
     pub(super) fn repeat_recall(&mut self, peer: ValidatorIndex, why: ResponseKind) {
         let open = self.epoch.recalling.as_ref().filter(|recalling| !recalling.answered.contains(&peer));
-        if let Some(question) = open.map(|recalling| recalling.question)
+        if let Some(request) = open.map(|recalling| recalling.request)
             && self.may_respond(peer, why)
         {
-            self.out.push(Effect::Send(peer, Outgoing::Own(Unsigned::Recall(question))));
+            self.out.push(Effect::Send(peer, Outgoing::Own(Unsigned::Recall(request))));
         }
     }
 
+    /// Ends the startup check once a quorum, which includes this replica, has responded.
     fn settle_recall(&mut self) {
         let answers = self.epoch.recalling.as_ref().map(|recalling| recalling.answered.len());
         if answers.is_some_and(|answers| answers + 1 >= self.q()) {
@@ -195,13 +196,13 @@ impl Replica {
         let asker = recall.signer;
         // An old Recall has its own rate limit, so that replaying it cannot block a later one.
         let latest = self.epoch.seen.is_latest(asker, &recall.payload);
-        let help = if latest { ResponseKind::Newest } else { ResponseKind::EarlierNewest };
-        self.answer_recall(asker, recall.payload, help);
+        let kind = if latest { ResponseKind::Newest } else { ResponseKind::EarlierNewest };
+        self.answer_recall(asker, recall.payload, kind);
         self.repeat_recall(asker, ResponseKind::Recall);
     }
 
-    fn answer_recall(&mut self, asker: ValidatorIndex, recall: Recall, help: ResponseKind) {
-        if self.epoch.me.is_some() && self.may_respond(asker, help) {
+    fn answer_recall(&mut self, asker: ValidatorIndex, recall: Recall, kind: ResponseKind) {
+        if self.epoch.me.is_some() && self.may_respond(asker, kind) {
             let seen = self.epoch.seen.of(asker).clone();
             let newest = Box::new(Newest { asker, recall, seen });
             self.out.push(Effect::Send(asker, Outgoing::Own(Unsigned::Newest(newest))));
@@ -216,14 +217,14 @@ impl Replica {
         self.answer_recall(
             asker,
             Recall { epoch: self.epoch(), start, clock },
-            ResponseKind::NewestOnNewWire,
+            ResponseKind::NewestOnConnect,
         );
     }
 
     pub(super) fn on_newest(&mut self, newest: &Signed<Newest>) {
         let Newest { asker, recall, seen } = &newest.payload;
         let Some(recalling) = &mut self.epoch.recalling else { return };
-        if Some(*asker) != self.epoch.me || *recall != recalling.question || newest.signer == *asker {
+        if Some(*asker) != self.epoch.me || *recall != recalling.request || newest.signer == *asker {
             return;
         }
         recalling.answered.insert(newest.signer);

@@ -1,8 +1,8 @@
-//! Ends the term of a primary that keeps transactions waiting (R41) or dates its blocks far in the past (R72).
-//!
-//! Nothing that a primary puts into its blocks excuses it from these rules. They use the wall clock, because a driver may
-//! pause the monotonic clock while it executes the primary's blocks. A jump of the wall clock can cause a wrong Suspect,
-//! which is safe.
+//! Ends the term of a primary that keeps transactions waiting (R41) or dates its blocks far in the past (R72). The
+//! *term* is the time for which a validator stays primary. These rules apply whatever its blocks contain. They use the
+//! wall clock, because the driver (the code that performs the replica's I/O) may pause the monotonic clock while it
+//! executes those blocks. A jump of the wall clock can cause a needless complaint (`Suspect`), which is safe. Rules
+//! such as R41 are in `docs/internals/protocol.md`.
 
 use super::Replica;
 use super::hand_over::NO_TRANSACTION;
@@ -16,7 +16,7 @@ pub(super) const TERM_TIMEOUTS: u64 = 8;
 /// A primary is suspected if its block is dated more than this many milliseconds before its commit.
 pub(super) const LAG_MS: u64 = 30_000;
 
-/// What the driver has said about overdue transactions.
+/// The driver's latest report of an overdue transaction.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Overdue {
     /// The driver makes no reports, so a full block of pending transactions counts as overdue.
@@ -62,7 +62,7 @@ impl Replica {
     /// Suspects the primary if its block that has just been committed is dated far in the past (R72).
     ///
     /// The time before the replica entered the view does not count. Even if every primary's clock seems slow to the others,
-    /// each therefore stays in office for a while.
+    /// each therefore remains primary for at least [`LAG_MS`].
     pub(super) fn check_tip_time(&mut self) {
         let tip = &self.epoch.tip;
         let view = &self.view;

@@ -1,4 +1,4 @@
-//! A replica's timers and its adaptive view timeout (R28–R33).
+//! A replica's timers and its adaptive view timeout (R28–R33). Rules such as R28 are in `docs/internals/protocol.md`.
 
 use super::term_limit::TERM_TIMEOUTS;
 use crate::time::Time;
@@ -14,7 +14,7 @@ const LATENCY_FACTOR: u64 = 4;
 /// for a slow network.
 const LATENCIES_MAX: usize = 8;
 /// The number of base timeouts to which slow commits can raise the timeout of a view change. A faulty primary can slow its commits
-/// down at will, and must not buy time for a faulty successor that way.
+/// down at will, which must not give a faulty successor a longer timeout.
 const INHERITED_TIMEOUTS: u64 = 3;
 
 /// The deadlines of the current view. A value of `None` means that the timer is stopped.
@@ -102,9 +102,9 @@ impl Timeout {
     }
 
     /// Returns how long a view that has been entered may go without a commit.
-    ///
-    /// A primary that has started its view is not down, so its time also doubles with the failed views that leave [`Self::ms`] as it
-    /// is. It grows only to the term that a faulty primary can take anyway (R41).
+    /// The first f failed views do not double [`Self::ms`], because their primaries may simply be down. A primary that has
+    /// started its view is running, so this time doubles with each of those failures after the first. It is limited to the
+    /// time for which a faulty primary can delay transactions anyway (R41).
     pub(super) fn in_view_ms(&self) -> u64 {
         let doublings = self.failures.min(self.faulty_max).saturating_sub(1);
         let doubled_ms = self.current_ms.saturating_mul(2_u64.saturating_pow(doublings as u32));

@@ -1,7 +1,8 @@
 //! Detects a primary that takes far longer to propose a transaction than the backups take to vote (R60).
 //!
-//! The rule follows Prime (Amir et al., IEEE TDSC 8(4), 2011). A backup times only *probes*, which are transactions that it
-//! has itself announced to the primary. Nobody can therefore make a primary look slow by withholding a transaction from it.
+//! The rule follows Prime (Amir et al., IEEE TDSC 8(4), 2011). A backup times only *probes*, which are transactions
+//! that it has itself announced to the primary. Nobody can therefore make a primary look slow by withholding a
+//! transaction from it. Rules such as R60 are in `docs/internals/protocol.md`.
 
 use super::Replica;
 use crate::message::SealedBlock;
@@ -90,6 +91,7 @@ impl Replica {
         for transaction in block.block().transactions.iter() {
             let place = waiting.iter().position(|(probe, _)| *probe == transaction.id());
             if let Some((probe, since)) = place.and_then(|place| waiting.remove(place)) {
+                // Shift in this probe's result, and keep the latest `SAMPLES` bits.
                 *slow = (*slow << 1 | u64::from(now > since + allowed_ms)) % (1 << SAMPLES);
                 last = Some(probe);
             }
@@ -119,7 +121,8 @@ impl Replica {
     ///
     /// It is based on the Prepare and Commit phases, which take one round trip within a quorum,
     /// plus the time to execute and to sync. It doubles after every f + 1 suspicions, because one
-    /// of those primaries was correct. The minimum block interval comes on top (R76).
+    /// of those primaries was correct. It is at least 3/8 of the base timeout. The minimum
+    /// block interval comes on top (R76).
     fn allowed_turnaround_ms(&self) -> u64 {
         let usual_ms =
             (VOTING_FACTOR * self.epoch.timeout.slowest_ms()).max(3 * self.settings.timeout_base_ms / 8);

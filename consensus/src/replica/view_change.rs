@@ -1,5 +1,5 @@
-//! Lets a replica request a view change with an `Ask` message while it keeps voting, and stop voting with a
-//! ViewChange once enough validators agree (R13, R18, R26–R28; PBFT §4.4).
+//! Lets a replica request a view change with an `Ask` message while it keeps voting, and stop voting with a ViewChange
+//! once enough validators agree (R13, R18, R26–R28; PBFT §4.4). Rules such as R13 are in `docs/internals/protocol.md`.
 
 use super::outbox::WithheldMessage;
 use super::{Phase, Replica};

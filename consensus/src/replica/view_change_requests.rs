@@ -1,5 +1,5 @@
-//! Tracks each validator's latest view change request, from which a replica determines its target
-//! view (R26–R28).
+//! Tracks each validator's latest view change request, from which a replica determines its target view (R26–R28). Rules
+//! such as R26 are in `docs/internals/protocol.md`.
 
 use crate::message::{Ask, AskCounter, SignedViewChange, Status, ViewChange};
 use crate::time::Time;
@@ -7,6 +7,7 @@ use quorate_types::{ValidatorIndex, View};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+/// The latest messages of one validator that bear on view changes.
 #[derive(Clone, Debug, Default)]
 struct Latest {
     /// The counter and the target view of the validator's latest view change request (`Ask`), which is the
@@ -92,7 +93,8 @@ impl ViewChangeRequests {
         *suspects = Some(view).max(*suspects);
     }
 
-    /// Returns how many validators suspect the primary of `view` or request a later view (R39).
+    /// Returns how many validators suspect the primary of `view` or request a later view (R39). Only an
+    /// injected bug clears `asks_count`, which leaves out those requests.
     pub(super) fn against(&self, view: View, asks_count: bool) -> usize {
         let against = |l: &&Latest| l.suspects == Some(view) || asks_count && l.target() > Some(view);
         self.latest.values().filter(against).count()

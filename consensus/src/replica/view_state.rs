@@ -1,4 +1,5 @@
-//! The part of a replica's state that lasts for one view, and is replaced as a whole by the next (R13, R44).
+//! The part of a replica's state that lasts for one view, and is replaced as a whole by the next (R13, R44). Rules such
+//! as R13 are in `docs/internals/protocol.md`.
 
 use super::Phase;
 use super::censorship_detection::CensorshipWatch;

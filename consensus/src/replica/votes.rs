@@ -1,5 +1,5 @@
-//! The table of Prepare and Commit votes by height and validator. It keeps only each validator's
-//! latest view, which bounds the memory that a peer can fill.
+//! The table of Prepare and Commit votes by height and validator. It keeps only each validator's latest view, which
+//! bounds the memory that a peer can fill. Rules such as R2 are in `docs/internals/protocol.md`.
 
 use crate::evidence::Evidence;
 use crate::message::{Message, Signed};
@@ -11,6 +11,7 @@ use quorate_types::{
 };
 use std::collections::BTreeMap;
 
+/// One validator's latest votes at one height.
 #[derive(Clone, Debug, Default)]
 struct Slot {
     prepare: Option<Signed<PrepareVote>>,

@@ -1,5 +1,6 @@
-//! Performs the replica's effects. All writes of one call become durable in a single sync. Only
-//! then is the replica notified, so that it releases its withheld messages (R10–R12).
+//! Performs the replica's effects. All writes of one call become durable in a single sync. Only then is the replica
+//! notified, so that it releases its withheld messages (R10–R12). Rules such as R10 are in
+//! `docs/internals/protocol.md`.
 
 use super::host::{Alarm, Host, Output};
 use super::pool::Limits;
@@ -44,13 +45,13 @@ impl<S: Service, D: Storage> Host<S, D> {
         if self.replica.deadline().is_some_and(|due| due <= self.now.time) {
             self.inputs.push_back(Input::Tick);
             let overdue_ms = OVERDUE_TIMEOUTS * self.settings.timeout_base_ms;
-            let overdue = self.pool.overdue(self.execution.next(), self.now.time, overdue_ms);
+            let overdue = self.pool.overdue(self.execution.next_nonces(), self.now.time, overdue_ms);
             self.inputs.push_front(Input::Hint(Hint::Overdue(overdue)));
         }
         loop {
             while let Some(input) = self.inputs.pop_front() {
                 for effect in self.replica.step(self.now, input) {
-                    self.carry_out(effect)?;
+                    self.perform(effect)?;
                 }
             }
             self.report_pending();
@@ -61,7 +62,7 @@ impl<S: Service, D: Storage> Host<S, D> {
         }
     }
 
-    pub(super) fn carry_out(&mut self, effect: Effect) -> Result<(), Error> {
+    pub(super) fn perform(&mut self, effect: Effect) -> Result<(), Error> {
         match effect {
             Effect::Persist(id, record) => {
                 self.append(record);
@@ -82,7 +83,9 @@ impl<S: Service, D: Storage> Host<S, D> {
             }
             Effect::Sign(unsigned) => drop(self.sign(unsigned)),
             Effect::RequestBatch { parent, height } => {
-                let first = usize::try_from(height.0 % self.execution.next().len() as u64).unwrap_or(0);
+                // The host whose operations are taken first changes with each height.
+                let first =
+                    usize::try_from(height.0 % self.execution.next_nonces().len() as u64).unwrap_or(0);
                 self.execution.reach(parent, &self.bodies);
                 let next = self.execution.next_after(parent);
                 let transactions = next.map(|next| self.pool.take(next, first, BLOCK)).unwrap_or_default();
@@ -107,7 +110,7 @@ impl<S: Service, D: Storage> Host<S, D> {
             Effect::Sync { peer, to } => self.ask_for_blocks(peer, to),
             Effect::RelayTransactions { first } => {
                 let first = first.and_then(|first| self.pool.get(first)).cloned();
-                let some = self.pool.take(self.execution.next(), usize::from(self.me.0), RELAY);
+                let some = self.pool.take(self.execution.next_nonces(), usize::from(self.me.0), RELAY);
                 let others = some.into_iter().filter(|other| Some(other) != first.as_ref());
                 let waiting = first.iter().cloned().chain(others).take(RELAY_OPERATIONS_MAX).collect();
                 if let Ok(waiting) = List::new(waiting) {
@@ -199,7 +202,7 @@ impl<S: Service, D: Storage> Host<S, D> {
         let proof = CertifiedHeader { header, result, path, commit: certificate };
         self.reply(block, &proof, replies);
         self.outputs.push(Output::Committed(Box::new(Committed { block: block.clone(), proof })));
-        self.pool.settle(self.execution.next());
+        self.pool.settle(self.execution.next_nonces());
         self.renumber();
         self.mempool_changed = true;
         let operations = &block.block().transactions;
@@ -240,7 +243,7 @@ impl<S: Service, D: Storage> Host<S, D> {
     /// Signs submitted operations again with new nonces if a pending operation from before a restart has
     /// taken their nonce. Their original transactions can never execute.
     fn renumber(&mut self) {
-        let next = self.execution.next().get(usize::from(self.me.0)).copied().unwrap_or(Nonce::ZERO);
+        let next = self.execution.next_nonces().get(usize::from(self.me.0)).copied().unwrap_or(Nonce::ZERO);
         while let Some(first) = self.own.first_entry().filter(|first| *first.key() < next) {
             let (ticket, transaction) = first.remove();
             if let Some(operation) = operation::read(&transaction, &self.settings.set, self.settings.chain) {
@@ -264,10 +267,10 @@ impl<S: Service, D: Storage> Host<S, D> {
             return;
         }
         (self.mempool_changed, self.reported_view) = (false, view);
-        let waits = self.pool.has_ready(self.execution.next());
+        let waits = self.pool.has_ready(self.execution.next_nonces());
         let pending = if waits {
-            let oldest = self.pool.oldest(self.execution.next());
-            Pending::Some { oldest, full: self.pool.fills(self.execution.next(), BLOCK) }
+            let oldest = self.pool.oldest(self.execution.next_nonces());
+            Pending::Some { oldest, full: self.pool.fills(self.execution.next_nonces(), BLOCK) }
         } else {
             Pending::Nothing
         };

@@ -1,4 +1,5 @@
-//! The errors that a host (one replica of a replicated service) returns.
+//! The errors that a host (one replica of a replicated service) returns. Rules such as R47 are in
+//! `docs/internals/protocol.md`.
 
 use super::operation::OPERATION_BYTES_MAX;
 use super::{MESSAGE_BYTES_MAX, WAITING_MAX};

@@ -1,5 +1,5 @@
-//! Validates blocks and executes them tentatively, keeping one service state for each uncommitted
-//! block (R6, R23).
+//! Validates blocks and executes them tentatively, keeping one service state for each uncommitted block (R6, R23).
+//! Rules such as R6 are in `docs/internals/protocol.md`.
 
 use super::pool::Pool;
 use super::reply::receipt_hash;
@@ -55,7 +55,7 @@ impl<S: Service> Execution<S> {
     }
 
     /// Returns each host's next nonce in the committed state.
-    pub(super) fn next(&self) -> &[Nonce] {
+    pub(super) fn next_nonces(&self) -> &[Nonce] {
         &self.committed.next
     }
 

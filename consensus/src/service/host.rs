@@ -1,4 +1,5 @@
-//! The host, which combines a replica with a service, a mempool and storage.
+//! The host, which combines a replica with a service, a mempool and storage. Rules such as R37 are in
+//! `docs/internals/protocol.md`.
 
 use super::execution::Execution;
 use super::pool::Pool;
@@ -76,6 +77,7 @@ pub struct Host<S, D> {
     pub(super) next_ticket: u64,
     /// Whether the replica needs a new summary of the mempool.
     pub(super) mempool_changed: bool,
+    /// Whether the last summary of the mempool had ready operations, and the view in which it was computed.
     pub(super) reported_pending: bool,
     pub(super) reported_view: View,
 
@@ -95,6 +97,7 @@ pub struct Host<S, D> {
     pub(super) neighbours: BTreeMap<ValidatorIndex, Neighbour>,
     pub(super) inputs: VecDeque<Input>,
     pub(super) outputs: Vec<Output>,
+    /// Whether the vote log was found to be incomplete, so that this key must never vote again.
     pub(super) lost: bool,
     pub(super) stopped: bool,
 }
@@ -194,7 +197,7 @@ impl<S: Service, D: Storage> Host<S, D> {
 
     /// Signs an operation, adds it to the mempool and broadcasts it to the other hosts.
     pub(super) fn enqueue(&mut self, ticket: Ticket, operation: &[u8]) -> Result<(), Error> {
-        let next = self.execution.next().get(usize::from(self.me.0)).copied().unwrap_or_default();
+        let next = self.execution.next_nonces().get(usize::from(self.me.0)).copied().unwrap_or_default();
         let nonce = self.pool.free_nonce(self.me, next);
         let signed = operation::sign(operation, nonce, self.settings.chain, &self.key)?;
         self.pool.insert(self.me, next, signed.clone(), self.now.time)?;

@@ -121,7 +121,8 @@
 //! - There is no state sync. A host executes all committed operations again when it starts, and a lagging host
 //!   executes everything that it missed.
 //!
-//! A complete Quorate node supports both validator set changes and state sync.
+//! A complete Quorate node supports both validator set changes and state sync. Rules such as R47 are in
+//! `docs/internals/protocol.md`.
 
 mod effects;
 mod error;

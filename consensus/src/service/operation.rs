@@ -51,6 +51,7 @@ pub(super) fn read<'a>(
     let [step] = &body.instructions[..] else { return None };
     let Instruction::PutData { namespace, key, value } = &step.instruction else { return None };
     let host = PublicKey(body.account.0);
+    // Accept none of the optional features of a transaction, including those that protocol version 3 added.
     let plain = body.chain == ChainTag::from(chain)
         && step.actor.is_none()
         && *namespace == body.account

@@ -1,5 +1,5 @@
-//! Handles messages from other hosts: consensus messages, relayed operations, and requests and
-//! responses for catching up (R30, R33, R34).
+//! Handles messages from other hosts: consensus messages, relayed operations, and requests and responses for catching
+//! up (R30, R33, R34). Rules such as R30 are in `docs/internals/protocol.md`.
 
 use super::host::Host;
 use super::storage::Key;
@@ -30,9 +30,9 @@ impl<S: Service, D: Storage> Host<S, D> {
                 }
                 self.inputs.push_back(Input::Message(verify(message, &self.context)?));
             }
-            Wire::WantBody(hash) => return self.show_body(from, hash),
+            Wire::WantBody(hash) => return self.send_body(from, hash),
             Wire::Body(block) => self.inputs.push_back(Input::Block(block)),
-            Wire::WantBlocks(above) => return self.show_blocks(from, above),
+            Wire::WantBlocks(above) => return self.send_blocks(from, above),
             Wire::Blocks(blocks) => return self.on_blocks(from, blocks.into_inner()),
             Wire::Operations(operations) => return self.on_operations(&operations),
         }
@@ -44,7 +44,7 @@ impl<S: Service, D: Storage> Host<S, D> {
         for transaction in operations {
             let read = operation::read(transaction, &self.settings.set, self.settings.chain);
             let host = read.ok_or(Error::ForgedOperation)?.host;
-            let next = self.execution.next().get(usize::from(host.0)).copied().unwrap_or_default();
+            let next = self.execution.next_nonces().get(usize::from(host.0)).copied().unwrap_or_default();
             if self.pool.has_room(host, next, transaction) {
                 self.execution.check(transaction)?;
                 self.pool.insert(host, next, transaction.clone(), self.now.time)?;
@@ -95,7 +95,7 @@ impl<S: Service, D: Storage> Host<S, D> {
         Ok(())
     }
 
-    fn show_body(&mut self, to: ValidatorIndex, hash: BlockHash) -> Result<(), Error> {
+    fn send_body(&mut self, to: ValidatorIndex, hash: BlockHash) -> Result<(), Error> {
         let body = match (self.bodies.get(&hash), self.recent.get(&hash)) {
             (Some(body), _) => Some(body.clone()),
             (None, Some(height)) => read_block(&self.storage, *height)?.map(|stored| stored.block),
@@ -107,14 +107,14 @@ impl<S: Service, D: Storage> Host<S, D> {
         Ok(())
     }
 
-    fn show_blocks(&mut self, to: ValidatorIndex, above: Height) -> Result<(), Error> {
+    fn send_blocks(&mut self, to: ValidatorIndex, above: Height) -> Result<(), Error> {
         let mut blocks = Vec::new();
         let mut bytes = 0;
         let mut height = above.next();
         while height <= self.replica.tip().height && blocks.len() < SYNC_BLOCKS_MAX {
             let Some(stored) = read_block(&self.storage, height)? else { break };
             bytes += encode(&stored).len();
-            // One block always fits (`wire.rs`); the frame around them takes a few bytes.
+            // `wire.rs` asserts that one block always fits. 16 bytes cover the message's tag and the list's length.
             if bytes + 16 > MESSAGE_BYTES_MAX || !self.may_answer(to, &stored.block) {
                 break;
             }
@@ -130,6 +130,7 @@ impl<S: Service, D: Storage> Host<S, D> {
     /// Returns whether sending this block stays within the peer's byte budget for the current
     /// `status_ms` (R30).
     fn may_answer(&mut self, to: ValidatorIndex, block: &SealedBlock) -> bool {
+        // The size is estimated, with 4 bytes for each transaction's length and 1,024 for the header and the proof.
         let length: usize = block.block().transactions.iter().map(|t| t.bytes().len() + 4).sum();
         let (since, bytes) = &mut self.neighbours.entry(to).or_default().answered;
         if *since + self.settings.status_ms <= self.now.time {

@@ -1,5 +1,5 @@
-//! The mempool of pending operations. Each host has its own queue, ordered by nonce, so that no
-//! host can displace another's operations.
+//! The mempool of pending operations. Each host has its own queue, ordered by nonce, so that no host can displace
+//! another's operations. Rules such as R40 are in `docs/internals/protocol.md`.
 
 use super::{Error, WAITING_MAX};
 use crate::time::Time;
@@ -20,6 +20,7 @@ struct Waiting {
     excused: bool,
 }
 
+/// The queue of one host's pending operations, with their total size.
 #[derive(Clone, Debug, Default)]
 struct Lane {
     waiting: BTreeMap<Nonce, Waiting>,

@@ -1,5 +1,5 @@
-//! Starts a host from its storage alone: the vote log, the committed blocks, which are executed
-//! again, and the uncommitted blocks (R14).
+//! Starts a host from its storage alone: the vote log, the committed blocks, which are executed again, and the
+//! uncommitted blocks (R14). Rules such as R14 are in `docs/internals/protocol.md`.
 
 use super::effects::RECENT_MAX;
 use super::execution::Execution;
@@ -89,7 +89,7 @@ impl<S: Service, D: Storage> Host<S, D> {
             stopped: false,
         };
         for effect in effects {
-            host.carry_out(effect)?;
+            host.perform(effect)?;
         }
         host.run()?;
         Ok(host)

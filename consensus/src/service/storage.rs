@@ -1,7 +1,7 @@
 //! Durable storage for a host's vote log and blocks.
 //!
-//! Implement [`Storage`] on top of files or a database, and call [`initialise`] once when you create the host's
-//! key. For tests, [`Memory`] keeps the entries in memory.
+//! Implement [`Storage`] on top of files or a database, and call [`initialise`] once when you create the host's key.
+//! For tests, [`Memory`] keeps the entries in memory. Rules such as R47 are in `docs/internals/protocol.md`.
 
 use super::error::Error;
 use quorate_types::codec::encode;

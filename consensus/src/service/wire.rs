@@ -1,4 +1,4 @@
-//! The messages that hosts exchange, and their size limits.
+//! The messages that hosts exchange, and their size limits. Rules such as R22 are in `docs/internals/protocol.md`.
 
 use super::{Error, MESSAGE_BYTES_MAX};
 use crate::message::{Message, SealedBlock};
@@ -20,7 +20,8 @@ pub(super) const RELAY_BYTES_MAX: usize = 128 * 1024;
 /// Maximum number of blocks in one response. The replica buffers this many above its tip.
 pub(super) const SYNC_BLOCKS_MAX: usize = 16;
 
-/// A generous upper bound on the size of a block's proof, with its headers and signatures, in bytes.
+/// A generous upper bound on the size of a block's proof, with its headers and signatures, in bytes. It allows
+/// 256 bytes for each header, and 1,024 for the rest of the certificate.
 const PROOF_BYTES_MAX: usize =
     PATH_HEADERS_MAX * 256 + VALIDATORS_MAX * size_of::<ValidatorSignature>() + 1024;
 const _: () = assert!(BLOCK_BYTES_MAX + 4 * BLOCK_OPERATIONS_MAX + PROOF_BYTES_MAX < MESSAGE_BYTES_MAX);

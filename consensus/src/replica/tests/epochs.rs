@@ -241,7 +241,7 @@ fn r46_a_key_is_retired_once_its_seat_is_over_and_never_before_it_had_one() {
 fn r47_who_comes_into_the_epoch_late_is_asked_again_at_once() {
     let (mut rig, last) = at_the_end();
     rig.step(started(next_context(&last)));
-    let question = Unsigned::Recall(rig.replica.epoch.recalling.as_ref().unwrap().question);
+    let question = Unsigned::Recall(rig.replica.epoch.recalling.as_ref().unwrap().request);
     let again = Effect::Send(ValidatorIndex(2), crate::Outgoing::Own(question.clone()));
     let theirs = Input::Message(crate::Verified::vouched(signed(2, question)));
     for sign in [theirs, Input::Connected(ValidatorIndex(2))] {
@@ -254,7 +254,7 @@ fn r47_who_comes_into_the_epoch_late_is_asked_again_at_once() {
 fn r47_a_question_that_came_before_its_wire_was_ready_is_answered_again() {
     let (mut rig, last) = at_the_end();
     rig.step(started(next_context(&last)));
-    let question = Unsigned::Recall(rig.replica.epoch.recalling.as_ref().unwrap().question);
+    let question = Unsigned::Recall(rig.replica.epoch.recalling.as_ref().unwrap().request);
     let effects = rig.step(Input::Message(crate::Verified::vouched(signed(2, question))));
     let is_answer =
         |effect: &&Effect| matches!(effect, Effect::Send(_, crate::Outgoing::Own(Unsigned::Newest(_))));

@@ -120,7 +120,7 @@ impl Rig {
     /// Responds to the replica's pending request for the messages that it has signed (`Recall`), on behalf of
     /// all other validators (R47).
     pub(super) fn settle_recall(&mut self) {
-        let question = self.replica.epoch.recalling.as_ref().map(|recalling| recalling.question);
+        let question = self.replica.epoch.recalling.as_ref().map(|recalling| recalling.request);
         if let Some(recall) = question {
             self.answer(&recall, |_| NewestSigned::default());
         }
