@@ -83,7 +83,7 @@ impl Task {
         for (key, address) in self.dialer.due(Instant::now(), |key| self.sessions.is_direct(key)) {
             if key.peer_id().is_ok_and(|peer| self.peers.key(&peer).is_none()) {
                 // The peer is temporarily banned.
-                self.dialer.found(key);
+                self.dialer.lookup_finished(key);
                 continue;
             }
             let commands = self.commands.clone();
@@ -114,7 +114,7 @@ impl Task {
     }
 
     /// Records a failed direct dial of an unconnected peer, with its address and the reason.
-    pub(crate) fn failed(&mut self, key: NetworkKey, why: &str) {
+    pub(crate) fn record_failed_dial(&mut self, key: NetworkKey, why: &str) {
         let Some(address) = self.dialer.address(key).filter(|_| !self.sessions.contains(key)) else { return };
         let why = format!("{address}: {why}");
         if self.unreached.borrow().get(&key) != Some(&why) {

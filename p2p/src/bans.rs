@@ -15,7 +15,7 @@ const REMEMBERED: Duration = Duration::from_secs(2 * 3_600);
 struct Ban {
     lasts: Duration,
     until: Instant,
-    over: bool,
+    has_ended: bool,
 }
 
 /// The current and recent bans of peers.
@@ -30,19 +30,20 @@ impl Bans {
     pub(crate) fn refuse(&mut self, now: Instant, peer: PeerId) -> Duration {
         let before = self.by_peer.get(&peer);
         let lasts = before.map_or(REFUSAL_FIRST, |before| (before.lasts * 2).min(REFUSAL_MAX));
-        self.by_peer.insert(peer, Ban { lasts, until: now + lasts, over: false });
+        self.by_peer.insert(peer, Ban { lasts, until: now + lasts, has_ended: false });
         lasts
     }
 
     /// Forgets old bans, and returns the peers whose bans have just ended.
     pub(crate) fn expire(&mut self, now: Instant) -> Vec<PeerId> {
-        self.by_peer.retain(|_, refusal| now < refusal.until + REMEMBERED);
-        let over = self.by_peer.iter_mut().filter(|(_, refusal)| !refusal.over && refusal.until <= now);
-        over.map(|(peer, refusal)| {
-            refusal.over = true;
-            *peer
-        })
-        .collect()
+        self.by_peer.retain(|_, ban| now < ban.until + REMEMBERED);
+        let ended = self.by_peer.iter_mut().filter(|(_, ban)| !ban.has_ended && ban.until <= now);
+        ended
+            .map(|(peer, ban)| {
+                ban.has_ended = true;
+                *peer
+            })
+            .collect()
     }
 }
 

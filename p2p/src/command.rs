@@ -12,6 +12,7 @@ use zeroize::Zeroizing;
 /// A command for the task that owns the libp2p swarm.
 pub(crate) enum Command {
     Publish(Bytes),
+    /// Reports whether the application accepts a gossip message, so that it may be forwarded.
     Verdict {
         message: MessageId,
         source: PeerId,
@@ -31,6 +32,7 @@ pub(crate) enum Command {
         key: NetworkKey,
         found: Result<Vec<Multiaddr>, String>,
     },
+    /// Reports that a peer has accepted this node's message stream. `session` numbers the period of being connected.
     Ready {
         key: NetworkKey,
         session: u64,
@@ -39,6 +41,7 @@ pub(crate) enum Command {
         secret: Zeroizing<[u8; 32]>,
         answer: oneshot::Sender<Result<(), Error>>,
     },
+    /// Disconnects a peer and bans it temporarily.
     Refuse {
         peer: NetworkKey,
         why: &'static str,

@@ -42,6 +42,7 @@ const RESOLVE_TIMEOUT: Duration = Duration::from_secs(15);
 /// Maximum number of resolved addresses that are tried for one host name.
 const ADDRESSES_MAX: usize = 8;
 
+/// The dial schedule of one peer. `due` is the time of the next dial, and `pause` the delay after it.
 #[derive(Debug)]
 struct Target {
     address: String,
@@ -52,7 +53,7 @@ struct Target {
     /// The time of one extra dial before `due`, shortly after startup.
     early: Option<Instant>,
     /// Whether a lookup of the peer's host name is in progress.
-    looked_up: bool,
+    is_resolving: bool,
 }
 
 /// The schedule for dialling disconnected peers.
@@ -88,7 +89,7 @@ impl Dialer {
                     quick: QUICK_DIALS,
                     due: now + self.first_pause(peer.key),
                     early: (!self.has_started && self.local > peer.key).then(|| now + AFTER_START),
-                    looked_up: false,
+                    is_resolving: false,
                 },
             };
             targets.insert(peer.key, target);
@@ -116,14 +117,14 @@ impl Dialer {
     }
 
     /// Records that the lookup of a peer's host name has finished.
-    pub(crate) fn found(&mut self, key: NetworkKey) {
+    pub(crate) fn lookup_finished(&mut self, key: NetworkKey) {
         if let Some(target) = self.targets.get_mut(&key) {
-            target.looked_up = false;
+            target.is_resolving = false;
         }
     }
 
     /// Returns the peers to dial now, with their configured addresses. A peer is not returned again
-    /// until [`Self::found`] reports that its lookup has finished.
+    /// until [`Self::lookup_finished`] reports that its lookup has finished.
     pub(crate) fn due(
         &mut self,
         now: Instant,
@@ -132,10 +133,10 @@ impl Dialer {
         let mut due = Vec::new();
         for (key, target) in &mut self.targets {
             let is_early = target.early.take_if(|early| *early <= now).is_some();
-            if !(is_early || target.due <= now) || target.looked_up || connected(*key) {
+            if !(is_early || target.due <= now) || target.is_resolving || connected(*key) {
                 continue;
             }
-            target.looked_up = true;
+            target.is_resolving = true;
             due.push((*key, target.address.clone()));
             if target.due <= now {
                 // Add up to a quarter as jitter, so that peers that start together do not dial in
@@ -212,7 +213,7 @@ mod tests {
 
         fn due(&mut self, connected: bool) -> Vec<(NetworkKey, String)> {
             let due = self.0.due(self.1, |_| connected);
-            due.iter().for_each(|(key, _)| self.0.found(*key));
+            due.iter().for_each(|(key, _)| self.0.lookup_finished(*key));
             due
         }
 
@@ -286,7 +287,7 @@ mod tests {
         assert_eq!(dialer.due(now, |_| false).len(), 1);
         now += RESOLVE_TIMEOUT;
         assert!(dialer.due(now, |_| false).is_empty());
-        dialer.found(LARGE);
+        dialer.lookup_finished(LARGE);
         assert_eq!(dialer.due(now, |_| false).len(), 1);
     }
 

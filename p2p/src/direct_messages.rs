@@ -82,6 +82,7 @@ impl Sender {
         let mut ready = Some(Command::Ready { key: self.key, session: self.session });
         let mut failures = 0;
         while !queue.is_closed() {
+            // Each consecutive attempt gets one more `ACCEPT_TIMEOUT`, up to five.
             failures = (failures + 1).min(5);
             match self.open(ACCEPT_TIMEOUT * failures).await {
                 Ok(stream) => {

@@ -50,7 +50,7 @@ pub struct Config {
 #[derive(Clone, Debug)]
 pub struct Network {
     local: NetworkKey,
-    present: watch::Receiver<NetworkKey>,
+    current_key: watch::Receiver<NetworkKey>,
     address: SocketAddr,
     pub(crate) peers: Peers,
     commands: mpsc::Sender<Command>,
@@ -106,17 +106,17 @@ async fn start_with(
         peer.key.peer_id().map_err(Error::Setup)?;
     }
     let names = Names::of(&config.chain)?;
-    let (mut swarm, inlet) = make(key, &names)?;
+    let (mut swarm, incoming_circuits) = make(key, &names)?;
     let address = listen(&mut swarm, config.listen).await?;
     let control = swarm.behaviour().streams.new_control();
-    let relaying = Relaying::new(local, control.clone(), &names, inlet)?;
+    let relaying = Relaying::new(local, control.clone(), &names, incoming_circuits)?;
     let (command_tx, commands) = mpsc::channel(COMMANDS_WAITING_MAX);
     let (event_tx, events) = mpsc::channel(EVENTS_WAITING_MAX);
     let (connected_tx, connected) = watch::channel(Vec::new());
     let (elsewhere_tx, on_other_chains) = watch::channel(BTreeMap::new());
     let (unreached_tx, unreached) = watch::channel(BTreeMap::new());
     let (wanted_tx, wanted) = watch::channel(config.peers);
-    let (local_tx, present) = watch::channel(local);
+    let (local_tx, current_key) = watch::channel(local);
     let peers = Peers::default();
     let counters = Arc::new(Counters::default());
     let mut task = Task {
@@ -125,7 +125,7 @@ async fn start_with(
         names,
         address,
         local,
-        shown_local: local_tx,
+        current_key: local_tx,
         peers: peers.clone(),
         sessions: Sessions::default(),
         control,
@@ -141,8 +141,8 @@ async fn start_with(
         relaying,
         penalties: GossipPenalties::default(),
         bans: Bans::default(),
-        full: HashSet::new(),
-        behind: Backlog::default(),
+        over_budget: HashSet::new(),
+        backlog: Backlog::default(),
         requests: HashMap::new(),
     };
     task.set_peers();
@@ -150,7 +150,7 @@ async fn start_with(
     tokio::spawn(task.run(commands));
     let network = Network {
         local,
-        present,
+        current_key,
         address,
         peers,
         commands: command_tx,
@@ -177,7 +177,7 @@ impl Network {
     /// Returns this node's current network key, which [`Self::change_key`] replaces.
     #[must_use]
     pub fn present_key(&self) -> NetworkKey {
-        *self.present.borrow()
+        *self.current_key.borrow()
     }
 
     /// Switches to another network key, and keeps listening on the same address. All connections

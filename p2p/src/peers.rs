@@ -31,7 +31,7 @@ struct Table {
     queues: BTreeMap<NetworkKey, Queue>,
     /// The relay of each connected peer that has no direct connection.
     relays: BTreeMap<NetworkKey, NetworkKey>,
-    /// Whether this node takes no part in circuits.
+    /// Whether this node neither relays connections (circuits) for its peers nor uses them as relays.
     refuses_circuits: bool,
     /// The byte counters and send window of each connection on which a peer acknowledges data.
     meters: BTreeMap<NetworkKey, Weak<Meter>>,

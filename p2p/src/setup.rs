@@ -33,7 +33,8 @@ pub(crate) const STREAMS_PER_CONNECTION_MAX: usize = 64 + CIRCUITS_PER_PEER_MAX;
 /// Maximum time to wait for a listener to start.
 const LISTEN_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// A function that builds a libp2p swarm for a network key, with the inlet for its incoming circuits.
+/// A function that builds a libp2p swarm for a network key, with the handle that passes it incoming relayed
+/// connections (circuits).
 pub(crate) type MakeSwarm =
     Box<dyn FnMut(Keypair, &Names) -> Result<(Swarm<Behaviour>, CircuitSender), Error> + Send>;
 
@@ -67,7 +68,8 @@ where
     T::ListenerUpgrade: Send,
 {
     let behaviour = Behaviour::new(&key, names)?;
-    let (circuits, inlet) = CircuitTransport::new(behaviour.streams.new_control(), names.relay.clone());
+    let (circuits, incoming_circuits) =
+        CircuitTransport::new(behaviour.streams.new_control(), names.relay.clone());
     let transport = |key: &Keypair| {
         let transport = circuits
             .or_transport(raw)
@@ -88,7 +90,7 @@ where
             .with_idle_connection_timeout(IDLE_TIMEOUT)
             .with_substream_upgrade_protocol_override(Version::V1Lazy)
     });
-    Ok((builder.with_connection_timeout(DIAL_TIMEOUT).build(), inlet))
+    Ok((builder.with_connection_timeout(DIAL_TIMEOUT).build(), incoming_circuits))
 }
 
 /// Applies `UNCONFIRMED_TIMEOUT` to a socket. Only Linux supports this, so on other systems pings

@@ -1,4 +1,4 @@
-//! The streams on which peers acknowledge each other's bytes.
+//! The streams on which peers acknowledge each other's bytes, so that a sender can measure and pace its connection.
 //!
 //! Each side opens one stream and only reads from it. The other side writes one byte, and then [`Ack`] records of three
 //! little-endian `u64`s each.
@@ -21,9 +21,9 @@ use tokio::time::{sleep, timeout};
 const ACK_EVERY: Duration = Duration::from_millis(500);
 /// The time that a peer may take to accept the stream on which it acknowledges received bytes.
 const ACCEPT_TIMEOUT: Duration = Duration::from_secs(5);
-/// The first and the longest pause before the stream for a peer's acknowledgements of received bytes is
-/// opened again.
-const PAUSES: (Duration, Duration) = (Duration::from_millis(50), Duration::from_secs(60));
+/// The first pause before a failed stream of acknowledgements is opened again. It doubles with each failure.
+const FIRST_PAUSE: Duration = Duration::from_millis(50);
+const LONGEST_PAUSE: Duration = Duration::from_secs(60);
 
 /// The byte with which a peer accepts the stream on which it acknowledges received bytes.
 const ACCEPTED: u8 = 0x51;
@@ -53,13 +53,13 @@ impl Drop for Paced {
 impl Receiver {
     /// Receives the peer's acknowledgements and reopens a failed stream, until the future is dropped.
     pub(crate) async fn run(mut self) {
-        let mut pause = PAUSES.0;
+        let mut pause = FIRST_PAUSE;
         loop {
             if let Err(error) = urgently(self.receive()).await {
                 tracing::debug!(peer = %self.key, %error, "a peer does not acknowledge data, so its link is not paced");
             }
             sleep(pause).await;
-            pause = (2 * pause).min(PAUSES.1);
+            pause = (2 * pause).min(LONGEST_PAUSE);
         }
     }
 

@@ -29,7 +29,8 @@ const LOCAL_ACK_BYTES: u64 = 28 * 1024;
 /// The minimum number of bytes that a writer may write once the connection's send window has any room, which
 /// avoids tiny frames.
 const GRANT_BYTES: u64 = 4 * 1024;
-/// The time after which published gossip that has not been written is assumed to be dropped.
+/// The time for which gossip that is published but not yet written (*promised*) counts against the send window.
+/// After it, that gossip is assumed to be dropped.
 const PROMISE_LASTS: Duration = Duration::from_millis(100);
 /// A connection counts as saturated for this long after a writer has waited for room in the send window.
 /// Gossip advertises a batch for as long.
@@ -72,6 +73,7 @@ pub(crate) struct Meter {
     ack_due: Notify,
 }
 
+/// The contents of a [`Meter`]. Byte offsets count from the start of the connection.
 #[derive(Debug)]
 struct State {
     began: Instant,
@@ -91,6 +93,7 @@ struct State {
     reported: u64,
     /// When throughput was last measured, and the bytes that had been delivered and read by then.
     counted: (Instant, u64, u64),
+    /// The bytes per second that were delivered to the peer and read from it, as last measured.
     rates: (u64, u64),
 }
 

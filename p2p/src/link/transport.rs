@@ -28,7 +28,8 @@ tokio::task_local! {
 
 /// Runs a future whose writes do not wait for room in the connection's send window.
 ///
-/// libp2p hides a stream's type and connection from its user, so the task is the only place that both sides share.
+/// libp2p hides a stream's type and connection from its user, so a task-local variable is the only
+/// way for the future and the [`Substream`] below it to exchange data.
 pub(crate) fn urgently<F: Future>(future: F) -> impl Future<Output = F::Output> {
     URGENT.scope(RefCell::new(None), future)
 }
@@ -172,21 +173,21 @@ pub(crate) struct Substream<S> {
 impl<S> Substream<S> {
     /// Records this stream's connection for the current future, if that runs in `urgently` and so bypasses
     /// the send window. Returns whether it does.
-    fn introduce(&self) -> bool {
+    fn register_if_urgent(&self) -> bool {
         URGENT.try_with(|meter| meter.replace(Some(Arc::clone(&self.meter)))).is_ok()
     }
 }
 
 impl<S: AsyncRead + Unpin> AsyncRead for Substream<S> {
     fn poll_read(mut self: Pin<&mut Self>, cx: &mut Context<'_>, into: &mut [u8]) -> Poll<io::Result<usize>> {
-        self.introduce();
+        self.register_if_urgent();
         Pin::new(&mut self.inner).poll_read(cx, into)
     }
 }
 
 impl<S: AsyncWrite + Unpin> AsyncWrite for Substream<S> {
     fn poll_write(mut self: Pin<&mut Self>, cx: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
-        if self.introduce() || bytes.len() <= self.free_bytes.max(PING_BYTES) {
+        if self.register_if_urgent() || bytes.len() <= self.free_bytes.max(PING_BYTES) {
             let count = ready!(Pin::new(&mut self.inner).poll_write(cx, bytes))?;
             self.free_bytes = self.free_bytes.saturating_sub(count);
             return Poll::Ready(Ok(count));

@@ -51,7 +51,7 @@ struct Minimum {
 }
 
 impl Minimum {
-    fn and(self, other: Option<Self>) -> Self {
+    fn least_with(self, other: Option<Self>) -> Self {
         let other = other.unwrap_or(self);
         Self {
             one_way_us: self.one_way_us.min(other.one_way_us),
@@ -60,10 +60,12 @@ impl Minimum {
     }
 }
 
+/// Returns the time until the current [`PERIOD`] ends, given the time since the start of any earlier one.
 fn left_of_period(since_a_start: Duration) -> Duration {
     PERIOD - Duration::from_micros((since_a_start.as_micros() % PERIOD.as_micros()) as u64)
 }
 
+/// The send window of one connection. `written` and `acknowledged` count bytes since the connection began.
 #[derive(Debug)]
 pub(super) struct Window {
     began: Instant,
@@ -71,6 +73,7 @@ pub(super) struct Window {
     pub(super) acknowledged: u64,
     /// The start position and time of each unacknowledged write.
     writes: VecDeque<(u64, Instant)>,
+    /// The window's size, before [`Self::size`] applies the lower limit and any draining.
     bytes: u64,
     /// The base delays of the network path, as measured without queueing.
     base: Option<Minimum>,
@@ -158,15 +161,18 @@ impl Window {
         let queued =
             Duration::from_micros(u64::try_from(sample.one_way_us - base.one_way_us).unwrap_or(u64::MAX));
         let queued = queued.min(sample.round_trip);
+        // The delays are moving averages. A small sample, as on an idle connection, moves them faster.
         let weight = if bytes < SAMPLE_BYTES { 2 } else { 8 };
         self.queue_delay = (self.queue_delay * (weight - 1) + queued) / weight;
         self.round_trip =
             ((self.round_trip * (weight - 1) + sample.round_trip) / weight).max(base.round_trip);
-        // The bottleneck began to serve these bytes when they reached it, or when it had finished the previous ones.
+        // Estimate for how long these bytes occupied the bottleneck: their time in its queue, but at most the time since
+        // the previous bytes arrived.
         let since_last =
             ack.arrived_us.saturating_sub(std::mem::replace(&mut self.last_arrival_us, ack.arrived_us));
         if bytes >= SAMPLE_BYTES {
-            // A full window that finds a queue has also waited for other connections' turns, which are part of its share.
+            // If the window was in use, the bottleneck also served other connections meanwhile. Tripling the delay allows
+            // for that, so that the estimate is this connection's share of the capacity.
             let busy = if was_used { queued.saturating_mul(3) } else { queued };
             self.resize(bytes, busy.min(Duration::from_micros(since_last)), was_used);
         }
@@ -175,14 +181,16 @@ impl Window {
 
     /// Adds a sample to the minimum delays, and returns them.
     fn update_base_delays(&mut self, sample: Minimum, sent: Instant, now: Instant) -> Minimum {
-        let recent = sample.and(self.period.1);
-        let mut base = sample.and(self.base);
+        let recent = sample.least_with(self.period.1);
+        let mut base = sample.least_with(self.base);
         self.period.1 = Some(recent);
         if now >= self.period.0 {
-            // A queue that stood throughout the period would otherwise become part of the base, and grow without end.
+            // If the queue never emptied during the period, drain it before the base delays are renewed. Its delay would
+            // otherwise count as part of the path, and the queue would grow without end.
             let is_standing = recent.one_way_us - base.one_way_us > JITTER.as_micros() as i128
                 && self.written - self.acknowledged > QUEUED_BYTES;
             let since = if is_standing { Some(*self.draining.get_or_insert(now)) } else { self.draining };
+            // Wait for a sample that was sent at least two thirds of a round trip after the draining began.
             if since.is_none_or(|since| sent >= since + self.round_trip * 2 / 3) {
                 let ends_at = now + left_of_period(now - self.period.0);
                 (base, self.period, self.draining) = (recent, (ends_at, None), None);
@@ -195,6 +203,8 @@ impl Window {
     /// Moves the send window towards the size that the link's capacity needs. It grows only while it is used,
     /// by a factor of eight per round trip.
     fn resize(&mut self, bytes: u64, busy: Duration, was_used: bool) {
+        // Older samples fade out over about one window. Bytes per busy second then estimate the capacity, and the
+        // window needs that capacity times the path's round trip.
         let kept = 1.0 - (bytes as f64 / (self.bytes + INITIAL_BYTES) as f64).min(1.0);
         self.served = (self.served.0 * kept + bytes as f64, self.served.1 * kept + busy.as_secs_f64());
         let base = self.base_round_trip();

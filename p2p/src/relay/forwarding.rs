@@ -1,6 +1,7 @@
-//! The relay's part of a circuit: it copies encrypted bytes between two of its peers.
+//! Forwards a *circuit*, which is a connection between two peers that cannot dial each other. This node is the relay,
+//! and copies their encrypted bytes.
 //!
-//! A pair of peers has at most one circuit, so a member can occupy only one of the places of each other member.
+//! A pair of peers has at most one circuit, so one peer cannot use up another's [`CIRCUITS_PER_PEER_MAX`].
 
 use super::handshake::{self, Request};
 use crate::stats::{Counters, add};
@@ -77,7 +78,8 @@ pub(crate) async fn forward(
     }
 }
 
-/// Copies one direction. The writes wait for the send window as gossip does, so the relay's own votes go first.
+/// Copies one direction. Like gossip, these writes wait for room in the connection's send window, so they do not
+/// delay the relay's own consensus messages.
 async fn copy(
     mut from: impl AsyncRead + Unpin,
     mut to: impl AsyncWrite + Unpin,

@@ -1,5 +1,5 @@
-//! The start of a circuit's two streams. The opener writes the peer id of the circuit's far end, and the other side accepts
-//! with one byte or drops the stream.
+//! The handshake of a *circuit*, which connects a source to a target through a relay, with one stream on each side.
+//! The opener of a stream writes the peer id of the circuit's far end. The other side accepts with one byte, or drops it.
 
 use futures::stream::BoxStream;
 use futures::{AsyncReadExt, AsyncWriteExt, StreamExt};

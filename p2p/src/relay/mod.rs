@@ -7,7 +7,7 @@
 //! ```
 //!
 //! Every node relays between the peers that are connected to it directly. Nothing is reserved beforehand, so a fully connected
-//! network sends nothing for this. ADR 42 explains why this is not libp2p's circuit relay.
+//! network sends nothing for this. `docs/adr/0042` explains why this is not libp2p's circuit relay.
 //!
 //! `routes.rs` chooses the relay, `transport.rs` makes a circuit look like a socket, and `forwarding.rs` is the relay's part.
 

@@ -1,7 +1,6 @@
 //! Decides when to reach a peer through a relay, through which one, and when to leave it. It does no I/O.
-//!
-//! The relays take turns in the order of their keys. Whatever ends a circuit, all other relays are tried before its own comes
-//! again, so a faulty relay needs no diagnosis.
+//! A connection through a relay is called a *circuit*. The relays are tried round-robin in the order of their keys. After
+//! a circuit ends, all other relays are tried before that one again, so a faulty relay need not be identified.
 
 use crate::key::{NetworkKey, PeerAddress};
 use crate::link::Link;
@@ -28,6 +27,7 @@ const SLOW_TIMEOUT_MIN: Duration = Duration::from_secs(4);
 /// slow, and a change loses the frames that are under way.
 const SLOW_TIMEOUT_MAX: Duration = Duration::from_secs(64);
 
+/// The search for a relay to one peer. `due` is the time of the next attempt.
 #[derive(Debug)]
 struct Route {
     /// Whether this node dials the peer, which it does if it has an address for it.
@@ -49,7 +49,8 @@ impl Route {
         if self.attempts < QUICK_ATTEMPTS { QUICK_PAUSE } else { SLOW_PAUSE }
     }
 
-    /// Continues the search after the relay of a failing circuit. If the peer has chosen that relay, it could otherwise be next.
+    /// Moves the round-robin position to the relay of a failing circuit, so that it is tried last. If the peer chose that
+    /// relay, it could otherwise be this node's next choice.
     fn end_turn(&mut self) {
         self.relay = self.connected_through.unwrap_or(self.relay);
     }
@@ -67,7 +68,7 @@ impl Routes {
         Self { local, by_peer: BTreeMap::new() }
     }
 
-    /// Returns the time by which the peer may be first to open a circuit.
+    /// Returns how long this node waits so that the peer can open a circuit first, which the smaller key does.
     fn head_start(&self, peer: NetworkKey) -> Duration {
         if self.local < peer { Duration::ZERO } else { DIRECT_FIRST }
     }
@@ -155,7 +156,7 @@ impl Routes {
         };
         let is_throttled = link.is_saturated && link.sent_per_second < SLOW_BYTES_PER_SECOND;
         let is_slow = is_throttled || link.round_trip > SLOW_ROUND_TRIP;
-        // The peer may leave the circuit first, so do not wait for the end of this node's patience.
+        // The peer may leave the circuit first, so skip this relay now, and not only after the timeout.
         if is_slow || link.is_stalled {
             route.end_turn();
         }

@@ -1,4 +1,4 @@
-//! The state of a swarm's circuits, which the swarm's task owns.
+//! The state of a libp2p swarm's *circuits*, which are connections between two peers through a third one, the relay.
 
 use super::forwarding::Circuits;
 use super::handshake::{Request, requests};
@@ -22,8 +22,10 @@ pub(crate) enum CircuitRole {
 /// The state of all circuits of one swarm.
 pub(crate) struct Relaying {
     pub(crate) requests: BoxStream<'static, (CircuitRole, Request)>,
-    pub(crate) inlet: CircuitSender,
+    pub(crate) incoming_circuits: CircuitSender,
+    /// The choice of relays for the circuits that this node opens.
     pub(crate) routes: Routes,
+    /// The circuits between other peers that this node relays.
     pub(crate) forwarded: Circuits,
     pub(crate) started: Instant,
 }
@@ -33,7 +35,7 @@ impl Relaying {
         local: NetworkKey,
         mut control: Control,
         names: &Names,
-        inlet: CircuitSender,
+        incoming_circuits: CircuitSender,
     ) -> Result<Self, Error> {
         let mut accept =
             |protocol: &StreamProtocol| control.accept(protocol.clone()).map(requests).map_err(Error::setup);
@@ -41,7 +43,7 @@ impl Relaying {
         let as_target = accept(&names.circuit)?.map(|request| (CircuitRole::Target, request));
         Ok(Self {
             requests: futures::stream::select(as_relay, as_target).boxed(),
-            inlet,
+            incoming_circuits,
             routes: Routes::new(local),
             forwarded: Circuits::default(),
             started: Instant::now(),

@@ -1,4 +1,5 @@
-//! The libp2p transport whose sockets are circuits. Its addresses have the form `/p2p/RELAY/p2p-circuit`.
+//! The libp2p transport whose sockets are *circuits*, which are connections to a peer through a third one, the
+//! relay. Its addresses have the form `/p2p/RELAY/p2p-circuit`.
 
 use super::handshake;
 use futures::FutureExt;

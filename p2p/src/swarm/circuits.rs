@@ -1,4 +1,4 @@
-//! Opens, accepts, relays and leaves circuits.
+//! Opens, accepts, relays and leaves *circuits*, which connect two peers that cannot dial each other through a third.
 
 use super::Task;
 use crate::key::NetworkKey;
@@ -14,7 +14,7 @@ use std::time::Instant;
 
 impl Task {
     /// Grants a request for a circuit, or drops it. Both ends must be admitted, and a circuit never runs inside another.
-    pub(super) fn on_circuit(&mut self, part: CircuitRole, request: Request) {
+    pub(super) fn on_circuit(&mut self, role: CircuitRole, request: Request) {
         let (Some(from), Some(far_end)) = (self.peers.key(&request.from), self.peers.key(&request.far_end))
         else {
             return;
@@ -23,18 +23,18 @@ impl Task {
             return;
         }
         let now = Instant::now();
-        match part {
+        match role {
             CircuitRole::Relay if self.peers.is_direct(far_end) => {
                 let ends = [request.from, request.far_end];
                 let protocol = self.names.circuit.clone();
                 let forwarding = forward(request, self.control.clone(), protocol, Arc::clone(&self.counters));
                 self.relaying.forwarded.start(now, ends, forwarding);
             }
-            // A node that has just started is about to make its direct connections.
+            // A node accepts no circuit just after its start, because its direct connections are about to come up.
             CircuitRole::Target
                 if !self.sessions.is_direct(far_end) && now >= self.relaying.started + DIRECT_FIRST =>
             {
-                self.relaying.inlet.admit(request.from, request.stream);
+                self.relaying.incoming_circuits.admit(request.from, request.stream);
             }
             CircuitRole::Relay | CircuitRole::Target => {}
         }

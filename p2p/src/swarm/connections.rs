@@ -27,7 +27,7 @@ impl Task {
         count(&self.counters.connections);
         self.dials.remove(&id);
         if let ConnectedPoint::Listener { local_addr, .. } = endpoint {
-            self.relaying.inlet.finished(local_addr);
+            self.relaying.incoming_circuits.finished(local_addr);
         }
         let through = relay_of(endpoint.get_remote_address());
         let relay = through.and_then(|relay| self.peers.key(&relay));
@@ -112,7 +112,8 @@ impl Task {
     /// Ends a peer's session (its period of being connected), and drops the frames that are queued for it.
     pub(crate) fn end_session(&mut self, key: NetworkKey) {
         if let Ok(peer) = key.peer_id()
-            && self.penalties.disconnected(peer) | self.full.remove(&peer)
+            // `|` and not `||`, because both records of the peer must be cleared.
+            && self.penalties.disconnected(peer) | self.over_budget.remove(&peer)
         {
             self.swarm.behaviour_mut().gossip.remove_blacklisted_peer(&peer);
         }
@@ -126,6 +127,6 @@ impl Task {
 
     fn announce(&mut self, event: Event, key: NetworkKey) {
         self.connected.send_replace(self.peers.connected());
-        self.behind.announce(event, key);
+        self.backlog.announce(event, key);
     }
 }

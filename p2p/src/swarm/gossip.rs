@@ -13,7 +13,8 @@ use std::time::Instant;
 
 /// The size of a peer's unprocessed messages, in bytes, at which it is put on gossipsub's block
 /// list. Its batches then do not count as seen, so an honest peer's copy still arrives. The margin
-/// below the gossip limit fits one more gossipsub message full of empty batches.
+/// below the gossip limit fits one more gossipsub message full of empty batches, which has about 1,400 of
+/// them at about 100 bytes each.
 const UNPROCESSED_BYTES_MAX: usize = WITH_GOSSIP_BYTES_MAX - 1_400 * (KEPT_OVERHEAD_BYTES + 100);
 
 impl Task {
@@ -26,7 +27,7 @@ impl Task {
         let from = self.peers.member(&source);
         let kept = from.and_then(|Member { key, budget, .. }| {
             let share = budget.take(batch.len(), WITH_GOSSIP_BYTES_MAX)?;
-            if budget.waiting() >= UNPROCESSED_BYTES_MAX && self.full.insert(source) {
+            if budget.waiting() >= UNPROCESSED_BYTES_MAX && self.over_budget.insert(source) {
                 self.swarm.behaviour_mut().gossip.blacklist_peer(&source);
             }
             Some((key, share.keep(batch)))
@@ -61,7 +62,7 @@ impl Task {
     /// Subscribes to the gossip topic again, so that all peers learn of the subscription. gossipsub
     /// announces its topics only on a peer's first connection. If an old connection still existed
     /// when a new one arrived, the peer would otherwise never publish to this node.
-    pub(super) fn name_topic_again(&mut self) {
+    pub(super) fn resubscribe(&mut self) {
         let gossip = &mut self.swarm.behaviour_mut().gossip;
         gossip.unsubscribe(&self.names.topic);
         if let Err(error) = gossip.subscribe(&self.names.topic) {
@@ -75,8 +76,8 @@ impl Task {
 
     /// Suspends gossip advertisements on saturated links. There, an advertised batch is usually
     /// still in transit, and requesting it would only add a copy.
-    ///
-    /// A minority of saturated links affects only those peers, because lazy gossip also forwards an observer's transactions.
+    /// If most links are saturated, advertisements stop for all peers. Otherwise the other peers still get them, because
+    /// they are also how a transaction from a non-validator (an observer) reaches the nodes that it is not connected to.
     pub(super) fn suspend_lazy_gossip(&mut self) {
         let mut links = self.peers.links();
         links.retain(|_, link| !link.is_stalled);
@@ -98,9 +99,9 @@ impl Task {
             let member = self.peers.member(peer);
             member.is_none_or(|member| member.budget.waiting() < UNPROCESSED_BYTES_MAX / 2)
         };
-        released.extend(self.full.extract_if(has_room));
+        released.extend(self.over_budget.extract_if(has_room));
         for peer in released {
-            if !self.full.contains(&peer) && !self.penalties.is_silenced(&peer) {
+            if !self.over_budget.contains(&peer) && !self.penalties.is_silenced(&peer) {
                 self.swarm.behaviour_mut().gossip.remove_blacklisted_peer(&peer);
             }
         }

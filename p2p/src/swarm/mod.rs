@@ -46,18 +46,20 @@ pub(crate) const OTHER_CHAIN_PERIOD: Duration = Duration::from_secs(10);
 /// The peers that are on another chain, each with that chain's name and the time of its last report.
 pub(crate) type PeersOnOtherChains = BTreeMap<NetworkKey, (String, Instant)>;
 
+/// The state of the swarm's task. Its `watch` senders publish values that the `Network` handle reads.
 pub(crate) struct Task {
     pub(crate) swarm: Swarm<Behaviour>,
     pub(crate) make: MakeSwarm,
     pub(crate) names: Names,
     pub(crate) address: SocketAddr,
     pub(crate) local: NetworkKey,
-    pub(crate) shown_local: watch::Sender<NetworkKey>,
+    pub(crate) current_key: watch::Sender<NetworkKey>,
     pub(crate) peers: Peers,
     pub(crate) sessions: Sessions,
     pub(crate) control: Control,
     pub(crate) counters: Arc<Counters>,
     pub(crate) commands: mpsc::Sender<Command>,
+    /// The allowlist, as the application has last set it.
     pub(crate) wanted: watch::Receiver<Vec<PeerAddress>>,
     pub(crate) events: mpsc::Sender<Event>,
     pub(crate) connected: watch::Sender<Vec<NetworkKey>>,
@@ -67,13 +69,14 @@ pub(crate) struct Task {
     pub(crate) dialer: Dialer,
     /// The dials in progress, each with its peer and whether it goes through a relay.
     pub(crate) dials: HashMap<ConnectionId, (NetworkKey, bool)>,
+    /// The state of relayed connections (circuits).
     pub(crate) relaying: Relaying,
     pub(crate) penalties: GossipPenalties,
     pub(crate) bans: Bans,
     /// The peers whose gossip is ignored because their unprocessed messages take too much memory.
-    pub(crate) full: HashSet<PeerId>,
+    pub(crate) over_budget: HashSet<PeerId>,
     /// The events that wait for room in the event channel.
-    pub(crate) behind: Backlog,
+    pub(crate) backlog: Backlog,
     pub(crate) requests: HashMap<OutboundRequestId, (NetworkKey, oneshot::Sender<Result<Bytes, Error>>)>,
 }
 
@@ -95,12 +98,12 @@ impl Task {
         let events = self.events.clone();
         loop {
             tokio::select! {
-                permit = events.reserve(), if !self.behind.is_empty() => match (permit, self.behind.pop()) {
+                permit = events.reserve(), if !self.backlog.is_empty() => match (permit, self.backlog.pop()) {
                     (Ok(permit), Some(event)) => permit.send(event),
                     _ => return,
                 },
                 event = self.swarm.select_next_some() => self.on_swarm(event),
-                Some((part, request)) = self.relaying.requests.next() => self.on_circuit(part, request),
+                Some((role, request)) = self.relaying.requests.next() => self.on_circuit(role, request),
                 command = commands.recv() => match command {
                     Some(Command::Stop) | None => return,
                     Some(Command::ChangeKey { secret, answer }) => {
@@ -142,7 +145,7 @@ impl Task {
     /// Replaces the swarm with one for a new network key, which closes all connections.
     async fn change_key(&mut self, mut secret: Zeroizing<[u8; 32]>) -> Result<(), Error> {
         let (key, local) = keypair(&mut secret)?;
-        let (swarm, inlet) = (self.make)(key, &self.names)?;
+        let (swarm, incoming_circuits) = (self.make)(key, &self.names)?;
         for peer in self.sessions.peers() {
             self.end_session(peer);
         }
@@ -154,10 +157,10 @@ impl Task {
         drop(std::mem::replace(&mut self.swarm, swarm));
         self.control = self.swarm.behaviour().streams.new_control();
         self.accept()?;
-        self.relaying = Relaying::new(local, self.control.clone(), &self.names, inlet)?;
+        self.relaying = Relaying::new(local, self.control.clone(), &self.names, incoming_circuits)?;
         self.dials.clear();
         (self.local, self.dialer) = (local, Dialer::new(local));
-        self.shown_local.send_replace(local);
+        self.current_key.send_replace(local);
         let listening = listen(&mut self.swarm, self.address).await;
         // Without a listener, the node can still reach its peers by dialling them.
         self.set_peers();
@@ -192,10 +195,10 @@ impl Task {
                 let _ = behaviour.requests.send_response(channel, response);
             }
             Command::Dial { key, found } => {
-                self.dialer.found(key);
+                self.dialer.lookup_finished(key);
                 match found {
                     Ok(addresses) => self.start_dial(key, addresses, false),
-                    Err(why) => self.failed(key, &why),
+                    Err(why) => self.record_failed_dial(key, &why),
                 }
             }
             Command::Ready { key, session } => self.on_ready(key, session),
@@ -216,7 +219,7 @@ impl Task {
             SwarmEvent::ConnectionClosed { peer_id, connection_id, cause, num_established, .. } => {
                 tracing::debug!(%peer_id, ?cause, "a connection to a peer has closed");
                 if num_established > 0 {
-                    self.name_topic_again();
+                    self.resubscribe();
                 }
                 if let Some(key) = self.peers.key(&peer_id)
                     && self.sessions.leave(key, connection_id)
@@ -231,11 +234,11 @@ impl Task {
             SwarmEvent::OutgoingConnectionError { peer_id, connection_id, error } => {
                 tracing::debug!(?peer_id, %error, "an outgoing connection to a peer failed");
                 if let Some((key, false)) = self.dials.remove(&connection_id) {
-                    self.failed(key, &reason(&error));
+                    self.record_failed_dial(key, &reason(&error));
                 }
             }
             SwarmEvent::IncomingConnectionError { local_addr, send_back_addr, error, .. } => {
-                self.relaying.inlet.finished(&local_addr);
+                self.relaying.incoming_circuits.finished(&local_addr);
                 tracing::debug!(
                     %send_back_addr,
                     %error,
@@ -287,7 +290,7 @@ impl Task {
     }
 
     fn offer(&mut self, event: Event) {
-        if !self.behind.offer(event) {
+        if !self.backlog.offer(event) {
             count(&self.counters.events_dropped);
         }
     }
