@@ -1,4 +1,5 @@
 //! The validator set and parameters as a node reports them, and the changes that a governance proposal would make.
+//! Rules such as R53 are in `docs/internals/protocol.md`.
 
 use crate::error::GovernanceError;
 use quorate_config::load_genesis;
@@ -43,8 +44,8 @@ pub struct ChainState {
 }
 
 /// Joins the names of validators with commas.
-pub fn validator_names<'a>(seats: impl IntoIterator<Item = &'a Validator>) -> String {
-    seats.into_iter().map(|validator| &*validator.name).collect::<Vec<_>>().join(", ")
+pub fn validator_names<'a>(validators: impl IntoIterator<Item = &'a Validator>) -> String {
+    validators.into_iter().map(|validator| &*validator.name).collect::<Vec<_>>().join(", ")
 }
 
 impl Source for ChainState {
@@ -142,15 +143,15 @@ impl ChainState {
 
     /// Finds the validator with the given name or identity key.
     pub fn named(&self, name: &str) -> Result<&Validator, GovernanceError> {
-        let seats = self.set.validators();
+        let validators = self.set.validators();
         let key = name.parse().ok();
         let by_key = key.and_then(|key| self.set.find_by_identity(key));
-        let by_name: Vec<_> = seats.iter().filter(|validator| &*validator.name == name).collect();
+        let by_name: Vec<_> = validators.iter().filter(|validator| &*validator.name == name).collect();
         match (by_key, &by_name[..]) {
             (Some((_, validator)), _) | (None, &[validator]) => Ok(validator),
             (None, []) => Err(GovernanceError::Invalid(format!(
                 "{name:?} is not in the validator set. The current validators are: {}",
-                validator_names(seats)
+                validator_names(validators)
             ))),
             (None, _) => Err(GovernanceError::Invalid(format!(
                 "several validators are named {name:?}. Specify the identity key instead of the name"
@@ -177,7 +178,7 @@ impl ChainState {
     /// Returns the command-line options with which a new node joins this chain and no other (R50).
     pub fn first_start(&self) -> Result<Vec<String>, GovernanceError> {
         let connected = self.node.ask(&NetInfo {})?.peers;
-        // The node that was asked comes first: it has approved, or it would not be asked.
+        // The queried node comes first. The caller queries a member that has approved the new node, and so admits it.
         let up = self.status.validator.into_iter().chain(connected.iter().filter_map(|peer| peer.validator));
         let mut options = vec!["--trust".to_owned(), self.pin.to_string()];
         for validator in up.filter_map(|index| self.set.get(index)).take(PEERS_NAMED) {

@@ -1,4 +1,4 @@
-//! The error type of this crate.
+//! The error type of this crate. Rules such as R50 are in `docs/internals/protocol.md`.
 
 use quorate_config::ConfigError;
 use quorate_genesis::GenesisError;

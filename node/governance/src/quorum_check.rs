@@ -1,6 +1,7 @@
 //! The safety checks before a validator set change (R46b) or another governance proposal (R51).
 //!
-//! Enough validators must be voting to commit the change, and to keep committing after it. Their releases must support it.
+//! Enough validators must be voting to commit the change, and to keep committing after it. Their releases must support
+//! it. Rules such as R46 are in `docs/internals/protocol.md`.
 
 use crate::chain_state::{ChainState, validator_names};
 use crate::error::GovernanceError;
@@ -34,12 +35,13 @@ impl Reachability {
         let absent = chain.node.health()?.absent;
         let peers = chain.node.ask(&NetInfo {})?.peers;
         let reports = ValidatorReports::new(&chain.set, &chain.status, &absent, &peers);
+        // `said` is a peer's latest status report. It has the time of its arrival, and the offset of the peer's clock.
         let report = |validator: &Validator| {
             peers.iter().find(|peer| peer.network == validator.network)?.said.as_ref()
         };
         let clock = |(index, validator): (ValidatorIndex, &Validator)| {
             let time = if chain.status.validator == Some(index) {
-                // The queried node has dated the arrival of each report.
+                // The queried node's own clock is known from the latest arrival time that it has recorded.
                 peers.iter().flat_map(|peer| &peer.said).map(|reported| reported.at_ms).max()
             } else {
                 report(validator).map(|reported| {
@@ -98,15 +100,16 @@ impl Reachability {
             ""
         };
         let why = |set: &ValidatorSet, when: &str, missing| match missing {
-            NotReady::Deaf(deaf) => {
-                let deaf = || deaf.iter().filter_map(|index| set.get(*index));
-                let without: Vec<_> =
-                    deaf().map(|validator| format!("--without {}", quoted(&*validator.name))).collect();
+            NotReady::Deaf(unconnected) => {
+                let unconnected = || unconnected.iter().filter_map(|index| set.get(*index));
+                let without: Vec<_> = unconnected()
+                    .map(|validator| format!("--without {}", quoted(&*validator.name)))
+                    .collect();
                 format!(
                     "the new node is not connected to {}. Each member must admit it with `quorate validator \
                      approve` and open its firewall. Run `quorate why` to see the connection errors. If a \
                      listed validator is down, or its member declines to approve, add {}",
-                    validator_names(deaf()),
+                    validator_names(unconnected()),
                     without.join(" ")
                 )
             }

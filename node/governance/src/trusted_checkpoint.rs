@@ -1,7 +1,6 @@
-//! Checks a ledger against a trusted checkpoint (`--trust`).
-//!
-//! Stolen keys of old epochs can forge another chain from genesis. They cannot give that chain today's validators and
-//! continue from there (R50).
+//! Checks a ledger against a trusted checkpoint (`--trust`). An attacker with the stolen keys of old epochs can forge
+//! another chain from genesis, but cannot continue it under today's validator set. A recent epoch and its set's hash,
+//! obtained out of band, therefore expose the forgery (R50). Rules such as R50 are in `docs/internals/protocol.md`.
 
 use crate::error::GovernanceError;
 use quorate_ledger::Reader;

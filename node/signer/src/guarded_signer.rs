@@ -15,7 +15,7 @@ use quorate_types::{ChainId, PublicKey, Signature};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-/// The consensus keys of a signer's directory. They outlive a connection, so that their tokens' sessions stay open.
+/// The consensus keys of a signer's directory. They outlive a connection, so that their PKCS#11 sessions stay open.
 pub(crate) struct OpenKeys {
     home: PathBuf,
     pin: SecretSource,
@@ -66,7 +66,7 @@ impl<'a> GuardedSigner<'a> {
 
 impl Signer for GuardedSigner<'_> {
     fn keys(&mut self) -> Result<HeldKeys, SignerError> {
-        // Keys are not loaded without their vote logs.
+        // Loading keys requires their vote logs. An empty write checks the open log, and restores it if it is gone.
         self.write(Vec::new())?;
         let consensus = self.keys.refresh()?.iter().map(|keys| keys.consensus().public()).collect();
         let network = HotKeys::network_keys(&self.keys.home)?;

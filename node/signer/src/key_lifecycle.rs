@@ -1,5 +1,5 @@
 //! Creates and erases a validator's consensus keys together with their files, whether the secret is in a file, in a
-//! PKCS#11 token or behind an external command (R46, R47).
+//! PKCS#11 token or behind an external command (R46, R47). Rules such as R46 are in `docs/internals/protocol.md`.
 
 use crate::error::SignerError;
 use crate::key_place::KeyPlace;
@@ -21,6 +21,7 @@ pub fn next_key_place(home: &Path) -> Result<KeyPlace, SignerError> {
     // A replaced key, or one that a failed rotation has left behind, may be in another token.
     let named =
         member::load_card(&member::card_path(home)).ok().map(|descriptor| descriptor.validator.consensus);
+    // Prefer the key in the validator descriptor, and then one that has voted.
     let rank =
         |keys: &HotKeyFiles| (named == Some(keys.consensus().public()), VoteJournal::was_taken_up(keys));
     let Some(current) = external.max_by_key(rank) else {

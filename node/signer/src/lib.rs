@@ -10,6 +10,8 @@
 //!                    └─► RemoteSigner ──socket or TLS──► SignerServer ──► GuardedSigner ──► VoteGuard ──► vote log
 //!                                                                                └──► VotingKey ──► file, token or command
 //! ```
+//!
+//! Rules such as R47 are in `docs/internals/protocol.md`.
 
 mod error;
 mod guarded_signer;

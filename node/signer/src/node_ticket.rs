@@ -1,8 +1,9 @@
 //! The secret with which a supervised node connects to its remote signer (R54).
 //!
 //! An intruder can copy the node's TLS key, so that key cannot decide who receives the next network key. The supervisor
-//! therefore creates a new ticket in each proactive recovery, after it has ended the node's processes. It gives the ticket to
-//! the clean node, and stores the ticket's fingerprint in the signer's directory.
+//! therefore creates a new ticket in each proactive recovery, after it has ended the node's processes. It gives the
+//! ticket to the clean node, and stores the ticket's fingerprint in the signer's directory. Rules such as R54 are in
+//! `docs/internals/protocol.md`.
 
 use crate::error::SignerError;
 use borsh::{BorshDeserialize, BorshSerialize};

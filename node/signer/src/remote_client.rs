@@ -1,11 +1,13 @@
 //! The node's client for a remote signer.
 //!
 //! It never reconnects, because another node may have used the key in the meantime. A node that loses the connection
-//! restarts from the vote log (R14).
+//! restarts from the vote log (R14). Rules such as R14 are in `docs/internals/protocol.md`.
 
 use crate::error::SignerError;
 use crate::node_ticket::NodeTicket;
-use crate::remote_protocol::{Answer, Greeting, Hello, Keys, REQUEST_TIMEOUT, Request, VERSION, frame, room};
+use crate::remote_protocol::{
+    Answer, Greeting, Hello, Keys, REQUEST_TIMEOUT, Request, VERSION, frame, frame_buffer,
+};
 use crate::signer_trait::{HeldKeys, Signer, Voter};
 use crate::transport::SignerAddress;
 use borsh::{BorshDeserialize, BorshSerialize};
@@ -108,7 +110,7 @@ impl RemoteSigner {
             self.stream.flush()?;
             let mut length = [0; 4];
             self.stream.read_exact(&mut length)?;
-            let mut answer = room(length)?;
+            let mut answer = frame_buffer(length)?;
             self.stream.read_exact(&mut answer)?;
             borsh::from_slice(&answer)
         };

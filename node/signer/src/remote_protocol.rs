@@ -63,7 +63,7 @@ pub(crate) enum Request {
     /// Requests the signer's keys. The response is [`Keys`].
     Keys = 1,
     /// Selects a consensus key for voting. The response is the state in that key's vote log (double-sign
-    /// protection).
+    /// protection). The flag is set if the node had no ledger before.
     TakeUp(PublicKey, bool) = 2,
     Write(#[borsh(deserialize_with = "read_records")] Vec<Record>) = 3,
     /// Requests a signature by the selected consensus key.
@@ -81,12 +81,13 @@ pub(crate) type Keys = (Vec<PublicKey>, Vec<[u8; 32]>);
 /// The signer's response to a request, or its error message.
 pub(crate) type Answer<T> = Result<T, String>;
 
+/// Encodes a message with its length prefix, which borsh adds when it encodes the bytes a second time.
 pub(crate) fn frame<T: BorshSerialize>(content: &T) -> Vec<u8> {
     encode(&encode(content))
 }
 
 /// Allocates the buffer for a frame with this length prefix. Fails if the frame exceeds the size limit.
-pub(crate) fn room(length: [u8; 4]) -> io::Result<Vec<u8>> {
+pub(crate) fn frame_buffer(length: [u8; 4]) -> io::Result<Vec<u8>> {
     match u32::from_le_bytes(length) as usize {
         length if length <= FRAME_BYTES_MAX => Ok(vec![0; length]),
         _ => Err(invalid(

@@ -1,14 +1,17 @@
 //! The server behind `quorate signer`.
 //!
 //! It serves one node at a time, and each node starts from the current vote log. A second node is therefore
-//! indistinguishable from the first one after a restart, so running two nodes by mistake cannot make the key
-//! sign twice (R14). `vote_guard.rs` also keeps a compromised node from signing twice.
+//! indistinguishable from the first one after a restart, so running two nodes by mistake cannot make the key sign twice
+//! (R14). `vote_guard.rs` also keeps a compromised node from signing twice. Rules such as R14 are in
+//! `docs/internals/protocol.md`.
 
 use crate::error::SignerError;
 use crate::guarded_signer::{GuardedSigner, OpenKeys};
 use crate::key_lifecycle::finish_erasing_in_background;
 use crate::node_ticket::NodeTicket;
-use crate::remote_protocol::{Answer, Greeting, Hello, Keys, REQUEST_TIMEOUT, Request, VERSION, frame, room};
+use crate::remote_protocol::{
+    Answer, Greeting, Hello, Keys, REQUEST_TIMEOUT, Request, VERSION, frame, frame_buffer,
+};
 use crate::signer_trait::Signer;
 use crate::transport::SignerAddress;
 use borsh::{BorshDeserialize, BorshSerialize};
@@ -47,18 +50,20 @@ pub struct SignerServer {
 struct KeyDirectory {
     home: PathBuf,
     chain: ChainId,
-    turn: Mutex<OpenKeys>,
+    open_keys: Mutex<OpenKeys>,
 }
 
 /// Binds a Unix socket that only its owner and group can use, from the moment that it appears at `path`.
 fn bind_socket(path: &Path) -> io::Result<UnixListener> {
-    let is_dead = |there: fs::Metadata| {
+    // Only a socket that nothing listens on may be replaced.
+    let is_dead = |existing: fs::Metadata| {
         let refused = |error: io::Error| error.kind() == ErrorKind::ConnectionRefused;
-        there.file_type().is_socket() && std::os::unix::net::UnixStream::connect(path).is_err_and(refused)
+        existing.file_type().is_socket() && std::os::unix::net::UnixStream::connect(path).is_err_and(refused)
     };
     if !path.symlink_metadata().map_or(true, is_dead) {
         return Err(ErrorKind::AddrInUse.into());
     }
+    // Bind in a private directory, and move the socket into place once it has its permissions.
     let private = tempfile::Builder::new()
         .permissions(Permissions::from_mode(0o700))
         .tempdir_in(path.parent().unwrap_or(path))?;
@@ -92,8 +97,8 @@ impl SignerServer {
         let listener = listener
             .map_err(|error| SignerError::Invalid(format!("the signer cannot listen on {link}: {error}")))?;
         finish_erasing_in_background(home, &pin)?;
-        let turn = Mutex::new(OpenKeys::new(home, pin)?);
-        Ok(Self { listener, keys: Arc::new(KeyDirectory { home: home.to_owned(), chain, turn }) })
+        let open_keys = Mutex::new(OpenKeys::new(home, pin)?);
+        Ok(Self { listener, keys: Arc::new(KeyDirectory { home: home.to_owned(), chain, open_keys }) })
     }
 
     /// Serves nodes until the listener fails.
@@ -149,7 +154,7 @@ async fn in_time<T>(work: impl Future<Output = io::Result<T>>) -> io::Result<T> 
 async fn read<T: BorshDeserialize>(stream: &mut (impl AsyncRead + Unpin)) -> io::Result<T> {
     let mut length = [0; 4];
     in_time(stream.read_exact(&mut length)).await?;
-    let mut content = room(length)?;
+    let mut content = frame_buffer(length)?;
     in_time(stream.read_exact(&mut content)).await?;
     borsh::from_slice(&content)
 }
@@ -179,7 +184,7 @@ impl KeyDirectory {
     ) -> io::Result<()> {
         let Greeting { hello, ticket } = read(stream).await?;
         let fingerprint = ticket.as_ref().map(NodeTicket::fingerprint);
-        let turn = match hello {
+        let open_keys = match hello {
             Hello { version, .. } if version != VERSION => Err(format!(
                 "the signer uses version {VERSION} of the signer protocol, but the node uses version \
                  {version}. Run the same release of Quorate on both"
@@ -190,15 +195,15 @@ impl KeyDirectory {
                 self.chain
             )),
             Hello { .. } => NodeTicket::check(&self.home, fingerprint).and_then(|()| {
-                self.turn.try_lock().map_err(|_| {
+                self.open_keys.try_lock().map_err(|_| {
                     "the signer already serves another node, and accepts only one at a time. Stop one of the \
                      two nodes"
                         .to_owned()
                 })
             }),
         };
-        write(stream, &frame(&turn.as_ref().map(|_| ()))).await?;
-        let mut keys = match turn {
+        write(stream, &frame(&open_keys.as_ref().map(|_| ()))).await?;
+        let mut keys = match open_keys {
             Ok(keys) => keys,
             Err(why) => {
                 tracing::warn!(peer, why, "the signer rejected a node's connection");
@@ -211,7 +216,7 @@ impl KeyDirectory {
             loop {
                 let request = read(stream).await?;
                 NodeTicket::check(&self.home, fingerprint).map_err(io::Error::other)?;
-                // The disk and the token are waited for right here: nobody else is served meanwhile anyway.
+                // This blocks on the disk and on the key's token, which is fine because only one node is served at a time.
                 let answer = answer(&mut signer, request).map_err(io::Error::other)?;
                 write(stream, &answer).await?;
             }

@@ -1,4 +1,5 @@
-//! The interface through which a node uses its consensus keys, wherever they are stored.
+//! The interface through which a node uses its consensus keys, wherever they are stored. Rules such as R47 are in
+//! `docs/internals/protocol.md`.
 
 use crate::error::SignerError;
 use quorate_consensus::message::Signable;

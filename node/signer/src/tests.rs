@@ -2,7 +2,9 @@
 
 use super::*;
 use crate::error::SignerError;
-use crate::remote_protocol::{FRAME_BYTES_MAX, Greeting, Hello, RECORDS_MAX, Request, VERSION, frame, room};
+use crate::remote_protocol::{
+    FRAME_BYTES_MAX, Greeting, Hello, RECORDS_MAX, Request, VERSION, frame, frame_buffer,
+};
 use crate::remote_server::UNAUTHENTICATED_MAX;
 use quorate_consensus::{Record, Unsigned};
 use quorate_genesis::{HotKeyFiles, HotKeys, KeyFile, KeyKind, KeyReference, StoredKey, member};
@@ -236,6 +238,6 @@ fn frames_have_these_bytes_and_a_longest() {
         [&[66, 0, 0, 0, 1, 0][..], &[7; 32], ticket.as_bytes()].concat()
     );
     assert_eq!(frame(&Request::Write(vec![Record::Lost])), [6, 0, 0, 0, 3, 1, 0, 0, 0, 9]);
-    let of = |bytes: usize| room(u32::try_from(bytes).unwrap().to_le_bytes());
+    let of = |bytes: usize| frame_buffer(u32::try_from(bytes).unwrap().to_le_bytes());
     assert!(of(FRAME_BYTES_MAX).is_ok() && of(FRAME_BYTES_MAX + 1).is_err());
 }

@@ -1,4 +1,6 @@
 //! Keeps a consensus key from signing two messages for one slot (R37), whatever its node requests.
+//! A *slot* is a message kind with its epoch, view and, for proposals and votes, height. A *lease* is a log record that
+//! lets a primary propose up to some height in one view.
 //!
 //! The vote log is the guard's only durable state. An honest node writes each record before it requests the signature that
 //! depends on it (R10–R12), so the guard adds no disk sync. It does two things:
@@ -13,7 +15,7 @@
 //! | ViewChange | the same claims, as the log's latest ViewChange |
 //! | NewView | the record that enters its view, which the guard writes itself |
 //!
-//! The other messages have no slot, and are signed on request.
+//! The other messages have no slot, and are signed on request. Rules such as R37 are in `docs/internals/protocol.md`.
 
 #[cfg(test)]
 mod honest_tests;

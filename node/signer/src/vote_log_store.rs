@@ -1,7 +1,8 @@
 //! The vote log of a consensus key on disk, which protects it from signing twice (R10–R14).
 //!
-//! An open log has its whole state in memory. It checks its files, and writes them again from that state if they are damaged
-//! or gone (R47). Damage that opening finds cannot be repaired.
+//! An open log has its whole state in memory. It checks its files, and writes them again from that state if they are
+//! damaged or gone (R47). Damage that opening finds cannot be repaired. Rules such as R10 are in
+//! `docs/internals/protocol.md`.
 
 #[cfg(test)]
 mod tests;
@@ -126,14 +127,14 @@ impl VoteJournal {
     /// Returns whether a running node or signer has the vote log of these keys open.
     pub fn is_open(keys: &HotKeyFiles) -> bool {
         let open = || Journal::open(Arc::new(FsDisk), &keys.record(), keys.owner(), Options::votes());
-        // Opening one that is missing would make it.
+        // Check that the log exists first, because opening a missing one would create it.
         keys.check_record().is_ok() && matches!(open(), Err(quorate_journal::Error::Locked { .. }))
     }
 
     /// Returns whether the vote log of these keys exists, but is corrupt or unreadable. A log that is in use does not
     /// count, and neither does a resource shortage.
     pub fn is_damaged(keys: &HotKeyFiles) -> bool {
-        // Opening one that is missing would make it.
+        // Check that the log exists first, because opening a missing one would create it.
         keys.check_record().is_ok()
             && Self::open(&keys.record(), keys.owner()).is_err_and(|error| is_damage(&error))
     }
@@ -171,7 +172,7 @@ impl VoteJournal {
     /// votes that a replica no longer needs (R42).
     pub fn state(&self) -> DurableState {
         let mut state = self.state.clone();
-        // A replica that has lost its chain would otherwise send each old vote again on its way up.
+        // A replica that has lost its ledger would otherwise send each old vote again while it catches up.
         forget_committed(&mut state);
         state
     }
@@ -237,7 +238,7 @@ impl VoteJournal {
             return self.repair(&format!("{} has changed", path.display()));
         }
         match self.verification.step(&self.journal, records_max) {
-            // A check that lacks a resource shows nothing, and the next one repeats it.
+            // A resource shortage, such as too many open files, is no sign of damage. The next check tries again.
             Err(error @ quorate_journal::Error::Io { .. }) if !error.is_damage() => Ok(()),
             checked => self.repair_after(checked),
         }
@@ -258,7 +259,8 @@ impl VoteJournal {
         }
         let synced = self.journal.sync();
         self.repair_after(synced)?;
-        // Votes depend on only one file, because opening could not notice the loss of the last of several (R47).
+        // Compact as soon as the journal has a second segment file. With several, the loss of the newest one could
+        // not be detected when the log is opened (R47).
         if self.journal.first().segment < self.journal.end().segment { self.snapshot() } else { Ok(()) }
     }
 }

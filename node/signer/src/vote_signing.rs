@@ -44,7 +44,7 @@ impl LocalSigner {
 
 impl Signer for LocalSigner {
     fn keys(&mut self) -> Result<HeldKeys, SignerError> {
-        // Keys are not loaded without their vote logs.
+        // Loading keys requires their vote logs. An empty write checks the open log, and restores it if it is gone.
         self.write(Vec::new())?;
         let keys = OwnKeys::load(&self.home)?;
         Ok(HeldKeys {

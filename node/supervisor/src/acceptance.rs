@@ -5,7 +5,7 @@
 //! root renews in its own directory needs no acceptance.
 
 use crate::clean_copies::{
-    CHANGING, Changed, DIGESTS, Digests, Directory, LASTING, PROGRAM, Staged, called, open,
+    Changed, DIGESTS, Digests, Directory, FIXED_FILES, PROGRAM, REPLACEABLE_FILES, Staged, accept_name, open,
 };
 use crate::error::SupervisorError;
 use crate::maintenance::{COMMAND, MaintenanceTask};
@@ -88,7 +88,7 @@ impl Directory {
             }
             None => {
                 load_genesis(&home)?;
-                (Digests::new(program, home), [&CHANGING[..], &LASTING].concat())
+                (Digests::new(program, home), [&REPLACEABLE_FILES[..], &FIXED_FILES].concat())
             }
         };
         let launch = Launch { sandbox: sandbox.clone(), named: options.named_files() };
@@ -109,7 +109,8 @@ impl Directory {
         let _lock = self.lock_copies()?;
         let _owner = OwnerGuard::new(self.clean());
         let is_named = |kind: &str| what.iter().any(|what| what.as_ref() == kind);
-        let names: Vec<_> = CHANGING.into_iter().filter(|name| is_named(called(name))).collect();
+        let names: Vec<_> =
+            REPLACEABLE_FILES.into_iter().filter(|name| is_named(accept_name(name))).collect();
         let mut staged = self.stage(self.digests()?)?;
         let settings = staged.take(&names)?;
         if is_named("config") {

@@ -3,7 +3,7 @@
 //!
 //! | Entry | Content |
 //! | --- | --- |
-//! | `clean/` | copies of the program, configuration, tokens, webhooks, genesis document and named files, the records of required credentials, the notice, and the ticket for a remote signer. The node reads nothing else here |
+//! | `clean/` | copies of the program, configuration, tokens, webhooks, genesis document and named files, the markers that say which credentials the API requires, the supervisor's status for the node (`Notice`), and the secret that admits the node to a remote signer. The node reads nothing else here |
 //! | `digests.json` | the source path and BLAKE3 hash of each copy |
 //! | `launch.json` | how the node is started, for `--accept` (`acceptance.rs`) |
 //! | `memory.json` | the supervisor's state (`saved_state.rs`) |
@@ -31,9 +31,9 @@ const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// The file name of the node's executable among the supervisor's trusted copies.
 pub(crate) const PROGRAM: &str = "quorate";
 /// The files whose trusted copies in the supervisor's directory an operator may replace with `--accept`.
-pub(crate) const CHANGING: [&str; 4] = [PROGRAM, "config.toml", "tokens.toml", webhooks::FILE];
+pub(crate) const REPLACEABLE_FILES: [&str; 4] = [PROGRAM, "config.toml", "tokens.toml", webhooks::FILE];
 /// The files that the supervisor copies into its own directory only once, because they identify the chain.
-pub(crate) const LASTING: [&str; 2] = ["genesis.json", "genesis.state"];
+pub(crate) const FIXED_FILES: [&str; 2] = ["genesis.json", "genesis.state"];
 /// The file name prefix of the supervisor's copies of files that the node's settings refer to, such as
 /// certificates.
 const NAMED_PREFIX: &str = "file-";
@@ -72,7 +72,7 @@ impl Digests {
 
     /// Checks whether a file matches its recorded digest. It reads at most one byte more than the recorded
     /// size, however large the file has become.
-    fn fit(&self, name: &str, path: &Path) -> bool {
+    fn matches_file(&self, name: &str, path: &Path) -> bool {
         let wanted = self.files.get(name);
         let most = wanted.map_or(0, |digest| digest.bytes + 1);
         let found = open(path).and_then(|file| file.map(|file| digest(file.take(most))).transpose());
@@ -109,7 +109,7 @@ fn copy(mut from: impl Read, to: &Path, mode: u32) -> io::Result<Digest> {
 }
 
 /// Returns the name by which `--accept` refers to a file.
-pub(crate) fn called(name: &str) -> &str {
+pub(crate) fn accept_name(name: &str) -> &str {
     match name {
         PROGRAM => "program",
         _ if name.starts_with(NAMED_PREFIX) => "files",
@@ -261,10 +261,12 @@ impl Directory {
     pub(crate) fn check(&self) -> Result<Vec<String>, SupervisorError> {
         let digests = self.digests()?;
         let mut found = Vec::new();
-        for name in CHANGING.into_iter().chain(LASTING).chain(digests.named.keys().map(String::as_str)) {
+        for name in
+            REPLACEABLE_FILES.into_iter().chain(FIXED_FILES).chain(digests.named.keys().map(String::as_str))
+        {
             let copy = self.clean().join(name);
             let original = digests.original(name);
-            let next = if LASTING.contains(&name) {
+            let next = if FIXED_FILES.contains(&name) {
                 "To restore it, get the file from another member and put it at that path".to_owned()
             } else {
                 format!(
@@ -272,10 +274,10 @@ impl Directory {
                      --accept {}",
                     original.display(),
                     quoted(&self.path),
-                    called(name)
+                    accept_name(name)
                 )
             };
-            if !digests.fit(name, &copy) {
+            if !digests.matches_file(name, &copy) {
                 return Err(SupervisorError::Invalid(format!(
                     "the supervisor's clean copy {} does not match its recorded hash, so the node is not \
                      started from it. It may have been tampered with, so find out who could write to it. \
@@ -283,13 +285,13 @@ impl Directory {
                     copy.display()
                 )));
             }
-            if !digests.fit(name, &original) {
+            if !digests.matches_file(name, &original) {
                 tracing::warn!(
                     file = %original.display(),
                     "this file differs from the supervisor's clean copy, so the node keeps using the clean \
                      copy. {next}"
                 );
-                let name = match called(name) {
+                let name = match accept_name(name) {
                     "program" => "the program".into(),
                     "files" => original.file_name().unwrap_or_default().to_string_lossy(),
                     _ => name.into(),
@@ -338,7 +340,8 @@ impl Staged<'_> {
         let digest = content.map(|content| copy(content, &to, mode)).transpose();
         let digest = digest.map_err(SupervisorError::file("copy", &from))?;
         if self.digests.files.remove(name) != digest {
-            let shown = if called(name) == "files" { from.display().to_string() } else { name.to_owned() };
+            let shown =
+                if accept_name(name) == "files" { from.display().to_string() } else { name.to_owned() };
             let hash = digest.as_ref().map_or("removed", |new| &new.blake3);
             self.changed.push((shown, hash.to_owned()));
         }
@@ -351,7 +354,7 @@ impl Staged<'_> {
     /// that they contain.
     pub(crate) fn take(&mut self, names: &[&str]) -> Result<ConfigFile, SupervisorError> {
         for &name in names {
-            self.accepts_credentials |= matches!(called(name), "config" | "tokens");
+            self.accepts_credentials |= matches!(accept_name(name), "config" | "tokens");
             let from = self.digests.original(name);
             let file = open(&from).map_err(SupervisorError::file("copy", &from))?;
             if file.is_none() && name == PROGRAM {
@@ -435,7 +438,7 @@ mod tests {
     #[test]
     fn r54_only_what_was_accepted_is_started() {
         let place = tempfile::tempdir().unwrap();
-        let [program, config, tokens, _] = CHANGING.map(|name| place.path().join(name));
+        let [program, config, tokens, _] = REPLACEABLE_FILES.map(|name| place.path().join(name));
         let directory = Directory::make(&place.path().join("supervisor")).unwrap();
         assert!(Directory::make(place.path()).is_err(), "it has other things");
         fs::write(&program, "good").unwrap();
@@ -445,7 +448,7 @@ mod tests {
             staged.commit()
         };
         let accept = |names: &[&str]| take(directory.digests().unwrap(), names);
-        take(Digests::new(program.clone(), place.path().to_owned()), &CHANGING).unwrap();
+        take(Digests::new(program.clone(), place.path().to_owned()), &REPLACEABLE_FILES).unwrap();
         assert_eq!(directory.check().unwrap(), [""; 0]);
 
         File::options().write(true).open(&program).unwrap().set_len(1 << 40).unwrap();

@@ -1,5 +1,5 @@
-//! Removes anything from the node's directory that could block its restart during proactive recovery or let
-//! an intruder back in.
+//! Removes anything from the node's directory that could block its restart during proactive recovery or let an intruder
+//! back in. Rules such as R47 are in `docs/internals/protocol.md`.
 
 use crate::error::SupervisorError;
 use quorate_config::{ConfigFile, newcomers_folder, webhooks};
@@ -18,12 +18,12 @@ const LEVELS: usize = 6;
 /// Cleans up the node's directory, and returns a description of each problem that it found. `clean` is the
 /// directory of the supervisor's trusted copies of the node's files.
 pub(crate) fn clean_home(home: &Path, clean: &Path) -> Result<Vec<String>, SupervisorError> {
-    let mut trapped = false;
+    let mut had_obstacles = false;
     // The vault's records and key stay, because nothing could replace them. The vault checks its records itself.
     let vault = ConfigFile::load(clean)?.vault.map(|vault| vault.directory_path(home));
     let own = ["keys", "data", "peers", "audit", "card.json", "admin.token"].map(|name| home.join(name));
     for path in own.into_iter().chain(vault) {
-        trapped |= clear_traps(&path, LEVELS).map_err(SupervisorError::file("clean up", &path))?;
+        had_obstacles |= remove_obstacles(&path, LEVELS).map_err(SupervisorError::file("clean up", &path))?;
     }
     let mut descriptors = listed(&newcomers_folder(home));
     descriptors.retain(|path| path.extension().is_some_and(|ending| ending == "json" || ending == "peer"));
@@ -43,7 +43,7 @@ pub(crate) fn clean_home(home: &Path, clean: &Path) -> Result<Vec<String>, Super
              consumers",
         ),
         (
-            trapped,
+            had_obstacles,
             "special files were removed from the node's directory, or file permissions that locked the node \
              out were reset",
         ),
@@ -77,7 +77,7 @@ fn retire_index(index: &Path) -> Result<(), SupervisorError> {
         Err(error) if ResourceShortage::from_io_error(&error).is_some_and(ResourceShortage::is_temporary) => {
             Err(SupervisorError::file("move aside", index)(error))
         }
-        // An intruder could otherwise end every recovery.
+        // Any other error is tolerated, because an intruder could provoke it to make every recovery fail.
         Err(error) => {
             tracing::warn!(%error, "cannot set an index of lists and history aside, so it is removed");
             Ok(None)
@@ -97,8 +97,8 @@ fn listed(directory: &Path) -> Vec<PathBuf> {
 
 /// Removes a file, symbolic link or directory tree, if it exists.
 pub(crate) fn remove(path: &Path) -> Result<(), SupervisorError> {
-    let Ok(there) = path.symlink_metadata() else { return Ok(()) };
-    if there.is_dir() { fs::remove_dir_all(path) } else { fs::remove_file(path) }
+    let Ok(metadata) = path.symlink_metadata() else { return Ok(()) };
+    if metadata.is_dir() { fs::remove_dir_all(path) } else { fs::remove_file(path) }
         .map_err(SupervisorError::file("remove", path))
 }
 
@@ -107,7 +107,7 @@ fn erase(path: &Path) -> Result<(), SupervisorError> {
     if path.symlink_metadata().is_ok_and(|file| file.is_file())
         && let Err(error) = SecretFile::erase(path)
     {
-        // An intruder could otherwise end every recovery with a file that belongs to another user.
+        // This is no error, because an intruder could make every recovery fail with another user's file.
         tracing::warn!(%error, "cannot overwrite a key file, so it is only removed");
     }
     remove(path)
@@ -123,25 +123,25 @@ pub(crate) fn erase_consensus_key(keys: &HotKeys) -> Result<(), SupervisorError>
 /// Removes named pipes and other special files that would block a reader, and restores the owner's
 /// permissions. Returns whether it found anything. A link to a directory is followed only at the top level,
 /// where operators use one for another disk.
-fn clear_traps(path: &Path, levels: usize) -> io::Result<bool> {
-    let Ok(there) = path.metadata() else { return Ok(false) };
-    if !there.is_file() && !there.is_dir() {
+fn remove_obstacles(path: &Path, levels: usize) -> io::Result<bool> {
+    let Ok(metadata) = path.metadata() else { return Ok(false) };
+    if !metadata.is_file() && !metadata.is_dir() {
         return fs::remove_file(path).map(|()| true);
     }
     if path.is_symlink() && levels < LEVELS {
         return Ok(false);
     }
     let needed = match path.parent() {
-        _ if there.is_dir() => 0o700,
+        _ if metadata.is_dir() => 0o700,
         // Operators install keys read-only.
         Some(parent) if parent.ends_with("keys") => 0o400,
         _ => 0o600,
     };
-    let mode = there.permissions().mode();
+    let mode = metadata.permissions().mode();
     let mut found =
         mode & needed != needed && fs::set_permissions(path, Permissions::from_mode(mode | needed)).is_ok();
     for inner in if levels > 0 { listed(path) } else { Vec::new() } {
-        found |= clear_traps(&inner, levels - 1)?;
+        found |= remove_obstacles(&inner, levels - 1)?;
     }
     Ok(found)
 }
@@ -169,11 +169,11 @@ fn drop_unsound_keys(home: &Path) -> Result<bool, SupervisorError> {
     let is_retired = |path: &PathBuf| path.extension().is_some_and(|ending| ending == "retired");
     listed(&home.join("keys")).into_iter().filter(is_retired).try_for_each(|path| erase(&path))?;
     for keys in HotKeys::found(home)? {
-        // Opening a record that is missing would make it.
+        // Check that the vote log (`record`) exists first, because opening a missing one would create it.
         let is_there = keys.files().check_record().is_ok() && keys.network().is_ok();
         match is_there.then(|| VoteJournal::open(&keys.files().record(), keys.files().owner())) {
             Some(Ok(_)) => continue,
-            Some(Err(error)) if is_of_machine(&error) => return Err(error.into()),
+            Some(Err(error)) if is_shortage_or_lock(&error) => return Err(error.into()),
             _ => found = true,
         }
         erase_consensus_key(&keys)?;
@@ -187,7 +187,7 @@ fn drop_unsound_keys(home: &Path) -> Result<bool, SupervisorError> {
 
 /// Checks whether an error is caused by a resource shortage or a held lock, and so is no evidence of damaged
 /// data.
-pub(crate) fn is_of_machine(error: &LedgerError) -> bool {
+pub(crate) fn is_shortage_or_lock(error: &LedgerError) -> bool {
     error.resource_shortage().is_some() || matches!(error, LedgerError::Locked(_))
 }
 
@@ -196,7 +196,7 @@ pub(crate) fn is_of_machine(error: &LedgerError) -> bool {
 pub(crate) fn remove_orphaned_network_keys(home: &Path) -> Result<(), SupervisorError> {
     let is_lone = |(rest, path): &(String, PathBuf)| {
         let consensus = path.with_file_name(format!("{}{rest}", KeyKind::Consensus));
-        // The node may be erasing the two just now.
+        // An `.erased` file means that the node is erasing both keys itself right now.
         !consensus.exists() && !consensus.with_extension("erased").exists()
     };
     key_files(home, KeyKind::Network).filter(is_lone).try_for_each(|(_, path)| erase(&path))

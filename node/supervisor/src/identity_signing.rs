@@ -2,6 +2,7 @@
 //! validator descriptor, and on the key rotation (R52).
 //!
 //! A signing command receives the bytes on standard input and prints their Ed25519 signature, as 64 bytes or in hex.
+//! Rules such as R52 are in `docs/internals/protocol.md`.
 
 use crate::error::SupervisorError;
 use quorate_platform::ErrorContext;
@@ -48,14 +49,17 @@ pub fn sign_rotation(
         .take(MESSAGE_BYTES)
         .read_to_end(&mut message)
         .map_err(SupervisorError::system("cannot read the message to sign"))?;
-    let of = |domain: Domain| message.strip_prefix(domain.tag()).unwrap_or_default();
+    // `Domain::Card` tags a validator descriptor, and `Domain::Seat` a validator set change, which consists of the
+    // leaving validator's identity key, the joining validator's descriptor and a date.
+    let payload_in = |domain: Domain| message.strip_prefix(domain.tag()).unwrap_or_default();
     if let Ok((chain, descriptor)) =
-        decode::<(ChainId, (Validator, Text<ADDRESS_BYTES_MAX>))>(of(Domain::Card))
+        decode::<(ChainId, (Validator, Text<ADDRESS_BYTES_MAX>))>(payload_in(Domain::Card))
         && descriptor.0.identity == own
     {
         return Ok(key.sign(Domain::Card, chain, &descriptor)?);
     }
-    let why = match decode::<(ChainId, Option<PublicKey>, Option<Card>, TimestampMs)>(of(Domain::Seat)) {
+    let change = decode::<(ChainId, Option<PublicKey>, Option<Card>, TimestampMs)>(payload_in(Domain::Seat));
+    let why = match change {
         Ok((_, _, _, time)) if time.0 > now.0.saturating_add(APPROVAL_AHEAD_MS) => {
             format!(
                 "the key rotation is dated {}, which is in the future. The time on this machine is {}",

@@ -1,5 +1,6 @@
-//! The last stage of a proactive recovery: generates new validator keys after the node has restarted from
-//! trusted files (R54), and waits until a commit certificate has their signature.
+//! The last stage of a proactive recovery: generates new validator keys after the node has restarted from trusted files
+//! (R54), and waits until a commit certificate has their signature. Rules such as R54 are in
+//! `docs/internals/protocol.md`.
 
 use crate::error::SupervisorError;
 use crate::identity_signing::{Identity, sign_rotation, signature_in};
@@ -29,7 +30,7 @@ const SIGN_TIMEOUT: Duration = Duration::from_secs(300);
 const SEND_EVERY: Duration = Duration::from_secs(1);
 /// How long a node that has committed the key rotation gets to switch to its new network key by itself.
 const OLD_KEY_TIMEOUT: Duration = Duration::from_secs(3);
-/// The text before each failure of a `--via` node.
+/// The text before each failure of a `--via` node, which is another member's node that can submit the rotation.
 const VIA: &str = ". Through the --via node: ";
 
 /// The new keys of a key rotation, with the identity key's signatures for them.
@@ -37,31 +38,33 @@ struct Rotation {
     card: Card,
     /// The new consensus key, unless a remote signer holds it.
     consensus: Option<SecretKey>,
+    /// The date of the identity key's approval of the rotation, and its signature.
     approved: (TimestampMs, Signature),
 }
 
-fn words(error: impl std::fmt::Display) -> String {
+fn error_text(error: impl std::fmt::Display) -> String {
     error.to_string()
 }
 
-fn usage(error: impl std::fmt::Display) -> SupervisorError {
+fn invalid(error: impl std::fmt::Display) -> SupervisorError {
     SupervisorError::Invalid(error.to_string())
 }
 
 /// Returns the validators that a node can reach, if they are a quorum.
 fn reached_quorum(node: &Client) -> Awaited<Reachability> {
-    let chain = ChainState::ask(node).map_err(words)?;
-    let reachability = Reachability::ask(&chain).map_err(words)?;
+    let chain = ChainState::ask(node).map_err(error_text)?;
+    let reachability = Reachability::ask(&chain).map_err(error_text)?;
     reachability.check(&chain.set, &chain.set, |validator| reachability.reply(validator))?;
     Ok(reachability)
 }
 
 impl Supervisor {
+    /// Rotates the keys and erases the old ones. It starts over if another change of this validator is committed first.
     pub(crate) fn new_keys(&mut self) -> Result<(), Interruption> {
         loop {
             if !self.wait(Self::may_rotate)? {
                 self.memory.since_ms = now();
-                return self.found(vec![
+                return self.record_findings(vec![
                     "this member is not in the validator set, so its keys were not rotated".to_owned(),
                 ]);
             }
@@ -69,7 +72,7 @@ impl Supervisor {
             let rotation = self.rotation()?;
             if self.submit_rotation(&rotation)? {
                 self.memory.since_ms = now();
-                self.keep()?;
+                self.save()?;
                 self.wait_for_signature()?;
                 let descriptor = Box::new(rotation.card);
                 if !self.has_signer() {
@@ -85,13 +88,13 @@ impl Supervisor {
     /// Saves this validator's entry in the validator set as the freshly restarted and verified node reports
     /// it, unless the node is behind the trusted checkpoint. Returns `false` if the node has caught up and
     /// the validator is not in its set.
-    fn learn(&mut self) -> Awaited<bool> {
+    fn refresh_own_entry(&mut self) -> Awaited<bool> {
         let has_caught_up = self.has_caught_up().is_ok();
-        let chain = ChainState::ask(&self.options.node).map_err(words)?;
+        let chain = ChainState::ask(&self.options.node).map_err(error_text)?;
         let Some((place, validator)) = chain.set.find_by_identity(self.memory.validator.identity) else {
             return Ok(!has_caught_up);
         };
-        let member = chain.seat(validator.identity).map_err(words)?;
+        let member = chain.seat(validator.identity).map_err(error_text)?;
         let memory = &mut self.memory;
         if member.seat.validator != *validator {
             return Err("this validator's entry in the validator set changed during the query".to_owned());
@@ -109,8 +112,9 @@ impl Supervisor {
         TimestampMs(self.memory.keys_made_ms.0.saturating_add(KEYS_KEPT_MS))
     }
 
+    /// Returns whether this member is a validator. Fails while its last rotation is too recent for another.
     fn may_rotate(&mut self) -> Awaited<bool> {
-        match self.learn()? {
+        match self.refresh_own_entry()? {
             true if now() < self.next_rotation_at() => Err(format!(
                 "a validator can rotate its keys only once in ten minutes, and the next rotation is allowed \
                  at {}",
@@ -155,6 +159,7 @@ impl Supervisor {
             address: fields.1,
         };
         let time = self.wait(|this| this.confirmed_time())?;
+        // `Domain::Seat` is the signing domain of validator set changes: the leaving identity, the new descriptor, the date.
         let signature =
             self.sign(Domain::Seat, self.chain, &(Some(card.validator.identity), Some(&card), time))?;
         Ok(Rotation { card, consensus, approved: (time, signature) })
@@ -208,16 +213,16 @@ impl Supervisor {
             self.stage = self
                 .stage
                 .map(|(_, began)| ("new keys, for which the identity key must be plugged in", began));
-            self.show()?;
+            self.publish_status()?;
         }
         let key = self.wait(|_| {
             StoredKey::load(&path, KeyKind::Identity)
                 .map_err(|error| format!("attach the disk that holds the identity key: {error}"))
         })?;
         if let Some(file) = key.key_file() {
-            return Ok(sign_rotation(&file.clone().into(), message, now()).map_err(words));
+            return Ok(sign_rotation(&file.clone().into(), message, now()).map_err(error_text));
         }
-        if self.options.cell.exposes(&path) {
+        if self.sandbox().exposes(&path) {
             return Ok(Err(format!(
                 "{} names a library or a command to run, and the node's user could replace it. Move it to a \
                  directory that only root can write",
@@ -267,10 +272,10 @@ impl Supervisor {
     /// of this validator came first, which invalidates this one (R53).
     fn submit_rotation(&mut self, rotation: &Rotation) -> Result<bool, Interruption> {
         let mut sent = None::<Instant>;
-        let mut lacks = String::new();
+        let mut waiting_for = String::new();
         let mut presence = None;
         self.wait(|this| {
-            let is_validator = this.learn()?;
+            let is_validator = this.refresh_own_entry()?;
             if this.memory.validator == rotation.card.validator {
                 return Ok(true);
             }
@@ -278,20 +283,20 @@ impl Supervisor {
                 return Ok(false);
             }
             if sent.is_none_or(|at| at.elapsed() >= SEND_EVERY) {
-                lacks = match this.attend(rotation, presence.take()) {
+                waiting_for = match this.attend(rotation, presence.take()) {
                     Ok(signed) => this.send_to_all(rotation, presence.insert(signed), sent.is_none()),
                     Err(why) => why,
                 };
                 sent = Some(Instant::now());
             }
-            Err(lacks.clone())
+            Err(waiting_for.clone())
         })
     }
 
     /// Submits the key rotation through the supervised node and the `--via` nodes, and describes what is still missing.
     fn send_to_all(&mut self, rotation: &Rotation, presence: &Presence, is_first: bool) -> String {
         let own = self.has_caught_up().and_then(|()| {
-            self.send(rotation, presence, &self.options.node, ValidatorState::Up).map_err(words)
+            self.send(rotation, presence, &self.options.node, ValidatorState::Up).map_err(error_text)
         });
         // The supervised node gets the first attempt.
         let via = self.options.via.iter().filter(|_| own.is_err() || !is_first);
@@ -299,7 +304,7 @@ impl Supervisor {
         if via.iter().any(|has_it| matches!(has_it, Ok(true))) {
             self.network = Some(rotation.card.validator.network);
         }
-        let via = via.into_iter().filter_map(Result::err).map(words).collect();
+        let via = via.into_iter().filter_map(Result::err).map(error_text).collect();
         let own =
             own.err().unwrap_or_else(|| "the key rotation was submitted but is not committed yet".to_owned());
         [vec![own], via].concat().join(VIA)
@@ -307,7 +312,7 @@ impl Supervisor {
 
     /// Checks that a quorum is available (R46b), and then submits the key rotation through `node`. No data
     /// from the node goes into what the identity key has signed. Returns whether the node reports the
-    /// rotation as already committed.
+    /// rotation as already committed. `own` says whether this validator counts towards the quorum.
     fn send(
         &self,
         rotation: &Rotation,
@@ -322,7 +327,7 @@ impl Supervisor {
         let (seat, in_set) = chain
             .set
             .find_by_identity(identity)
-            .ok_or_else(|| usage("the queried node does not have this validator in its validator set"))?;
+            .ok_or_else(|| invalid("the queried node does not have this validator in its validator set"))?;
         if *in_set == card.validator {
             return Ok(true);
         }
@@ -330,12 +335,12 @@ impl Supervisor {
             .check(&chain.set, &chain.set, |seat| {
                 if seat.identity == identity { own } else { reachability.reply(seat) }
             })
-            .map_err(usage)?;
+            .map_err(invalid)?;
         let change = Instruction::ChangeSeat {
             leaves: Some(identity),
             card: Some(Box::new(card.clone())),
             approvals: List::new(vec![Approval { seat, time_ms: *time_ms, signature: *signature }])
-                .map_err(usage)?,
+                .map_err(invalid)?,
             presence: Some(presence.clone()),
         };
         self.submit(node, change).map(|()| false)
@@ -343,7 +348,7 @@ impl Supervisor {
 
     fn submit(&self, node: &Client, instruction: Instruction) -> Result<(), SupervisorError> {
         let sign = node.signer(self.chain, self.options.account.secret())?;
-        node.deliver(&sign(vec![instruction]).map_err(usage)?, false, Duration::ZERO)?;
+        node.deliver(&sign(vec![instruction]).map_err(invalid)?, false, Duration::ZERO)?;
         Ok(())
     }
 
@@ -360,8 +365,8 @@ impl Supervisor {
             }
             let node = &this.options.node;
             let to = this.options.account.public().into();
-            let chain = ChainState::ask(node).map_err(words)?;
-            let commit = node.ask(&Commit { height: At::Latest }).map_err(words)?.commit;
+            let chain = ChainState::ask(node).map_err(error_text)?;
+            let commit = node.ask(&Commit { height: At::Latest }).map_err(error_text)?.commit;
             let validator = chain
                 .set
                 .index_of(this.memory.validator.consensus)
@@ -379,7 +384,7 @@ impl Supervisor {
                     amount: Amount(1),
                     memo: Bytes::default(),
                 };
-                this.submit(node, payment).map_err(words)?;
+                this.submit(node, payment).map_err(error_text)?;
             }
             Err("the new consensus key has not signed a commit certificate yet. Run `quorate why` for details"
             .to_owned())

@@ -5,7 +5,7 @@
 //! node's old blocks may exist nowhere else.
 
 use crate::error::SupervisorError;
-use crate::home_cleanup::{erase_consensus_key, has_signer, is_of_machine, remove};
+use crate::home_cleanup::{erase_consensus_key, has_signer, is_shortage_or_lock, remove};
 use quorate_config::{ConfigFile, Notice, load_genesis};
 use quorate_genesis::{Genesis, HotKeys};
 use quorate_governance::{GovernanceError, check_trust};
@@ -96,7 +96,7 @@ fn is_refused(keys: &HotKeys, genesis: &Genesis) -> bool {
 fn passes(trial: Result<(), SupervisorError>) -> Result<bool, SupervisorError> {
     match trial {
         Ok(()) => Ok(true),
-        Err(SupervisorError::Ledger(error)) if is_of_machine(&error) => Err(error.into()),
+        Err(SupervisorError::Ledger(error)) if is_shortage_or_lock(&error) => Err(error.into()),
         Err(
             error @ (SupervisorError::Ledger(_)
             | SupervisorError::LedgerDamaged(_)
@@ -116,9 +116,9 @@ fn verify_journal(data: &Path, genesis: &GenesisState) -> Result<(), SupervisorE
         return Ok(());
     }
     complete_replacement(data, genesis)?;
-    let mut go_on = |_, _, _| ControlFlow::Continue(());
+    let mut ignore_progress = |_, _, _| ControlFlow::Continue(());
     let options = VerifyOptions::default().with_executor(Arc::new(NativeExecutor));
-    match options.verify_with(Arc::new(FsDisk), &journal, no_store, genesis, &mut go_on) {
+    match options.verify_with(Arc::new(FsDisk), &journal, no_store, genesis, &mut ignore_progress) {
         Ok(verified) => match verified.findings.first_height() {
             Some(height) => Err(SupervisorError::LedgerDamaged(format!(
                 "the block journal is damaged, starting at height {height}"

@@ -6,9 +6,10 @@
 //! The supervisor assumes that the node is compromised until a clean node has verified its ledger. It therefore never writes in
 //! the node's directory itself, and no response of the node can delay a recovery for longer than R55 allows.
 //!
-//! [`Supervisor::run`] alternates between `schedule.rs`, which waits for this validator's scheduled recovery
-//! time, and `recovery.rs`, which runs the stages of one recovery. The keys are rotated by a maintenance process, either in
-//! the node's directory (`maintenance.rs`) or in that of its remote signer (`signer_maintenance.rs`).
+//! [`Supervisor::run`] alternates between `schedule.rs`, which waits for this validator's scheduled recovery time, and
+//! `recovery.rs`, which runs the stages of one recovery. The keys are rotated by a maintenance process, either in the
+//! node's directory (`maintenance.rs`) or in that of its remote signer (`signer_maintenance.rs`). Rules such as R54 are
+//! in `docs/internals/protocol.md`.
 
 mod acceptance;
 mod clean_copies;

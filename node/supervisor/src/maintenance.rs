@@ -1,8 +1,8 @@
 //! Maintenance operations in the node's directory.
 //!
-//! An intruder may have left symbolic links and other traps there. Each operation therefore runs in a process
-//! of the supervisor's trusted copy of the program with the node's privileges, reads its request from
-//! standard input and writes its result to standard output.
+//! An intruder may have left symbolic links and other traps there. Each operation therefore runs in a process of the
+//! supervisor's trusted copy of the program with the node's privileges, reads its request from standard input and
+//! writes its result to standard output. Rules such as R46 are in `docs/internals/protocol.md`.
 
 use crate::error::SupervisorError;
 use crate::home_cleanup::clean_home;

@@ -28,7 +28,7 @@ struct Process {
 
 impl Process {
     fn read(pid: Pid) -> Option<Self> {
-        // The other fields follow the name, which may hold any bytes.
+        // The process name in parentheses may hold any bytes. After it, field 1 is the parent and field 19 the start time.
         let stat = std::fs::read(format!("/proc/{}/stat", pid.as_raw_nonzero())).ok()?;
         let stat = String::from_utf8_lossy(&stat);
         let fields: Vec<_> = stat.rsplit_once(") ")?.1.split(' ').collect();
@@ -206,10 +206,10 @@ impl Drop for Processes {
 pub(crate) struct HelperProcess(Child);
 
 impl HelperProcess {
-    pub(crate) fn start(mut command: Command, question: &[u8]) -> Result<Self, SupervisorError> {
+    pub(crate) fn start(mut command: Command, input_bytes: &[u8]) -> Result<Self, SupervisorError> {
         let mut child = spawn(command.stdout(Stdio::piped()))?;
         // A process that does not read its input fails and reports why by itself.
-        let _ = child.stdin.take().map(|mut input| input.write_all(question));
+        let _ = child.stdin.take().map(|mut input| input.write_all(input_bytes));
         Ok(Self(child))
     }
 
@@ -223,7 +223,7 @@ impl HelperProcess {
     pub(crate) fn answer(&mut self) -> Option<(ExitStatus, Vec<u8>)> {
         let status = self.0.try_wait().ok()??;
         let mut answer = Vec::new();
-        // Something that it started may hold the pipe open.
+        // Read without blocking, because a process that the helper started may hold the pipe open.
         if let Some(output) =
             self.0.stdout.take().filter(|output| rustix::io::ioctl_fionbio(output, true).is_ok())
         {

@@ -1,7 +1,9 @@
-//! One proactive recovery (R54), in the stages of Castro and Liskov's paper: shut down, restart, check, fetch, rotate keys.
+//! One proactive recovery (R54), in the stages of Castro and Liskov's paper: shut down, restart, check the ledger, fetch
+//! missing blocks, rotate keys.
 //!
-//! The node votes with its old key from the restart on. If it was not compromised, this is an ordinary restart. If it was,
-//! the key already counts among the f faulty ones. The network therefore lacks this validator only during the restart.
+//! The node votes with its old key from the restart on. If it was not compromised, this is an ordinary restart. If it
+//! was, the key already counts among the f faulty ones. The network therefore lacks this validator only during the
+//! restart. Rules such as R54 are in `docs/internals/protocol.md`.
 
 use crate::ledger_repair::SuspectedDamage;
 use crate::maintenance::MaintenanceTask;
@@ -31,8 +33,8 @@ impl Supervisor {
         let views = self.options.via.iter().filter_map(|node| node.ask(&RecoveryOf {}).ok());
         self.named = views.flat_map(|view| self.peers_in(&view)).collect();
         // The node's own report only triggers a check, and is not trusted beyond that.
-        let mut repair =
-            self.view().is_ok_and(|view| has_failed_check(&view)).then_some(SuspectedDamage::Nothing);
+        let is_damaged = self.recovery_status().is_ok_and(|view| has_failed_check(&view));
+        let mut repair = is_damaged.then_some(SuspectedDamage::Nothing);
         let mut suspected = SuspectedDamage::Nothing;
         let mut starts = 1;
         loop {
@@ -57,7 +59,7 @@ impl Supervisor {
                 |times| &mut times.check_ms,
                 |this| {
                     this.run_maintenance(&MaintenanceTask::Mend(suspected))
-                        .and_then(|found| this.found(found))
+                        .and_then(|found| this.record_findings(found))
                 },
             )?;
         }
@@ -67,6 +69,7 @@ impl Supervisor {
         self.timed("new keys", |times| &mut times.new_keys_ms, Self::new_keys)
     }
 
+    /// Runs one stage, and adds its duration to the field of the recovery's report that `time` selects.
     fn timed(
         &mut self,
         stage: &'static str,
@@ -76,19 +79,20 @@ impl Supervisor {
         let began = Instant::now();
         tracing::info!(stage, "proactive recovery entered a new stage");
         self.stage.get_or_insert((stage, began)).0 = stage;
-        self.show()?;
+        self.publish_status()?;
         let done = work(self);
         *time(self.memory.unfinished.get_or_insert_default()) += began.elapsed().as_millis() as u64;
         done
     }
 
-    pub(crate) fn found(&mut self, found: Vec<String>) -> Result<(), Interruption> {
+    /// Logs each new problem, and saves it in the report of the current recovery (the list `mended`).
+    pub(crate) fn record_findings(&mut self, found: Vec<String>) -> Result<(), Interruption> {
         for what in found {
             let repaired = &mut self.memory.unfinished.get_or_insert_default().mended;
             if !repaired.contains(&what) {
                 tracing::warn!(what, "proactive recovery found a problem");
                 repaired.push(what);
-                self.keep()?;
+                self.save()?;
             }
         }
         Ok(())
@@ -97,14 +101,15 @@ impl Supervisor {
     fn shut_down(&mut self) -> Result<(), Interruption> {
         // A request that arrives from now on starts another recovery.
         let _ = std::fs::remove_file(self.directory.request());
-        // The digests first, while the node still votes: it cannot write the copies.
+        // Verify the trusted copies before the node is stopped, to shorten its downtime. It cannot write them.
         let found = [self.directory.check()?, self.processes.end()?].concat();
-        self.found(found)
+        self.record_findings(found)
     }
 
     fn restart(&mut self) -> Result<(), Interruption> {
         let found = self.run_maintenance(&MaintenanceTask::Tidy)?;
-        self.found(found)?;
+        self.record_findings(found)?;
+        // The ticket is the secret that admits the node to its remote signer, if it has one.
         let replaced = self.replace_ticket()?;
         self.start_node()?;
         if let Err(why) = replaced {
@@ -115,15 +120,16 @@ impl Supervisor {
             self.wait_for_signer_command()?;
             return Err(Interruption::StartOver);
         }
-        self.wait(|this| this.view()).map(drop)
+        self.wait(|this| this.recovery_status()).map(drop)
     }
 
+    /// Waits until the node has verified its ledger. `whole` is the verdict, and `mended` lists the node's own repairs.
     fn check(&mut self) -> Result<(), Interruption> {
-        let check = self.wait(|this| match this.view()?.check.unwrap_or_default() {
+        let check = self.wait(|this| match this.recovery_status()?.check.unwrap_or_default() {
             check if check.whole.is_some() => Ok(check),
             check => Err(format!("the ledger verification is {} % complete", check.percent)),
         })?;
-        self.found(check.mended)?;
+        self.record_findings(check.mended)?;
         if check.whole == Some(true) { Ok(()) } else { Err(Interruption::Damaged) }
     }
 
@@ -140,7 +146,7 @@ impl Supervisor {
 
     /// Checks whether the node has caught up with the other validators. The error says what is still missing.
     pub(crate) fn has_caught_up(&self) -> Awaited<()> {
-        let view = self.view()?;
+        let view = self.recovery_status()?;
         let node = &self.options.node;
         let reachable = view
             .seats
@@ -153,7 +159,7 @@ impl Supervisor {
                  submit the key rotation through another member's node"
             ));
         }
-        // A relay's report shows who votes, but not how far the chain is.
+        // Reports that observers relay show which validators vote, but not the height of the chain.
         let peers = node.ask(&NetInfo {}).map_err(|error| error.to_string())?.peers;
         if view.seats.len() > 1 && peers.iter().all(|peer| peer.validator.is_none()) {
             return Err("the node can reach other validators only through observers".to_owned());
@@ -178,8 +184,8 @@ impl Supervisor {
                 "the key rotation is complete. Detach the identity key and return it to offline storage"
             );
         }
-        self.keep()?;
-        self.show()?;
+        self.save()?;
+        self.publish_status()?;
         tracing::info!("proactive recovery is complete");
         let supervised = self.supervised();
         Ok(self.options.output.answer(&table(&supervised.rows(now())), &json!(supervised))?)

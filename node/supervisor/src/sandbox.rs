@@ -42,6 +42,7 @@ impl User {
         const STICKY: u32 = 0o1000;
         path.ancestors().find(|part| {
             part.metadata().is_ok_and(|file| {
+                // The write permission of the group or of others. In a sticky directory, it cannot replace entries.
                 let writes = if file.gid() == self.group { 0o020 } else { 0o002 };
                 file.uid() == self.id
                     || file.mode() & writes != 0 && (file.mode() & STICKY == 0 || *part == path)
@@ -103,6 +104,7 @@ impl Sandbox {
     pub(crate) fn can_read(&self, file: &fs::File) -> std::io::Result<bool> {
         let Some(user) = self.other_user() else { return Ok(true) };
         let allows = |entry: fs::Metadata, bit: u32| {
+            // `bit` is a permission of others (4 to read, 1 to search), and the group's is three bits higher.
             let bit = if entry.gid() == user.group { bit << 3 } else { bit };
             entry.uid() == user.id || entry.mode() & bit != 0
         };

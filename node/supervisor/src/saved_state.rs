@@ -22,8 +22,11 @@ pub(crate) struct SavedState {
     /// This validator's entry in the validator set, as it was last seen.
     pub(crate) validator: Validator,
     pub(crate) address: Text<ADDRESS_BYTES_MAX>,
+    /// The time at which this validator's current keys took effect, or 0 if it has had them since genesis.
     pub(crate) keys_made_ms: TimestampMs,
+    /// This validator's index in the validator set.
     pub(crate) place: ValidatorIndex,
+    /// The number of validators.
     pub(crate) seats: usize,
     pub(crate) trust: Option<TrustedCheckpoint>,
     /// The time at which the last recovery rotated the keys, or else at which supervision began.
@@ -34,6 +37,7 @@ pub(crate) struct SavedState {
     pub(crate) identity_was_here: bool,
     /// The progress of the proactive recovery that is under way, if there is one.
     pub(crate) unfinished: Option<Recovered>,
+    /// The report of the last completed recovery.
     pub(crate) last: Option<Recovered>,
 }
 
@@ -71,10 +75,10 @@ impl SavedState {
             unfinished: None,
             last: None,
         };
-        state.keep(directory).map(|()| state)
+        state.save(directory).map(|()| state)
     }
 
-    pub(crate) fn keep(&self, directory: &Directory) -> Result<(), SupervisorError> {
+    pub(crate) fn save(&self, directory: &Directory) -> Result<(), SupervisorError> {
         directory.write(FILE, self)
     }
 }

@@ -1,4 +1,5 @@
-//! Keeps the node running between two proactive recoveries, until this validator's next one is due (R55).
+//! Keeps the node running between two proactive recoveries, until this validator's next one is due (R55). Rules such as
+//! R55 are in `docs/internals/protocol.md`.
 
 use crate::error::SupervisorError;
 use crate::identity_signing::Identity;
@@ -16,7 +17,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// supervisor also logs an unresponsive API only once it has watched the node for this long.
 const SETTLED_AFTER: Duration = Duration::from_secs(60);
 /// How long the disk with the identity key may stay attached after a recovery, in milliseconds.
-const TAKEN_AWAY_MS: u64 = 600_000;
+const DETACH_WITHIN_MS: u64 = 600_000;
 
 impl Supervisor {
     /// Keeps the node running, and returns once a recovery must begin.
@@ -61,7 +62,7 @@ impl Supervisor {
                 self.directory.check()?;
                 self.start_node()?;
             }
-            self.show()?;
+            self.publish_status()?;
             match self.pause(POLL_INTERVAL) {
                 Err(Interruption::Ended(status)) => {
                     tracing::error!(%status, "the node exited unexpectedly");
@@ -76,7 +77,7 @@ impl Supervisor {
         tracing::info!(why, "starting a proactive recovery");
         self.memory.identity_was_here |= self.is_identity_here();
         self.memory.unfinished = Some(Recovered::default());
-        Ok(self.keep()?)
+        Ok(self.save()?)
     }
 
     /// Logs that the node rejects its supervisor, and keeps that for `--show`, long before a recovery is due.
@@ -98,7 +99,7 @@ impl Supervisor {
         let peers = self.peers_in(view);
         if peers != self.memory.peers {
             self.memory.peers = peers;
-            let _ = self.keep();
+            let _ = self.save();
         }
         let is_missing = |validator: &&SeatRecovery| {
             !validator.present
@@ -111,14 +112,15 @@ impl Supervisor {
             .map(|validator| validator.name.clone())
     }
 
+    /// Returns whether the identity key is on this host. A file that only names a token or a command does not count.
     pub(crate) fn is_identity_here(&self) -> bool {
-        let cell = &self.options.cell;
+        let sandbox = self.sandbox();
         // A file that the node can replace is not opened, because it may be a named pipe.
         let is_reference = |path: &Path| {
-            !cell.exposes(path)
+            !sandbox.exposes(path)
                 && StoredKey::load(path, KeyKind::Identity).is_ok_and(|key| key.reference().is_some())
         };
-        KeyKind::Identity.path(&cell.home).exists()
+        KeyKind::Identity.path(&sandbox.home).exists()
             || matches!(&self.options.identity, Identity::File(path) if path.exists() && !is_reference(path))
     }
 
@@ -126,7 +128,7 @@ impl Supervisor {
     /// and for a short time afterwards.
     pub(crate) fn check_identity_file(&mut self) -> Result<(), SupervisorError> {
         let is_fresh =
-            self.memory.last.as_ref().is_some_and(|last| now().0 < last.ended_ms.0 + TAKEN_AWAY_MS);
+            self.memory.last.as_ref().is_some_and(|last| now().0 < last.ended_ms.0 + DETACH_WITHIN_MS);
         if is_fresh
             || self.memory.unfinished.is_some()
             || self.memory.identity_was_here
@@ -135,10 +137,11 @@ impl Supervisor {
             return Ok(());
         }
         self.memory.identity_was_here = true;
-        self.keep()
+        self.save()
     }
 }
 
+/// Returns whether the node reports that the verification of its ledger has found damage.
 pub(crate) fn has_failed_check(view: &RecoveryView) -> bool {
     view.check.as_ref().is_some_and(|check| check.whole == Some(false))
 }

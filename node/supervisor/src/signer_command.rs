@@ -1,7 +1,8 @@
 //! The supervisor's requests to a remote signer's directory, which it sends through the operator's `--signer-command`.
 //!
 //! They never pass through the node or its connection to the signer, so a compromised node can neither make nor change them.
-//! `signer_maintenance.rs` is the other end.
+//! `signer_maintenance.rs` is the other end. A *ticket* is the secret that admits one node to the signer. Each recovery
+//! replaces it, and puts it among the *clean copies*, which are the trusted files from which the node starts.
 
 use crate::error::SupervisorError;
 use crate::processes::{HelperProcess, shell};
@@ -67,7 +68,7 @@ impl Supervisor {
         let admitted = self.ask_signer::<()>(Task::Admit(ticket.fingerprint()));
         if admitted.is_ok() {
             replace(&path, ticket.as_bytes())?;
-            self.options.cell.share(&path, 0o440)?;
+            self.sandbox().share(&path, 0o440)?;
         }
         Ok(admitted)
     }

@@ -1,7 +1,8 @@
 //! A supervisor's maintenance operations in the directory of a remote signer (`quorate supervise --signer-home`).
 //!
-//! Each runs in a short-lived process beside the running signer, with the signer's privileges. No answer contains a secret. The
-//! new consensus key signs only its own descriptor and its own key rotation, so a caller gets no vote.
+//! Each runs in a short-lived process beside the running signer, with the signer's privileges. No answer contains a
+//! secret. The new consensus key signs only its own descriptor and its own key rotation, so a caller gets no vote.
+//! Rules such as R46 are in `docs/internals/protocol.md`.
 
 use crate::error::SupervisorError;
 use crate::home_cleanup::remove_orphaned_network_keys;
@@ -37,7 +38,7 @@ pub(crate) struct Request {
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum Task {
-    /// Makes the signer serve only the node whose ticket has this fingerprint.
+    /// Makes the signer serve only the node whose ticket (its secret for connecting) has this fingerprint.
     Admit(PublicKey),
     /// Creates the next keys of this validator at this address, and returns [`NewKeys`].
     MakeKeys(Box<Validator>, Text<ADDRESS_BYTES_MAX>),

@@ -128,12 +128,12 @@ impl Supervisor {
             directory,
             stop,
         };
-        // A clock that was far ahead must not put the next turn off.
+        // A time that was saved while the clock was far ahead must not postpone the next recovery.
         this.memory.since_ms = this.memory.since_ms.min(now());
         this.due = this.recovery_schedule().due(this.memory.place, this.memory.since_ms);
         this.check_identity_file()?;
         this.prepare_ticket()?;
-        this.show()?;
+        this.publish_status()?;
         let _ = sd_notify::notify(&[NotifyState::Ready]);
         loop {
             let why = match if this.memory.unfinished.is_some() { this.recover() } else { this.watch() } {
@@ -163,10 +163,15 @@ impl Supervisor {
         RecoverySchedule { began: self.genesis_ms, every_ms, seats: self.memory.seats }
     }
 
-    pub(crate) fn keep(&self) -> Result<(), SupervisorError> {
-        self.memory.keep(&self.directory)
+    pub(crate) const fn sandbox(&self) -> &Sandbox {
+        &self.options.cell
     }
 
+    pub(crate) fn save(&self) -> Result<(), SupervisorError> {
+        self.memory.save(&self.directory)
+    }
+
+    /// Sleeps for `time`, but returns early on a stop request, on the node's exit, or if a recovery takes too long.
     pub(crate) fn pause(&mut self, time: Duration) -> Result<(), Interruption> {
         let began = Instant::now();
         loop {
@@ -209,7 +214,7 @@ impl Supervisor {
                 }
                 Err(_) => {}
             }
-            self.show()?;
+            self.publish_status()?;
             self.pause((began.elapsed() / 50).clamp(POLL_INTERVAL, Duration::from_secs(1)))?;
         }
     }
@@ -231,22 +236,23 @@ impl Supervisor {
             };
             tracing::error!(why, again_in_s = pause.as_secs(), "{failure}. The supervisor will retry");
             self.waits = Some(format!("{failure}: {why}"));
-            self.show()?;
+            self.publish_status()?;
             self.pause(pause)?;
             pause = (4 * pause).min(LONGEST_PAUSE);
         }
     }
 
     pub(crate) fn start_node(&mut self) -> Result<(), SupervisorError> {
-        self.show()?;
-        self.processes.start(self.options.cell.command(&self.directory.clean(), &self.options.arguments)?)
+        self.publish_status()?;
+        self.processes.start(self.sandbox().command(&self.directory.clean(), &self.options.arguments)?)
     }
 
+    /// Runs a task in a child process with the node's privileges, and returns its decoded output.
     pub(crate) fn run_maintenance<T: DeserializeOwned>(
         &mut self,
         task: &MaintenanceTask,
     ) -> Result<T, Interruption> {
-        let command = self.options.cell.command(&self.directory.clean(), &[COMMAND])?;
+        let command = self.sandbox().command(&self.directory.clean(), &[COMMAND])?;
         let mut helper = HelperProcess::start(command, json!(task).to_string().as_bytes())?;
         let (status, answer) = self.wait(|_| {
             helper
@@ -257,6 +263,7 @@ impl Supervisor {
              cause. If an intruder has made the directory unusable, move it aside, create an empty \
              directory in its place, and start the supervisor again with --via";
         match status.code() {
+            // These are the program's ordinary exit codes. A task that has failed prints no JSON.
             Some(0..=2) => {
                 Ok(serde_json::from_slice(&answer).map_err(|_| SupervisorError::Invalid(why.to_owned()))?)
             }
@@ -266,7 +273,7 @@ impl Supervisor {
     }
 
     /// Requests the recovery status from the supervised node.
-    pub(crate) fn view(&self) -> Awaited<RecoveryView> {
+    pub(crate) fn recovery_status(&self) -> Awaited<RecoveryView> {
         self.own_view(self.options.node.ask(&RecoveryOf {}))
     }
 
@@ -303,7 +310,7 @@ impl Supervisor {
         let flaws = [
             (self.memory.identity_was_here, "the identity key is on the node's host"),
             (
-                !self.options.cell.has_fewer_privileges(),
+                !self.sandbox().has_fewer_privileges(),
                 "the node runs with the supervisor's privileges (no --user)",
             ),
         ];
@@ -319,7 +326,7 @@ impl Supervisor {
 
     /// Writes the current recovery status to the notice file, from which the node passes it on to its peers
     /// and clients.
-    pub(crate) fn show(&mut self) -> Result<(), SupervisorError> {
+    pub(crate) fn publish_status(&mut self) -> Result<(), SupervisorError> {
         let bound_ms =
             self.recovery_schedule().window_ms(self.memory.last.as_ref().map_or(0, Recovered::total_ms));
         let mut notice = Notice::new(self.memory.validator.identity, self.supervised(), bound_ms);
@@ -362,7 +369,7 @@ pub(crate) fn rejection(error: &ClientError) -> Option<String> {
 /// a request to stop and a failure of the dynamic loader are excluded.
 fn is_crash(status: ExitStatus) -> bool {
     const NOT_LOADED: i32 = 127;
-    // A sandbox reports a signal as a shell does.
+    // Like a shell, the sandbox reports a signal as the exit code 128 plus the signal's number.
     let is_by = |signal: &Signal| {
         status.signal() == Some(signal.as_raw()) || status.code() == Some(128 + signal.as_raw())
     };

@@ -1,5 +1,5 @@
-//! Contents of a private record that are known to match its commitment (hash). The vault's store accepts
-//! nothing else.
+//! Contents of a private record that are known to match its commitment (hash). The vault's store accepts nothing else.
+//! Rules such as P4 are in `docs/internals/private-data.md`.
 
 use quorate_types::codec::{decode, encode};
 use quorate_types::private::{Contents, commitment};

@@ -1,5 +1,6 @@
-//! The collections' terms (members and rules) and the members' vault descriptors (keys and addresses) that a
-//! vault has verified itself, and the access decisions that follow from them (P15, P16).
+//! The collections' terms (members and rules) and the members' vault descriptors (keys and addresses) that a vault has
+//! verified itself, and the access decisions that follow from them (P15, P16). Rules such as P15 are in
+//! `docs/internals/private-data.md`.
 
 use crate::error::{Result, VaultError};
 use crate::protocol::{DescriptorId, View};
@@ -34,6 +35,7 @@ fn count_signers(chain: ChainId, id: CollectionId, entry: &CollectionEntry, sign
 }
 
 impl Collection {
+    /// Checks the signatures of an on-chain entry. A collection's id is the hash of its first terms.
     pub(crate) fn new(row: i64, chain: ChainId, id: CollectionId, entry: &CollectionEntry) -> Self {
         let terms = entry.terms.clone();
         let is_signed = (terms.version > 1 || terms.id() == id)
@@ -78,19 +80,20 @@ pub(crate) struct Organisation {
 #[derive(Clone, Debug)]
 pub(crate) struct Contact {
     pub(crate) id: OrganisationId,
-    pub(crate) known: Organisation,
+    pub(crate) details: Organisation,
 }
 
 impl Contact {
     /// Returns the keys of the member's vaults.
     pub(crate) fn keys(&self) -> impl Iterator<Item = PublicKey> + '_ {
-        self.known.descriptor.iter().flat_map(|descriptor| descriptor.vaults.iter().map(|vault| vault.key))
+        self.details.descriptor.iter().flat_map(|descriptor| descriptor.vaults.iter().map(|vault| vault.key))
     }
 
+    /// Describes this member for a client, as one whose vaults did not confirm a request.
     pub(crate) fn silent(&self, reason: impl ToString) -> SilentMember {
         let mut silent = SilentMember::default();
         (silent.organisation, silent.name, silent.reason) =
-            (self.id, self.known.name.clone(), reason.to_string());
+            (self.id, self.details.name.clone(), reason.to_string());
         silent
     }
 }
@@ -148,6 +151,7 @@ impl Directory {
         self.own_descriptor().map(|_| collection)
     }
 
+    /// Returns the versions of the terms and descriptors by which this vault decides who may read a collection.
     pub(crate) fn view(&self, chain: ChainId, terms: &Terms) -> View {
         View::new(chain, terms, |member| self.descriptor(member).map(DescriptorId::from))
     }
@@ -191,7 +195,7 @@ impl Directory {
         terms
             .members
             .iter()
-            .map(|member| Contact { id: member.organisation, known: known(member.organisation) })
+            .map(|member| Contact { id: member.organisation, details: known(member.organisation) })
             .collect()
     }
 

@@ -20,7 +20,7 @@
 //! [`RunningVault::start`] starts a vault on TCP, and [`Vault`] is the handle for clients. [`RunningVault::start_on`] takes
 //! any [`Host`] and [`Transport`], so that tests can simulate the chain and the network.
 
-// Protocol rules P15 to P25.
+// The vault implements the rules P15 to P25 of `docs/internals/private-data.md`.
 
 mod checked;
 mod directory;

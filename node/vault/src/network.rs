@@ -1,8 +1,9 @@
 //! The [`Transport`] on TCP, with libp2p's Noise handshake and the vault key as the peer identity (P16).
 //!
-//! It is a second instance of the node's peer-to-peer layer, with its own port, key and protocol names. Fetches use that
-//! layer's requests, which are paced on slow links. All other messages are frames on its direct streams, so that many offers
-//! can be under way and none waits behind a fetch.
+//! It is a second instance of the node's peer-to-peer layer, with its own port, key and protocol names. Fetches use
+//! that layer's requests, which are paced on slow links. All other messages are frames on its direct streams, so that
+//! many offers can be under way and none waits behind a fetch. Rules such as P16 are in
+//! `docs/internals/private-data.md`.
 
 use crate::error::{Result, VaultError};
 use crate::protocol::{Request, Response};

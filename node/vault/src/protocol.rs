@@ -1,6 +1,7 @@
 //! The messages between private data vaults, in the canonical binary encoding.
 //!
-//! The discriminants never change meaning. A vault ignores a message that it cannot decode.
+//! The discriminants never change meaning. A vault ignores a message that it cannot decode. Rules such as P15 are in
+//! `docs/internals/private-data.md`.
 
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_types::codec::{Bytes, List};

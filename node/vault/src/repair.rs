@@ -1,7 +1,7 @@
 //! Fetches the committed records that the vault may read but lacks (P20).
 //!
-//! No member can hold this up for long. Collections alternate page by page, each peer vault has a time limit
-//! for a page, and the quickest peer is asked first.
+//! No member can hold this up for long. Collections alternate page by page, each peer vault has a time limit for a
+//! page, and the quickest peer is asked first. Rules such as P20 are in `docs/internals/private-data.md`.
 
 use crate::checked::CheckedContents;
 use crate::error::Result;
@@ -136,13 +136,13 @@ impl Repair<'_> {
         let mut has_responded = false;
         loop {
             let now = Instant::now();
-            let standing = |key: &PublicKey| self.sources.get(key).copied().unwrap_or_default();
+            let score = |key: &PublicKey| self.sources.get(key).copied().unwrap_or_default();
             open.retain(|key, progress| {
                 records.last().is_some_and(|oldest| oldest.number < Some(progress.before))
                     && progress.spent < PAGE_TIME
-                    && standing(key).suspended_until.is_none_or(|until| until <= now)
+                    && score(key).suspended_until.is_none_or(|until| until <= now)
             });
-            let Some((&key, &progress)) = open.iter().min_by_key(|(key, _)| standing(key).cost) else {
+            let Some((&key, &progress)) = open.iter().min_by_key(|(key, _)| score(key).cost) else {
                 return has_responded;
             };
             let asked: Vec<_> =
@@ -150,15 +150,15 @@ impl Repair<'_> {
             let fetched = self.fetch(key, id, &asked).await;
             let elapsed = now.elapsed();
             let mut spent = progress.spent + elapsed;
-            let mut settled = Vec::new();
+            let mut finished = Vec::new();
             open.remove(&key);
             match fetched {
                 Ok(delivery) => {
                     has_responded = true;
                     open.insert(key, Progress { before: delivery.reached, spent });
-                    settled = self.store(delivery).await;
+                    finished = self.store(delivery).await;
                     records.retain(|record| {
-                        !settled.contains(&record.commitment) && !self.full.contains_key(&record.writer)
+                        !finished.contains(&record.commitment) && !self.full.contains_key(&record.writer)
                     });
                 }
                 Err(error @ PeerError::Unreachable(Unreachable::Timeout | Unreachable::Invalid)) => {
@@ -167,9 +167,10 @@ impl Repair<'_> {
                 }
                 Err(_) => {}
             }
-            let is_useless = settled.is_empty() && spent >= PAGE_TIME;
+            let is_useless = finished.is_empty() && spent >= PAGE_TIME;
+            // The cost is the time per stored record. A response without any record costs 100 times its duration.
             let cost =
-                if is_useless { SUSPENSION * 100 } else { elapsed * 100 / (100 * settled.len() as u32 + 1) };
+                if is_useless { SUSPENSION * 100 } else { elapsed * 100 / (100 * finished.len() as u32 + 1) };
             self.sources.insert(
                 key,
                 PeerScore { cost, suspended_until: is_useless.then(|| Instant::now() + SUSPENSION) },
@@ -222,7 +223,7 @@ impl Repair<'_> {
             };
             records.into_iter().map(one).collect()
         };
-        let mut settled = Vec::new();
+        let mut finished = Vec::new();
         for (commitment, writer, outcome) in self.shared.write(restore).await.unwrap_or_default() {
             match outcome {
                 ImportOutcome::Behind => continue,
@@ -232,8 +233,8 @@ impl Repair<'_> {
                 }
                 _ => {}
             }
-            settled.push(commitment);
+            finished.push(commitment);
         }
-        settled
+        finished
     }
 }

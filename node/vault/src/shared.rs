@@ -131,7 +131,7 @@ impl Shared {
 
     /// Counts a response that no honest vault would send, and returns its error.
     pub(crate) fn invalid(&self) -> PeerError {
-        self.signals.count(|figures| figures.invalid_responses_total += 1);
+        self.signals.count(|metrics| metrics.invalid_responses_total += 1);
         Unreachable::Invalid.into()
     }
 }

@@ -1,4 +1,5 @@
-//! Asks the vaults of a private data collection's members for their status (P23).
+//! Asks the vaults of a private data collection's members for their status (P23). Rules such as P23 are in
+//! `docs/internals/private-data.md`.
 
 use crate::directory::{Contact, NO_VAULT};
 use crate::error::Result;
@@ -74,7 +75,7 @@ async fn member_vault(
         },
     };
     let mut vault = MemberVault::default();
-    (vault.organisation, vault.name, vault.key) = (member.id, member.known.name.clone(), key);
+    (vault.organisation, vault.name, vault.key) = (member.id, member.details.name.clone(), key);
     match report {
         Ok(report) => vault.report = Some(view_of(report)),
         Err(problem) => vault.problem = Some(problem),

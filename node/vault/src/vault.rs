@@ -1,4 +1,5 @@
-//! The handle through which clients and other vaults use a vault.
+//! The handle through which clients and other vaults use a vault. Rules such as P24 are in
+//! `docs/internals/private-data.md`.
 
 use crate::checked::CheckedContents;
 use crate::error::{Result, VaultError};
@@ -192,11 +193,11 @@ impl Vault {
     #[must_use]
     pub fn figures(&self) -> VaultMetrics {
         let shared = &self.0.shared;
-        let mut figures = shared.signals.figures.borrow().clone();
-        figures.peers = shared.signals.peers.borrow().chunk_by(|a, b| a.key == b.key).count() as u64;
-        figures.connected = shared.transport.connected() as u64;
-        figures.ready &= !shared.messages.is_closed();
-        figures
+        let mut metrics = shared.signals.metrics.borrow().clone();
+        metrics.peers = shared.signals.peers.borrow().chunk_by(|a, b| a.key == b.key).count() as u64;
+        metrics.connected = shared.transport.connected() as u64;
+        metrics.ready &= !shared.messages.is_closed();
+        metrics
     }
 
     /// Answers a request of another vault. The transport must have authenticated `from`.

@@ -1,5 +1,5 @@
-//! Collects the signatures of a collection's members that are needed to commit a new private record or to
-//! erase one (P17, P23).
+//! Collects the signatures of a collection's members that are needed to commit a new private record or to erase one
+//! (P17, P23). Rules such as P17 are in `docs/internals/private-data.md`.
 
 use crate::checked::CheckedContents;
 use crate::directory::{Contact, NO_VAULT};
@@ -37,7 +37,8 @@ pub(crate) async fn put(shared: &Shared, call: PrivatePut) -> Result<PrivatePutV
     let bytes = u32::try_from(record.encoded().len()).unwrap_or(u32::MAX);
     let contents = Payload::of(record.encoded());
 
-    // The plan leaves the worker before the sync, so that all vaults sync at the same time.
+    // The database thread (the worker) sends the plan before it syncs the record to disk. The offers can then go out at
+    // once, so that all vaults sync at the same time.
     let (planned, plan) = oneshot::channel();
     let store = move |worker: &mut Worker| {
         let plan = worker.plan_write(&record, actor, replaces, until_ms)?;
@@ -55,7 +56,7 @@ pub(crate) async fn put(shared: &Shared, call: PrivatePut) -> Result<PrivatePutV
     let mut receipts = match (others, own?) {
         (Ok(others), own) => others.into_iter().chain([own]).collect::<Vec<_>>(),
         (Err(error), _) => {
-            shared.signals.count(|figures| figures.failed_writes_total += 1);
+            shared.signals.count(|metrics| metrics.failed_writes_total += 1);
             // If this fails, the record is deleted at its deadline.
             let _ = shared.read(move |worker| worker.abandon(&claim)).await;
             return Err(error);
@@ -83,11 +84,12 @@ async fn collect_receipts(shared: &Shared, plan: &WritePlan, offer: Offer) -> Re
     let request = Request::Offer(Box::new(offer));
     let wait = RESPONSE_TIMEOUT + parts * PART_TIME;
     let mut offers = FuturesUnordered::new();
+    // The members that have not signed a receipt, each with the reason that the client gets if too few do.
     let mut silent = BTreeMap::new();
     for member in &plan.members {
-        let reason = if member.known.is_active { NO_VAULT } else { "it is frozen or closed" };
+        let reason = if member.details.is_active { NO_VAULT } else { "it is frozen or closed" };
         silent.insert(member.id, member.silent(reason));
-        for key in member.keys().filter(|key| member.known.is_active && *key != shared.key) {
+        for key in member.keys().filter(|key| member.details.is_active && *key != shared.key) {
             let request = &request;
             offers.push(async move {
                 let response = shared.ask_with_retries(key, request, wait).await;
@@ -130,7 +132,7 @@ fn receipt(
     claim: &StorageClaim,
     response: Result<Response, PeerError>,
 ) -> Result<VaultSignature, PeerError> {
-    match (response?, &member.known.descriptor) {
+    match (response?, &member.details.descriptor) {
         (Response::Receipt(signed), Some(descriptor)) if claim.verify(shared.chain, descriptor, &signed) => {
             Ok(signed)
         }
@@ -183,7 +185,7 @@ async fn send_consent_to_vault(shared: &Shared, plan: &ErasurePlan, key: PublicK
         };
     match shared.write(move |worker| worker.receive_consent(key, &consent, &signed)).await {
         Ok(Response::Refused(Refusal::Invalid)) => Err(shared.invalid()),
-        // The vault's own failures show in the result that is read next.
+        // A failure of this vault is not the other's fault. `erase` reports it when it reads the collected consent.
         _ => Ok(()),
     }
 }

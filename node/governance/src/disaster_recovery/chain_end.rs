@@ -1,5 +1,6 @@
-//! Determines the last block and final state of a chain that has lost its quorum, and whether enough
-//! validators have signed a statement of their last blocks to make that certain (R49).
+//! Determines the last block and final state of a chain that has lost its quorum, and whether enough validators have
+//! signed a statement of their last blocks to make that certain (R49). Rules such as R49 are in
+//! `docs/internals/protocol.md`.
 
 use super::inputs::{Inputs, OldChain};
 use crate::chain_state::validator_names;
@@ -59,20 +60,20 @@ impl ChainEnd {
     /// result.
     pub fn of(
         old: &mut OldChain,
-        remains: &Inputs,
-        terms: SealPolicy,
+        inputs: &Inputs,
+        policy: SealPolicy,
         progress: &mut dyn Progress,
     ) -> Result<Self, GovernanceError> {
         let tip = old.opened.ledger.tip().clone();
-        let byzantine = usize::from(terms.byzantine);
+        let byzantine = usize::from(policy.byzantine);
         let mut survivors = Survivors::new(old.context()?, &epoch::committed(&tip));
-        for (path, statement) in &remains.seals {
+        for (path, statement) in &inputs.seals {
             survivors
                 .add(statement, strict)
                 .map_err(|error| GovernanceError::in_file(path, explain(&error, &tip)))?;
         }
         let own = survivors.counts(None, byzantine).remove(0);
-        terms.admit(&own, &tip.validators, "")?;
+        policy.admit(&own, &tip.validators, "")?;
         let ending = if own.is_enough() { survivors.ending() } else { survivors.salvage() };
         let ending = ending.map_err(|error| GovernanceError::Invalid(explain(&error, &tip)))?;
         let End { blocks: above, entries } = execute(old, &ending, progress)?;
@@ -84,10 +85,11 @@ impl ChainEnd {
         };
         let state = old.opened.ledger.reader_at(block).ok_or(LedgerError::NotExecuted(block))?;
         let (epoch, validators) = state.validators_entry().map_err(LedgerError::from)?;
+        // The genesis document records the count of the epoch that has the fewest statements to spare.
         let mut worst = (own, &*tip.validators);
         if epoch > tip.epoch {
             let next = survivors.counts(Some(&validators), byzantine).remove(1);
-            terms.admit(
+            policy.admit(
                 &next,
                 &validators,
                 "the last block changes the validator set, and the lost validators may have continued in \
@@ -99,18 +101,18 @@ impl ChainEnd {
         }
         let (count, set) = worst;
         let names = count.sealed.iter().filter_map(|validator| Some(set.get(*validator)?.name.clone()));
-        let unfit = |DecodeError(why)| GovernanceError::Invalid(why);
+        let invalid = |DecodeError(why)| GovernanceError::Invalid(why);
         let predecessor = Predecessor {
             chain: old.genesis.chain_id(),
-            name: Text::new(old.genesis.name()).map_err(unfit)?,
+            name: Text::new(old.genesis.name()).map_err(invalid)?,
             height,
             block,
             result,
             entries: entries.len() as u64,
             rules: old.opened.ledger.version_at(block),
-            sealed_by: List::new(names.collect()).map_err(unfit)?,
+            sealed_by: List::new(names.collect()).map_err(invalid)?,
             seals_needed: u16::try_from(count.needed).unwrap_or(u16::MAX),
-            liars: terms.byzantine,
+            liars: policy.byzantine,
         };
         let inheritance = Inheritance::new(&predecessor, entries).map_err(|_| {
             GovernanceError::LedgerDamaged(
@@ -132,6 +134,7 @@ impl ChainEnd {
     }
 }
 
+/// Executes the final blocks without committing them, and checks the result that a certificate proves.
 fn execute(
     old: &mut OldChain,
     ending: &FinalBlocks,
@@ -173,6 +176,7 @@ impl SealPolicy {
         Self { byzantine, too_few }
     }
 
+    /// Fails if an epoch has too few statements, unless that is accepted. `because` begins the error's explanation.
     fn admit(self, count: &StatementCount, set: &ValidatorSet, because: &str) -> Result<(), GovernanceError> {
         if count.is_enough() || self.too_few {
             return Ok(());

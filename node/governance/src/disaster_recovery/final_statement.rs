@@ -53,26 +53,26 @@ pub fn seal_keys(old: &OldChain, keys: &Path) -> Result<Vec<String>, GovernanceE
     let context = old.context()?;
     let tip = old.opened.ledger.tip().certificate.as_ref();
     let mut sealed = Vec::new();
-    let mut left = Vec::new();
-    for hot in HotKeyFiles::found(keys)? {
-        let path = hot.path(KeyKind::Consensus);
+    let mut problems = Vec::new();
+    for key_files in HotKeyFiles::found(keys)? {
+        let path = key_files.path(KeyKind::Consensus);
         let lost = |why: &str| {
             format!(
                 "{}: {why}, so a final signed statement from this key could omit a committed block",
                 path.display()
             )
         };
-        if hot.is_lost() {
-            left.push(lost("the key's vote log is lost"));
+        if key_files.is_lost() {
+            problems.push(lost("the key's vote log is lost"));
             continue;
         }
-        hot.check_record()?;
-        let journal = VoteJournal::of(&hot, context.chain, false).map_err(in_use)?;
+        key_files.check_record()?;
+        let journal = VoteJournal::of(&key_files, context.chain, false).map_err(in_use)?;
         let state = journal.state();
         let bodies = bodies(old, state.highest_prepared.as_ref().map(|prepared| prepared.vote.block))?;
-        let key = MemberKey::open(hot.consensus(), &SecretSource::default())?;
+        let key = MemberKey::open(key_files.consensus(), &SecretSource::default())?;
         let mut failure = None;
-        let word = FinalMessage::sign(&context, tip, &state, key.public(), |claims| {
+        let message = FinalMessage::sign(&context, tip, &state, key.public(), |claims| {
             key.sign(Domain::ViewChange, context.chain, claims).unwrap_or_else(|error| {
                 failure = Some(error);
                 Signature([0; 64])
@@ -81,32 +81,32 @@ pub fn seal_keys(old: &OldChain, keys: &Path) -> Result<Vec<String>, GovernanceE
         if let Some(error) = failure {
             return Err(error.into());
         }
-        match word {
-            // The journal's lock keeps node and signer away until the key is gone.
-            Ok(word) => sealed.push((seal_of(context.chain, vec![word], bodies)?, hot, journal)),
-            Err(error @ FinalStatementError::Lost) => left.push(lost(&error.to_string())),
+        match message {
+            // Keep the vote log open, because its lock stops a node or signer from using the key until it is replaced.
+            Ok(message) => sealed.push((seal_of(context.chain, vec![message], bodies)?, key_files, journal)),
+            Err(error @ FinalStatementError::Lost) => problems.push(lost(&error.to_string())),
             Err(error) => {
                 return Err(GovernanceError::Invalid(format!(
                     "cannot create a final signed statement from the vote log {}: {error}. First import the \
                      missing blocks from another member with `quorate ledger import`",
-                    hot.record().display()
+                    key_files.record().display()
                 )));
             }
         }
     }
-    for (statement, hot, _journal) in sealed {
-        replace_key(&hot, &statement)?;
+    for (statement, key_files, _journal) in sealed {
+        replace_key(&key_files, &statement)?;
     }
-    Ok(left)
+    Ok(problems)
 }
 
-fn replace_key(hot: &HotKeyFiles, statement: &FinalStatement) -> Result<(), GovernanceError> {
-    let path = hot.path(KeyKind::Consensus);
-    let record = hot.record();
-    if hot.consensus().reference().is_some() {
+fn replace_key(key_files: &HotKeyFiles, statement: &FinalStatement) -> Result<(), GovernanceError> {
+    let path = key_files.path(KeyKind::Consensus);
+    let record = key_files.record();
+    if key_files.consensus().reference().is_some() {
         let copy = path.with_extension(TO_DESTROY);
         SecretFile::erase(&copy)?;
-        hot.consensus().write_new(&copy)?;
+        key_files.consensus().write_new(&copy)?;
     }
     replace_with_statement(&path, &statement.to_bytes())
         .map_err(GovernanceError::file("write the final signed statement over the key file", &path))?;
@@ -120,7 +120,7 @@ fn replace_key(hot: &HotKeyFiles, statement: &FinalStatement) -> Result<(), Gove
 /// # Errors
 /// Fails if a file cannot be read or removed.
 pub fn destroy_sealed_keys(keys: &Path, pin: &SecretSource) -> Result<Vec<String>, GovernanceError> {
-    let mut left = Vec::new();
+    let mut problems = Vec::new();
     for path in consensus_files(keys, TO_DESTROY)? {
         // An attempt that was interrupted before it stored the statement still needs the key.
         if !path.with_extension("seal").exists() {
@@ -130,16 +130,16 @@ pub fn destroy_sealed_keys(keys: &Path, pin: &SecretSource) -> Result<Vec<String
         let public = key.public();
         match MemberKey::destroy(&key, pin) {
             Ok(true) => SecretFile::erase(&path)?,
-            Ok(false) => left.push(format!(
+            Ok(false) => problems.push(format!(
                 "the consensus key {public} was not generated by Quorate, so destroy it in its token or key service"
             )),
-            Err(error) => left.push(format!(
+            Err(error) => problems.push(format!(
                 "the consensus key {public} is still in its token: {error}. Run this command again, or destroy the key \
                  with your vendor's tools"
             )),
         }
     }
-    Ok(left)
+    Ok(problems)
 }
 
 /// Selects the uncommitted block bodies for a validator's final signed statement in a disaster recovery:

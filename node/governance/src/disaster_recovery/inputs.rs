@@ -46,23 +46,23 @@ impl Inputs {
     /// # Errors
     /// Fails for a path that is not a validator descriptor, a final signed statement, an archive or a node's directory.
     pub fn sort(paths: &[PathBuf]) -> Result<Self, GovernanceError> {
-        let mut remains = Self::default();
+        let mut inputs = Self::default();
         for path in paths {
             let is_named = |ending| path.extension().is_some_and(|found| found == ending);
             if path.is_dir() {
-                remains.directories.push(path.clone());
+                inputs.directories.push(path.clone());
             } else if is_named("seal") || begins_with(path, SEAL_MAGIC)? {
-                remains.seals.push((path.clone(), read_seal(path)?));
+                inputs.seals.push((path.clone(), read_seal(path)?));
             } else if begins_with(path, ARCHIVE_MAGIC)? {
                 let archive = ArchiveReader::open(open(path)?)
                     .map_err(|error| GovernanceError::in_file(path, error))?;
-                remains.archives.push((archive.first(), path.clone()));
+                inputs.archives.push((archive.first(), path.clone()));
             } else {
-                remains.cards.push(member::load_card(path)?);
+                inputs.cards.push(member::load_card(path)?);
             }
         }
-        remains.archives.sort();
-        Ok(remains)
+        inputs.archives.sort();
+        Ok(inputs)
     }
 
     /// Returns the directories of other nodes, whose ledgers [`OldChain::open`] opens too.
@@ -121,13 +121,13 @@ pub struct OldChain {
 impl OldChain {
     /// Opens or creates the ledger in a node's directory. Then it verifies, executes and commits the
     /// certified blocks that the ledger lacks, from the files that members have brought to the disaster
-    /// recovery (`remains`), and passes a message about each import to `report`.
+    /// recovery (`inputs`), and passes a message about each import to `report`.
     ///
     /// # Errors
     /// Fails if the node is running, or if blocks belong to another chain.
     pub fn open(
         home: &Path,
-        remains: &Inputs,
+        inputs: &Inputs,
         progress: &mut dyn Progress,
         report: &dyn Fn(&str),
     ) -> Result<Self, GovernanceError> {
@@ -136,7 +136,7 @@ impl OldChain {
         let state = genesis.load_state(&document)?;
         let mut old =
             Self { genesis, opened: ledger(home, &state)?, first_result: epoch::first_result(&state)? };
-        for directory in remains
+        for directory in inputs
             .directories
             .iter()
             .filter(|directory| directory.canonicalize().ok() != home.canonicalize().ok())
@@ -149,7 +149,7 @@ impl OldChain {
                 ));
             }
             let other = ledger(directory, &state)?;
-            // From a block that both have, so that a fork shows.
+            // Start at a block that both ledgers have, so that the import detects a fork.
             let from = other.ledger.tip().height.min(old.opened.ledger.tip().height).max(Height(1));
             let mut file = tempfile::tempfile_in(home)
                 .map_err(GovernanceError::file("create a temporary file in", home))?;
@@ -159,7 +159,7 @@ impl OldChain {
             file.rewind().map_err(GovernanceError::file("read a temporary file in", home))?;
             report(&old.add_file(file, directory, progress)?);
         }
-        for (_, path) in &remains.archives {
+        for (_, path) in &inputs.archives {
             report(&old.add_file(open(path)?, path, progress)?);
         }
         Ok(old)

@@ -4,6 +4,8 @@
 //!   each survivor:  keys + vote logs + ledger ──► NAME.seal, its final signed statement
 //!   any member:     seals + a ledger + others' blocks ──► ChainEnd ──► genesis.json  genesis.state  genesis.history
 //! ```
+//!
+//! Rules such as R49 are in `docs/internals/protocol.md`.
 
 mod chain_end;
 mod final_statement;

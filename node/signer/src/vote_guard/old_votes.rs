@@ -1,7 +1,8 @@
-//! Decides which old votes a guarded vote log keeps.
+//! Decides which old votes a remote signer keeps in its vote log, which it guards against a compromised node.
 //!
-//! A local vote log discards votes relative to its highest Commit (R42). A compromised node could withhold Commits to make
-//! the log grow, so a guarded one discards them relative to its highest Prepare. No replica casts a new vote there (R8).
+//! A local vote log discards votes relative to its highest Commit (R42). A compromised node could withhold Commits to
+//! make the log grow, so a guarded one discards them relative to its highest Prepare. No replica casts a new vote there
+//! (R8). Rules such as R42 are in `docs/internals/protocol.md`.
 
 use quorate_consensus::DurableState;
 use quorate_consensus::message::AnchorKind;
@@ -32,6 +33,7 @@ pub(super) fn remembers(state: &DurableState, height: Height) -> bool {
 }
 
 fn forget(state: &mut DurableState) {
+    // With the highest possible tip, only the highest Prepare determines what is discarded.
     state.forget(Height(u64::MAX));
 }
 

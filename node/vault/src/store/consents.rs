@@ -1,5 +1,8 @@
-//! Stores the member organisations' consent to erase private records, which counts only under a collection's
-//! current terms (P23).
+//! Stores the member organisations' consent to erase private records, which counts only under a collection's current
+//! terms (P23). Rules such as P23 are in `docs/internals/private-data.md`.
+
+// The columns of `consents` are the collection, `own` (1 for this vault's consent), the record, the organisation and the
+// signature. `own IN (0, 1)` matches every row, but lets SQLite use the primary key, which has that order.
 
 use super::database::{Store, decoded, integer};
 use super::records::Record;

@@ -1,4 +1,4 @@
-//! Stores, reads and destroys the encrypted contents of records.
+//! Stores, reads and destroys the encrypted contents of records. Each has its own key, in a *slot* of the key file.
 
 use super::database::{Store, integer};
 use super::records::Record;
@@ -19,6 +19,7 @@ impl Store {
     /// Stores the contents of a record that has none or damaged ones, and saves the record.
     pub(crate) fn save_with_contents(&self, record: &mut Record, contents: &CheckedContents) -> Result<()> {
         let slot = record.slot.map_or_else(|| self.take_slot(), Ok)?;
+        // A new key is written, so the commit must mark the key file and the database as a pair (`pairing.rs`).
         self.needs_stamp.set(true);
         let sealed = self.keys.seal(slot, &contents.commitment().0, contents.encoded())?;
         (record.slot, record.bytes, record.wanted) =

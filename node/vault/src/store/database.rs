@@ -17,7 +17,8 @@ use std::time::Duration;
 /// The version of the database's format.
 const FORMAT: i64 = 1;
 
-/// The name of the file with which an operator lets the vault start once with files that are not in step.
+/// The name of the file with which an operator lets the vault start once although the database and the key file
+/// were not saved together.
 pub(super) const ACCEPT_MISMATCH: &str = "accept-mismatch";
 
 /// The SQLite settings. The exclusive lock keeps other processes out. Temporary data stays in memory, and the
@@ -33,8 +34,8 @@ pub(crate) struct Store {
     directory: File,
     /// Whether a commit currently syncs the database's log.
     is_durable: bool,
-    /// Whether the current transaction has added keys, or found the two files with different stamps. It stays set
-    /// if that transaction fails.
+    /// Whether the current transaction has added keys, or found that the key file and the database have different *stamps*,
+    /// the random values that show that they were saved together (`pairing.rs`). It stays set if that transaction fails.
     pub(super) needs_stamp: Cell<bool>,
     /// Whether the operator has created [`ACCEPT_MISMATCH`], and the files have not been checked since.
     pub(super) accepts_mismatch: Cell<bool>,

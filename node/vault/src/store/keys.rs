@@ -16,8 +16,8 @@ pub(super) const ID_BYTES: u64 = 32;
 /// The number of bytes of unused keys that one write overwrites.
 const OVERWRITE_BYTES: usize = 64 * 1024;
 
-/// The start of the key file, of which the database has a copy. It identifies the vault, and the last
-/// transaction that added keys.
+/// The start of the key file, of which the database has a copy. It identifies the vault, and by a random
+/// *stamp* the last transaction that added keys. `pairing.rs` uses it to detect files that were not saved together.
 #[derive(Clone, Copy, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub(super) struct FileId {
     /// A random value that stays the same for as long as the file has keys.

@@ -1,4 +1,4 @@
-//! A vault's files: an SQLite database, and a file with one encryption key per record (ADR 35).
+//! A vault's files: an SQLite database, and a file with one encryption key per record (`docs/adr/0035`).
 //!
 //! A database can leave copies of deleted rows in its log and in unused parts of pages. The contents are therefore
 //! encrypted, and erasing a record overwrites its key in place. A key is created only when its record is stored, so no

@@ -1,4 +1,5 @@
-//! The vault's position in the chain, and the collection terms and vault descriptors that it has adopted.
+//! The vault's position in the chain, and the collection terms and vault descriptors that it has adopted. Rules such as
+//! P14 are in `docs/internals/private-data.md`.
 
 use super::database::{Store, damaged_row, decoded, integer, number};
 use crate::error::{Result, VaultError};
@@ -12,6 +13,7 @@ pub(crate) struct StoredCollection {
     pub(crate) row: i64,
     pub(crate) id: CollectionId,
     pub(crate) entry: CollectionEntry,
+    /// Whether the collection's records have yet to be compared with the chain state.
     pub(crate) is_comparing: bool,
 }
 

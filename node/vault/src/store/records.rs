@@ -1,4 +1,4 @@
-//! The rows that describe committed and pending records.
+//! The rows that describe committed and pending records. Rules such as P22 are in `docs/internals/private-data.md`.
 
 use super::database::{Store, decoded, integer, number};
 use crate::error::Result;
@@ -26,13 +26,18 @@ pub(crate) struct Record {
     pub(crate) collection: i64,
     pub(crate) commitment: Commitment,
     pub(crate) writer: OrganisationId,
+    /// The record's position in its collection on the chain, or `None` while it is not committed (pending).
     pub(crate) number: Option<u64>,
     pub(crate) time_ms: Option<TimestampMs>,
     pub(crate) expiry_ms: TimestampMs,
+    /// The last statement that this vault has signed to confirm that it stores the pending record.
     pub(crate) claim: Option<StorageClaim>,
     pub(crate) erasure: Erasure,
+    /// Whether the vault may read the record, but has yet to fetch its contents.
     pub(crate) wanted: bool,
+    /// The time from which the contents are deleted or no longer fetched.
     pub(crate) due_ms: Option<TimestampMs>,
+    /// The position of the contents' encryption key in the key file, if contents are stored.
     pub(crate) slot: Option<i64>,
     pub(crate) bytes: u64,
 }

@@ -1,4 +1,5 @@
-//! Counts of records and bytes, for limits, reports and metrics.
+//! Counts of records and bytes, for limits, reports and metrics. Rules such as P14 are in
+//! `docs/internals/private-data.md`.
 
 use super::database::{Store, integer, number};
 use crate::error::Result;
@@ -48,7 +49,8 @@ impl Store {
         self.sums("WHERE writer = ?", [writer.0])
     }
 
-    /// Returns the part of a writer's pending bytes that an earlier chain has committed (P14).
+    /// Returns the bytes of a writer's *orphaned* records. They were committed before a disaster recovery, but the
+    /// successor chain lacks them, so they count as pending (P14).
     pub(crate) fn orphaned_bytes(&self, writer: OrganisationId) -> Result<u64> {
         let sql = "SELECT sum(bytes) FROM records INDEXED BY records_orphaned
                    WHERE writer = ? AND number ISNULL AND time_ms NOTNULL";

@@ -1,5 +1,5 @@
-//! Applies committed blocks to the private data vault. Where blocks are missing, it compares the vault's
-//! database with the chain state instead (P15, P20, P22).
+//! Applies committed blocks to the private data vault. Where blocks are missing, it compares the vault's database with
+//! the chain state instead (P15, P20, P22). Rules such as P15 are in `docs/internals/private-data.md`.
 
 use super::Worker;
 use crate::directory::{Collection, Organisation};
@@ -23,7 +23,7 @@ impl Worker {
         (self.height, self.applied_ms) =
             self.store.bind(self.directory.own, self.chain, |earlier| self.continues(earlier))?;
         self.store.prepare_keys()?;
-        (self.is_level, self.scan) = (false, None);
+        (self.is_caught_up, self.scan) = (false, None);
         self.has_old_organisations = self.height > Some(self.host.tip().height);
         self.comparing.clear();
         self.directory.collections.clear();
@@ -53,7 +53,7 @@ impl Worker {
 
     /// Does a bounded part of the work of catching up with the chain. Returns whether work remains.
     pub(super) fn follow(&mut self) -> Result<bool> {
-        (self.tip, self.is_level) = (self.host.tip(), false);
+        (self.tip, self.is_caught_up) = (self.host.tip(), false);
         match self.height {
             None => self.transact(true, Self::search)?,
             Some(height) if height < self.tip.height => self.apply_blocks(height)?,
@@ -66,7 +66,8 @@ impl Worker {
         if self.has_old_organisations {
             self.transact(true, Self::refresh_all)?;
         }
-        (self.is_level, self.applied_ms) = (self.host.is_current(), self.applied_ms.max(self.tip.time_ms));
+        (self.is_caught_up, self.applied_ms) =
+            (self.host.is_current(), self.applied_ms.max(self.tip.time_ms));
         if !self.comparing.is_empty() {
             self.transact(false, Self::compare)?;
         }
@@ -143,7 +144,8 @@ impl Worker {
             Change::Erased(id, commitment) => (id, commitment, true),
         };
         let Some(collection) = self.directory.collections.get(&id) else { return Ok(()) };
-        // The state can be ahead of this block. An erasure counts when it comes, under the terms of that moment.
+        // The state can be ahead of this block, so ignore its `erased` flag. An erasure is applied with its own block,
+        // under the collection's terms at that height.
         let entry = RecordEntry { erased, ..self.record_entry(id, commitment)? };
         self.reconcile(collection, commitment, &entry, self.directory.is_member(&collection.terms))
     }
@@ -165,9 +167,10 @@ impl Worker {
         let stored = self.store.record(collection.row, commitment)?;
         let mut record =
             stored.clone().unwrap_or_else(|| Record::new(collection.row, commitment, entry.writer));
-        // The times are kept as first seen, so that a forged state cannot move a record past a member's `since_ms`.
+        // The times are kept as first seen, so that a forged state cannot reveal a record to a member that may
+        // read only later ones (`since_ms`).
         if record.time_ms.is_none() {
-            // A pending record cannot be committed after its receipts have run out.
+            // A pending record cannot be committed after the deadline in its storage claim, which `due_ms` follows.
             let latest = record.claim.and(record.due_ms).map_or(entry.time_ms, TimestampMs::previous);
             (record.time_ms, record.expiry_ms) = (Some(entry.time_ms.min(latest)), entry.expiry_ms);
         }
@@ -214,9 +217,9 @@ impl Worker {
     ) -> Result<()> {
         let own = self.directory.own;
         let known = self.directory.collections.get(&id);
-        let reads_since = entry.terms.member(own).map(|member| member.since_ms);
+        let new_since_ms = entry.terms.member(own).map(|member| member.since_ms);
         match known {
-            None if reads_since.is_none() => return Ok(()),
+            None if new_since_ms.is_none() => return Ok(()),
             Some(known)
                 if known.is_signed
                     && !known.may_become(self.chain, id, entry, self.applied_ms, has_skipped_blocks) =>
@@ -232,10 +235,10 @@ impl Worker {
             }
             _ => {}
         }
-        let read_since = known.and_then(|known| known.terms.member(own)).map(|member| member.since_ms);
+        let old_since_ms = known.and_then(|known| known.terms.member(own)).map(|member| member.since_ms);
         let row = self.store.save_terms(id, entry)?;
         self.track(id, Collection::new(row, self.chain, id, entry))?;
-        if reads_since == read_since { Ok(()) } else { self.start_comparing(id) }
+        if new_since_ms == old_since_ms { Ok(()) } else { self.start_comparing(id) }
     }
 
     fn track(&mut self, id: CollectionId, collection: Collection) -> Result<()> {

@@ -1,5 +1,5 @@
-//! The vault's jobs that give, receive and collect the member organisations' consent to erase a private
-//! record (P10, P23).
+//! The vault's jobs that give, receive and collect the member organisations' consent to erase a private record (P10,
+//! P23). Rules such as P10 are in `docs/internals/private-data.md`.
 
 use super::Worker;
 use crate::directory::Contact;
@@ -41,7 +41,7 @@ impl Worker {
     /// Returns the database row of a private record that was committed on this chain or on the chain before a
     /// disaster recovery.
     fn committed(&self, id: CollectionId, commitment: Commitment) -> Result<Record> {
-        match self.store.record(self.known(id)?.row, commitment)? {
+        match self.store.record(self.known_collection(id)?.row, commitment)? {
             Some(record) if record.time_ms.is_some() => Ok(record),
             record => {
                 let state = record.map_or(RecordState::Unknown, |record| self.state_of(&record));
@@ -60,7 +60,7 @@ impl Worker {
         own_copy: bool,
     ) -> Result<Consent> {
         let mut record = self.committed(id, commitment)?;
-        let is_member = self.directory.is_member(&self.known(id)?.terms);
+        let is_member = self.directory.is_member(&self.known_collection(id)?.terms);
         let is_live = record.number.is_some() && record.erasure == Erasure::None;
         match (is_member, own_copy) {
             // Consent must never turn into a deletion, because the node may not know yet that the organisation has rejoined.
@@ -73,7 +73,7 @@ impl Worker {
         }
         if !is_member || record.number.is_none() {
             let deleted = self.store.destroy_contents(std::slice::from_mut(&mut record))?;
-            self.signals.count(|figures| figures.deleted_total += deleted as u64);
+            self.signals.count(|metrics| metrics.deleted_total += deleted as u64);
             if record.erasure == Erasure::Retained || record.number.is_none() {
                 record.erasure = Erasure::Erased;
             }
@@ -83,7 +83,7 @@ impl Worker {
         if !self.needs_erasure(id, commitment)? {
             return Ok(Consent::NotNeeded { deleted: false });
         }
-        let terms = &self.shared(id)?.terms;
+        let terms = &self.shared_collection(id)?.terms;
         let consent = ErasureConsent { collection: id, version: terms.version, commitment };
         let signature = self.sign(&consent)?;
         self.store.save_own_consent(&record, self.directory.own)?;
@@ -107,7 +107,7 @@ impl Worker {
         consent: &ErasureConsent,
         signed: &VaultSignature,
     ) -> Result<Response> {
-        let collection = self.shared(consent.collection)?;
+        let collection = self.shared_collection(consent.collection)?;
         let terms = &collection.terms;
         let is_member =
             terms.member(signed.organisation).is_some() && self.directory.lists(signed.organisation, from);
@@ -154,7 +154,7 @@ impl Worker {
         let mut signatures = self.consents(id, &record)?;
         let mut view = PrivateEraseView::default();
         view.erased = !self.needs_erasure(id, commitment)?;
-        view.needed = self.known(id)?.terms.erasers;
+        view.needed = self.known_collection(id)?.terms.erasers;
         view.signers = signatures.iter().map(|signed| signed.organisation).collect();
         if signatures.len() >= view.needed.into() {
             signatures.truncate(view.needed.into());

@@ -62,29 +62,29 @@ impl Worker {
                 return;
             }
             let mut jobs = Vec::new();
-            let mut is_second_over = false;
+            let mut is_new_second = false;
             for message in batch {
                 match message {
                     Message::Job(job) => jobs.push(job),
-                    Message::Tick => is_second_over |= self.maintenance.tick(),
+                    Message::Tick => is_new_second |= self.maintenance.tick(),
                     Message::Stop => return,
                 }
             }
-            has_more = self.round(jobs, is_second_over) && !messages.is_closed();
+            has_more = self.round(jobs, is_new_second) && !messages.is_closed();
         }
     }
 
     /// Applies new blocks, runs the queued jobs, and does the periodic deletions and integrity checks that
     /// are due. Returns whether more work is waiting.
-    fn round(&mut self, jobs: Vec<Job>, is_second_over: bool) -> bool {
+    fn round(&mut self, jobs: Vec<Job>, is_new_second: bool) -> bool {
         let failed_before = self.failure.clone();
-        if is_second_over && self.failure.take().is_some() {
+        if is_new_second && self.failure.take().is_some() {
             self.failure = self.transact(true, Self::load).err();
         }
         let mut has_more = self.attempt(Self::follow);
         self.run_jobs(jobs);
-        has_more |= self.attempt(|worker| worker.run_maintenance(is_second_over));
-        if is_second_over {
+        has_more |= self.attempt(|worker| worker.run_maintenance(is_new_second));
+        if is_new_second {
             self.publish_metrics();
         }
         match &self.failure {

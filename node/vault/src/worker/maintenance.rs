@@ -1,5 +1,5 @@
-//! The vault's periodic work: deleting erased, expired and abandoned records, and checking the others for
-//! damage (P19, P20, P22).
+//! The vault's periodic work: deleting erased, expired and abandoned records, and checking the others for damage (P19,
+//! P20, P22). Rules such as P19 are in `docs/internals/private-data.md`.
 
 use super::Worker;
 use crate::error::Result;
@@ -16,22 +16,22 @@ const SCRUB_BYTES: u64 = 4 * 1024 * 1024;
 
 impl Worker {
     /// Does the periodic work that is due. Returns whether there is more to do at once.
-    pub(super) fn run_maintenance(&mut self, is_second_over: bool) -> Result<bool> {
+    pub(super) fn run_maintenance(&mut self, is_new_second: bool) -> Result<bool> {
         // A pending record is abandoned only if the store knows every committed one.
         let can_delete = self.height == Some(self.tip.height) && self.comparing.is_empty();
-        if is_second_over || self.maintenance.is_deleting {
+        if is_new_second || self.maintenance.is_deleting {
             self.transact(false, |worker| {
                 worker.maintenance.is_deleting = can_delete && worker.delete_due()?;
                 worker.store.set_position(worker.height, worker.applied_ms)
             })?;
         }
-        if is_second_over {
+        if is_new_second {
             self.store.empty_stale_log();
         }
         // One unreadable page must not keep the vault from serving, exporting and deleting all other records.
-        if is_second_over && let Err(error) = self.transact(false, Self::scrub) {
+        if is_new_second && let Err(error) = self.transact(false, Self::scrub) {
             tracing::error!(%error, "the scrub of the vault cannot read some records");
-            self.signals.count(|figures| figures.damaged_total += 1);
+            self.signals.count(|metrics| metrics.damaged_total += 1);
             (self.maintenance.scrub_slot, self.maintenance.scrubbed_ms) = (0, Some(self.host.now()));
         }
         Ok(self.maintenance.is_deleting)
@@ -52,7 +52,7 @@ impl Worker {
             self.store.save(&mut record)?;
         }
         let deleted = self.store.destroy_contents(&mut due)?;
-        self.signals.count(|figures| figures.deleted_total += deleted as u64);
+        self.signals.count(|metrics| metrics.deleted_total += deleted as u64);
         for record in &mut due {
             if record.number.is_none() && record.erasure == Erasure::None {
                 self.store.remove(record)?;

@@ -1,5 +1,5 @@
-//! The vault's jobs that read the contents of private records, for the vault's own clients and for the
-//! members' vaults (P16, P18, P25).
+//! The vault's jobs that read the contents of private records, for the vault's own clients and for the members' vaults
+//! (P16, P18, P25). Rules such as P16 are in `docs/internals/private-data.md`.
 
 use super::Worker;
 use crate::directory::Collection;
@@ -62,7 +62,7 @@ impl Worker {
     /// Returns a private record's database row. For a collection that the organisation never belonged to,
     /// there is none.
     fn row(&self, id: CollectionId, commitment: Commitment) -> Result<Option<Record>> {
-        match self.known(id) {
+        match self.known_collection(id) {
             Err(VaultError::NotMember(_)) => Ok(None),
             collection => self.store.record(collection?.row, commitment),
         }
@@ -137,7 +137,7 @@ impl Worker {
         limit: u64,
         mut visit: impl FnMut(Record) -> Result<bool>,
     ) -> Result<Option<u64>> {
-        let records = self.store.records_after(self.known(id)?.row, after, limit + 1)?;
+        let records = self.store.records_after(self.known_collection(id)?.row, after, limit + 1)?;
         let mut last = after;
         let mut bytes = 0;
         let mut has_room = true;
@@ -201,7 +201,7 @@ impl Worker {
     pub(crate) fn export(&self, id: CollectionId, after: u64) -> Result<PrivateExportView> {
         let mut page = PrivateExportView::default();
         let mut bytes = 0;
-        let view = self.directory.view(self.chain, &self.known(id)?.terms);
+        let view = self.directory.view(self.chain, &self.known_collection(id)?.terms);
         let next = self.page(id, after, PRIVATE_PAGE_MAX.into(), |mut record| {
             if let Some(contents) = self.served(&mut record, true)? {
                 let mut exported = ExportedRecord::default();
@@ -265,13 +265,14 @@ impl Worker {
         Box::pin(async move { if recorded.await { response } else { Response::Refused(Refusal::Failure) } })
     }
 
+    /// Answers another vault's request for records, with as many of them as fit into one response.
     pub(crate) fn serve(
         &self,
         from: PublicKey,
         id: CollectionId,
         commitments: &[Commitment],
     ) -> Result<Audited> {
-        let collection = self.shared(id)?;
+        let collection = self.shared_collection(id)?;
         let readers = self.readers(collection, from);
         if readers.is_empty() {
             return Ok(not_shared());
@@ -298,6 +299,7 @@ impl Worker {
         Ok(self.audited(from, &readers, id, sent, response))
     }
 
+    /// Answers another vault's request for the part of a large record that starts at `offset`.
     pub(crate) fn serve_part(
         &self,
         from: PublicKey,
@@ -305,7 +307,7 @@ impl Worker {
         commitment: Commitment,
         offset: u32,
     ) -> Result<Audited> {
-        let collection = self.shared(id)?;
+        let collection = self.shared_collection(id)?;
         let readers = self.readers(collection, from);
         let is_valid = !readers.is_empty() && (offset as usize).is_multiple_of(PART_BYTES_MAX);
         let encoded = if is_valid { self.read_for(collection, &readers, commitment)? } else { None };

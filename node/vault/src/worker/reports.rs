@@ -1,4 +1,5 @@
-//! The private data vault's status reports to its operator, to the members' vaults and to the metrics (P23).
+//! The private data vault's status reports to its operator, to the members' vaults and to the metrics (P23). Rules such
+//! as P23 are in `docs/internals/private-data.md`.
 
 use super::Worker;
 use crate::directory::{Collection, Contact};
@@ -27,7 +28,7 @@ impl Worker {
         Ok(Report {
             organisation: self.directory.own,
             height: self.height.unwrap_or_default(),
-            catching_up: self.known(id).is_err(),
+            catching_up: self.known_collection(id).is_err(),
             missing: self.store.totals_of_collection(collection.row)?.missing,
             to_delete: self.store.to_delete(Some(collection.row), self.tip.time_ms)?.0,
             erasures_signed: List::new(signed).unwrap_or_default(),
@@ -57,7 +58,7 @@ impl Worker {
         view.problem =
             self.ready().and_then(|()| self.directory.own_descriptor()).err().map(|error| error.to_string());
         if let Some(Err(error @ (VaultError::UnknownCollection(_) | VaultError::NotMember(_)))) =
-            call.collection.map(|id| self.known(id))
+            call.collection.map(|id| self.known_collection(id))
         {
             return Err(error);
         }
@@ -81,7 +82,7 @@ impl Worker {
     /// collection than those that the vault has verified and accepted.
     fn is_disputed(&self, id: CollectionId, collection: &Collection) -> Result<bool> {
         let differs = self.host.collection_entry(id)?.is_none_or(|entry| entry.terms != collection.terms);
-        Ok(differs && self.is_level && self.host.tip() == self.tip)
+        Ok(differs && self.is_caught_up && self.host.tip() == self.tip)
     }
 
     fn local_status(&self, id: CollectionId, collection: &Collection) -> Result<LocalStatus> {
@@ -107,18 +108,18 @@ impl Worker {
         let due = self.store.to_delete(None, self.tip.time_ms);
         let memberships =
             self.directory.collections.values().filter(|one| self.directory.is_member(&one.terms));
-        self.signals.figures.send_modify(|figures| {
-            figures.ready = self.ready().is_ok() && self.comparing.is_empty();
-            figures.key_published = self.directory.own_descriptor().is_ok();
-            figures.height = self.height.unwrap_or_default();
-            figures.collections = memberships.count() as u64;
+        self.signals.metrics.send_modify(|metrics| {
+            metrics.ready = self.ready().is_ok() && self.comparing.is_empty();
+            metrics.key_published = self.directory.own_descriptor().is_ok();
+            metrics.height = self.height.unwrap_or_default();
+            metrics.collections = memberships.count() as u64;
             let (Ok(totals), Ok(largest), Ok((to_delete, oldest))) = (totals, largest, due) else { return };
-            (figures.stored, figures.stored_bytes, figures.pending) =
+            (metrics.stored, metrics.stored_bytes, metrics.pending) =
                 (totals.stored, totals.bytes, totals.pending);
-            (figures.missing, figures.retained, figures.to_delete) =
+            (metrics.missing, metrics.retained, metrics.to_delete) =
                 (totals.missing, totals.retained, to_delete);
-            figures.largest_writer_bytes = largest.bytes;
-            figures.overdue_ms = oldest.map_or(0, |due| self.host.now().0.saturating_sub(due.0));
+            metrics.largest_writer_bytes = largest.bytes;
+            metrics.overdue_ms = oldest.map_or(0, |due| self.host.now().0.saturating_sub(due.0));
         });
     }
 }

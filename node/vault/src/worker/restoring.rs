@@ -1,4 +1,5 @@
-//! The jobs that find and store the committed records which the vault lacks (P15, P20).
+//! The jobs that find and store the committed records which the vault lacks (P15, P20). Rules such as P15 are in
+//! `docs/internals/private-data.md`.
 
 use super::Worker;
 use crate::checked::CheckedContents;
@@ -34,7 +35,7 @@ impl Worker {
         source: Source<'_>,
         time_ms: Option<TimestampMs>,
     ) -> Result<ImportOutcome> {
-        let collection = self.known(contents.collection())?;
+        let collection = self.known_collection(contents.collection())?;
         let stored = self
             .store
             .record(collection.row, contents.commitment())?
@@ -49,7 +50,8 @@ impl Worker {
         if self.read(&mut record)?.is_some() {
             return Ok(ImportOutcome::AlreadyStored);
         }
-        // A later time than the source's would open the record to members whose `since_ms` excludes it.
+        // A member may read only the records from its `since_ms` on. Storing the record under a later time than the
+        // source's could therefore reveal it to more members.
         let is_up_to_date = match source {
             Source::Vault(_) if !record.wanted => return Ok(ImportOutcome::Unknown),
             Source::Vault(view) => {
@@ -69,7 +71,7 @@ impl Worker {
         }
         record.due_ms = record.expiry();
         self.store.save_with_contents(&mut record, contents)?;
-        self.signals.count(|figures| figures.repaired_total += 1);
+        self.signals.count(|metrics| metrics.repaired_total += 1);
         Ok(ImportOutcome::Stored)
     }
 
@@ -80,7 +82,7 @@ impl Worker {
         id: CollectionId,
         views: impl Iterator<Item = &'a View>,
     ) -> Result<()> {
-        self.known(id)?;
+        self.known_collection(id)?;
         for named in views.flat_map(|view| view.descriptors.iter()).map(|descriptor| descriptor.organisation)
         {
             if !self.directory.organisations.contains_key(&named)
@@ -98,7 +100,7 @@ impl Worker {
         self.ready()?;
         let mut incomplete = Vec::new();
         for id in self.directory.collections.keys() {
-            if let Ok(collection) = self.shared(*id)
+            if let Ok(collection) = self.shared_collection(*id)
                 && !self.store.wanted_before(collection.row, u64::MAX, 1)?.is_empty()
             {
                 incomplete.push(*id);
@@ -109,7 +111,7 @@ impl Worker {
 
     /// Returns the next page of missing records, which have numbers below `before`.
     pub(crate) fn wanted(&self, id: CollectionId, before: u64) -> Result<MissingRecords> {
-        let collection = self.shared(id)?;
+        let collection = self.shared_collection(id)?;
         let records = self.store.wanted_before(collection.row, before, FETCH_RECORDS_MAX as u64)?;
         let members = self.directory.contacts(&collection.terms);
         let sources =

@@ -12,6 +12,7 @@ pub(super) struct Schedule {
     ticks: u32,
     /// Whether the last round of the vault's main loop left records that are due for deletion.
     pub(super) is_deleting: bool,
+    /// The position in the file of record keys at which the integrity check continues.
     pub(super) scrub_slot: i64,
     /// The time by the node's clock at which the last scrub (integrity check of all stored records) ended.
     pub(super) scrubbed_ms: Option<TimestampMs>,

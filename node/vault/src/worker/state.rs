@@ -1,5 +1,5 @@
-//! The state of the worker, which is the thread that owns the vault's database, and the checks that all its
-//! jobs share.
+//! The state of the worker, which is the thread that owns the vault's database, and the checks that all its jobs share.
+//! Rules such as P20 are in `docs/internals/private-data.md`.
 
 use super::schedule::Schedule;
 use crate::directory::{Collection, Directory};
@@ -23,7 +23,7 @@ use zeroize::Zeroizing;
 pub(crate) struct Signals {
     /// The vaults with which this one may be connected.
     pub(crate) peers: watch::Sender<Vec<Peer>>,
-    pub(crate) figures: watch::Sender<VaultMetrics>,
+    pub(crate) metrics: watch::Sender<VaultMetrics>,
     /// Notified when the vault may have new records to fetch.
     pub(crate) wanted: Arc<Notify>,
 }
@@ -31,7 +31,7 @@ pub(crate) struct Signals {
 impl Signals {
     /// Changes one of the counters in the vault's metrics.
     pub(crate) fn count(&self, change: impl FnOnce(&mut VaultMetrics)) {
-        self.figures.send_modify(change);
+        self.metrics.send_modify(change);
     }
 }
 
@@ -51,9 +51,11 @@ pub(crate) struct Worker {
     /// The node's latest block at the start of this round of the vault's main loop.
     pub(super) tip: Position,
     /// Whether the vault has applied its node's latest block, and the node has caught up with the network.
-    pub(super) is_level: bool,
-    /// Whether the organisations were read from a ledger below `height`. The vault does not apply the blocks in between again.
+    pub(super) is_caught_up: bool,
+    /// Whether the organisations were read from a ledger that was behind `height`, as after a restore. They must be read
+    /// again once it has caught up, because the vault does not apply the blocks in between a second time.
     pub(super) has_old_organisations: bool,
+    /// The search of the chain state for the organisation's collections, while it is in progress.
     pub(super) scan: Option<CollectionScan>,
     /// The collections whose records are being compared with the chain state, each with the part of its
     /// on-chain record list that remains once its comparison has begun.
@@ -79,7 +81,7 @@ impl Worker {
                 signals: Signals::default(),
                 height: None,
                 applied_ms: TimestampMs::ZERO,
-                is_level: false,
+                is_caught_up: false,
                 has_old_organisations: false,
                 scan: None,
                 comparing: BTreeMap::new(),
@@ -109,14 +111,14 @@ impl Worker {
     pub(super) fn ready(&self) -> Result<()> {
         match &self.failure {
             Some(failure) => Err(failure.clone()),
-            None if self.is_level => Ok(()),
+            None if self.is_caught_up => Ok(()),
             None => Err(VaultError::CatchingUp),
         }
     }
 
     /// Returns a private data collection of which the organisation is or was a member, once the vault has
     /// compared its records with the chain state.
-    pub(super) fn known(&self, id: CollectionId) -> Result<&Collection> {
+    pub(super) fn known_collection(&self, id: CollectionId) -> Result<&Collection> {
         self.ready()?;
         match self.directory.collections.get(&id) {
             Some(_) if self.comparing.contains_key(&id) => Err(VaultError::CatchingUp),
@@ -131,8 +133,8 @@ impl Worker {
     }
 
     /// Returns a collection whose data the vault may exchange now.
-    pub(super) fn shared(&self, id: CollectionId) -> Result<&Collection> {
-        self.known(id).and_then(|_| self.directory.shared(id))
+    pub(super) fn shared_collection(&self, id: CollectionId) -> Result<&Collection> {
+        self.known_collection(id).and_then(|_| self.directory.shared(id))
     }
 
     /// Returns the state of a record as of the last applied block and the node's clock.
@@ -169,7 +171,7 @@ impl Worker {
                 record = %record.commitment,
                 "a private record in the vault is damaged, and will be fetched from the other members. Check the disk"
             );
-            self.signals.count(|figures| figures.damaged_total += 1);
+            self.signals.count(|metrics| metrics.damaged_total += 1);
             self.signals.wanted.notify_one();
         }
         Ok(contents)

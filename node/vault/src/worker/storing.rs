@@ -1,5 +1,5 @@
-//! The vault's jobs that store private records before they are committed: those that its own organisation
-//! writes, and those that other members offer (P17, P19).
+//! The vault's jobs that store private records before they are committed: those that its own organisation writes, and
+//! those that other members offer (P17, P19). Rules such as P17 are in `docs/internals/private-data.md`.
 
 use super::Worker;
 use super::restoring::Source;
@@ -44,7 +44,7 @@ impl Worker {
     ) -> Result<WritePlan> {
         let id = record.collection();
         let own = self.directory.own;
-        let terms = &self.shared(id)?.terms;
+        let terms = &self.shared_collection(id)?.terms;
         if !terms.member(own).is_some_and(|member| member.writes) {
             return Err(VaultError::NotWriter(id));
         }
@@ -75,7 +75,7 @@ impl Worker {
         let is_recent = |replaced_ms: TimestampMs| replaced_ms.0.abs_diff(self.host.now().0) < UNSETTLED_MS;
         let unsettled = members
             .iter()
-            .filter(|one| one.known.replaced_ms.is_some_and(is_recent))
+            .filter(|one| one.details.replaced_ms.is_some_and(is_recent))
             .map(|one| one.id)
             .collect();
         Ok(WritePlan { claim, copies: terms.copies.into(), members, view, unsettled })
@@ -113,7 +113,8 @@ impl Worker {
         }
         let excess =
             totals.pending_bytes.saturating_add(bytes).saturating_sub(self.settings.pending_bytes_max);
-        // The records that a successor chain lacks have no deadline, and would otherwise hold the quota for ever.
+        // Records whose blocks a disaster recovery has lost (orphaned ones) stay pending without a deadline. They do not
+        // count, because they would use up the quota for ever.
         if is_pending && excess > 0 && excess > self.store.orphaned_bytes(writer)? {
             return Err(VaultError::StorageLimit(writer, "pending_bytes_max"));
         }
@@ -125,7 +126,7 @@ impl Worker {
     /// Stores an uncommitted private record until its deadline, and signs the storage receipt. The caller
     /// must sync this change to disk before it replies.
     pub(crate) fn hold(&self, claim: &StorageClaim, contents: &CheckedContents) -> Result<VaultSignature> {
-        let row = self.shared(claim.collection)?.row;
+        let row = self.shared_collection(claim.collection)?.row;
         let stored = self.store.record(row, claim.commitment)?;
         let mut record = stored.unwrap_or_else(|| Record::new(row, claim.commitment, contents.writer()));
         let is_stored = self.read(&mut record)?.is_some();
@@ -136,7 +137,7 @@ impl Worker {
         } else {
             self.store.save_with_contents(&mut record, contents)?;
         }
-        self.signals.count(|figures| figures.receipts_total += 1);
+        self.signals.count(|metrics| metrics.receipts_total += 1);
         self.sign(claim)
     }
 
@@ -148,7 +149,7 @@ impl Worker {
     /// Deletes a record of a failed write. It cannot be committed, because the writer's own storage receipt,
     /// which the transaction needs, never left this vault.
     pub(crate) fn abandon(&self, claim: &StorageClaim) -> Result<()> {
-        let stored = self.store.record(self.known(claim.collection)?.row, claim.commitment)?;
+        let stored = self.store.record(self.known_collection(claim.collection)?.row, claim.commitment)?;
         let Some(record) = stored.filter(|record| record.number.is_none()) else { return Ok(()) };
         let mut records = [record];
         self.store.destroy_contents(&mut records)?;
@@ -159,7 +160,7 @@ impl Worker {
     /// Returns the refusal if it may not.
     pub(crate) fn check_offer(&self, from: PublicKey, offer: &Offer) -> Result<Option<Refusal>> {
         let Offer { claim, writer, bytes, .. } = *offer;
-        let collection = self.shared(claim.collection)?;
+        let collection = self.shared_collection(claim.collection)?;
         let terms = &collection.terms;
         let directory = &self.directory;
         let is_writer = terms.member(writer).is_some_and(|member| member.writes)
@@ -187,7 +188,7 @@ impl Worker {
     ) -> Result<Result<VaultSignature, Refusal>> {
         match self.check_offer(from, offer)? {
             None => self.hold(&offer.claim, contents).map(Ok),
-            // The other members' receipts were enough, and the block was faster than the offer.
+            // The writer had enough receipts without this one, and the record was committed before the offer arrived.
             Some(Refusal::Committed) => self
                 .restore(contents, Source::Vault(&offer.view), Some(offer.claim.until_ms))
                 .map(|_| Err(Refusal::Committed)),
