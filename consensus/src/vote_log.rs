@@ -217,11 +217,8 @@ impl DurableState {
     /// The current state is kept in its `previous` field (R45).
     #[must_use]
     pub fn next_epoch(&self, epoch: Epoch) -> Self {
-        let mut previous = self.clone();
-        previous.previous = None;
-        let starts = self.starts;
-        let lost = self.lost;
-        Self { epoch, starts, lost, previous: Some(Box::new(previous)), ..Self::default() }
+        let previous = Some(Box::new(Self { previous: None, ..self.clone() }));
+        Self { epoch, starts: self.starts, lost: self.lost, previous, ..Self::default() }
     }
 
     fn raise_prepared(&mut self, prepared: &PreparedCertificate) {

@@ -112,30 +112,24 @@ async fn start_with(
     let relaying = Relaying::new(local, control.clone(), &names, incoming_circuits)?;
     let (command_tx, commands) = mpsc::channel(COMMANDS_WAITING_MAX);
     let (event_tx, events) = mpsc::channel(EVENTS_WAITING_MAX);
-    let (connected_tx, connected) = watch::channel(Vec::new());
-    let (elsewhere_tx, on_other_chains) = watch::channel(BTreeMap::new());
-    let (unreached_tx, unreached) = watch::channel(BTreeMap::new());
     let (wanted_tx, wanted) = watch::channel(config.peers);
-    let (local_tx, current_key) = watch::channel(local);
-    let peers = Peers::default();
-    let counters = Arc::new(Counters::default());
     let mut task = Task {
         swarm,
         make,
         names,
         address,
         local,
-        current_key: local_tx,
-        peers: peers.clone(),
+        current_key: watch::Sender::new(local),
+        peers: Peers::default(),
         sessions: Sessions::default(),
         control,
-        counters: Arc::clone(&counters),
+        counters: Arc::default(),
         commands: command_tx.clone(),
         wanted,
         events: event_tx,
-        connected: connected_tx,
-        on_other_chains: elsewhere_tx,
-        unreached: unreached_tx,
+        connected: watch::Sender::default(),
+        on_other_chains: watch::Sender::default(),
+        unreached: watch::Sender::default(),
         dialer: Dialer::new(local),
         dials: HashMap::new(),
         relaying,
@@ -145,21 +139,21 @@ async fn start_with(
         backlog: Backlog::default(),
         requests: HashMap::new(),
     };
+    let network = Network {
+        local,
+        current_key: task.current_key.subscribe(),
+        address,
+        peers: task.peers.clone(),
+        commands: command_tx,
+        wanted: wanted_tx,
+        connected: task.connected.subscribe(),
+        on_other_chains: task.on_other_chains.subscribe(),
+        unreached: task.unreached.subscribe(),
+        counters: Arc::clone(&task.counters),
+    };
     task.set_peers();
     task.accept()?;
     tokio::spawn(task.run(commands));
-    let network = Network {
-        local,
-        current_key,
-        address,
-        peers,
-        commands: command_tx,
-        wanted: wanted_tx,
-        connected,
-        on_other_chains,
-        unreached,
-        counters,
-    };
     Ok((network, events))
 }
 

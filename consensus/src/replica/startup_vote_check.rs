@@ -86,10 +86,8 @@ impl SeenSignatures {
         note: impl Fn(&mut NewestSigned, &Signed<T>),
     ) {
         for one in signatures.iter() {
-            let payload = vote.clone();
-            let signer = one.validator;
-            let signature = one.signature;
-            note(self.of(signer), &Signed { payload, signer, signature });
+            let signed = Signed { payload: vote.clone(), signer: one.validator, signature: one.signature };
+            note(self.of(one.validator), &signed);
         }
     }
 

@@ -57,9 +57,8 @@ impl Worker {
         let until_ms = until_ms.unwrap_or(TimestampMs(now.0.saturating_add(DEFAULT_DEADLINE_MS)).min(latest));
         if until_ms <= now || until_ms > latest {
             let from = now.utc();
-            let to = latest.utc();
             return Err(VaultError::Invalid(if now < latest {
-                format!("the deadline `until_ms` must be between {from} and {to}")
+                format!("the deadline `until_ms` must be between {from} and {}", latest.utc())
             } else {
                 format!(
                     "no deadline is possible, because the latest block has the time {from}. Check this node's clock"
