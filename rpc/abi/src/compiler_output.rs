@@ -39,6 +39,8 @@ pub fn select_contract<'a>(json: &'a Value, name: Option<&str>) -> Result<&'a Va
         }
     };
     for (file, contracts) in files {
+        // Combined JSON lists contracts directly, and standard JSON groups them by file. Very long paths are skipped,
+        // because each is copied once for each of its contracts.
         if ["abi", "bin", "storage-layout"].iter().any(|field| contracts.get(field).is_some()) {
             consider(file.clone(), contracts);
         } else if file.len() <= 1_024 {

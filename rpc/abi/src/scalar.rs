@@ -64,6 +64,7 @@ impl Scalar {
         if matches!(self, Self::Bytes(_)) { &word.0[..self.size()] } else { &word.0[32 - self.size()..] }
     }
 
+    /// Checks whether a word is the correctly padded form of a value of this type.
     fn holds(self, word: Word) -> bool {
         self.padded(self.unpadded(&word)) == word && (self != Self::Bool || word.0[31] <= 1)
     }

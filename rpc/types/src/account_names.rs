@@ -1,5 +1,5 @@
-//! The display names that organisations give their own accounts. They are a convention on data entries, which the ledger does
-//! not check.
+//! The display names that organisations give their own accounts. They are stored in ordinary data entries (the key-value
+//! pairs that each account has in its own namespace), so the ledger does not check them.
 //!
 //! An account can create entries only in its own namespace, and the state has no list of an organisation's admins. A name
 //! therefore takes two entries:
@@ -7,8 +7,8 @@
 //! - The account's entry `display-name-admin` holds the address of one admin, as 64 hexadecimal digits.
 //! - That admin's entry `display-name/ADDRESS`, with the account's address in the same form, holds the name.
 //!
-//! The name counts while that admin is an active admin of the account's organisation, and owns its entry. A reader needs five
-//! state entries to check this.
+//! The name is valid while that admin is an active admin of the account's organisation, and owns its entry. A reader needs
+//! five state entries to check this.
 
 use crate::address::visible;
 use crate::state::state_call;
@@ -119,7 +119,7 @@ impl DisplayName {
     }
 }
 
-/// Converts one of this module's texts, all of which fit a data entry's key and value.
+/// Converts a text to the key or value of a data entry. No text in this module is too long for either.
 fn bytes<const MAX: usize>(text: &str) -> Bytes<MAX> {
     Bytes::new(text.as_bytes().to_vec()).unwrap_or_default()
 }
@@ -149,7 +149,7 @@ pub fn chosen_admin(value: &[u8]) -> Option<AccountId> {
     std::str::from_utf8(value).ok()?.parse().ok().map(|Digest(id)| AccountId(id))
 }
 
-/// Returns a data entry, unless its value is so long that it is stored separately.
+/// Returns a data entry, or `None` if it is absent or its value is so long that the state stores it in a second entry.
 fn short_entry(
     state: &impl StateReader,
     namespace: AccountId,
@@ -160,7 +160,7 @@ fn short_entry(
 }
 
 impl AccountNameView {
-    /// Reads an account's display name, or returns `None` if it has none that counts.
+    /// Reads an account's display name, or returns `None` if it has no valid one.
     ///
     /// # Errors
     /// Fails if the state cannot be read.

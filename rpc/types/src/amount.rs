@@ -111,10 +111,10 @@ impl WrittenAmount {
         self.suffix.is_empty() && self.number.contains('.')
     }
 
-    /// Explains a symbol if it looks like more of the number, as in `1’000` or `1.25E+03`.
+    /// Rejects a supposed symbol that is really the rest of a number in another notation, as in `1’000` or `1.25E+03`.
     ///
     /// # Errors
-    /// Fails with that explanation.
+    /// Fails with a description of the valid syntax.
     pub fn check_stray_symbol(&self) -> Result<(), String> {
         let mut before_letters = self.suffix.chars().take_while(|c| !c.is_alphabetic());
         let is_exponent = ["E+", "E-", "e+", "e-"].iter().any(|start| self.suffix.starts_with(start));

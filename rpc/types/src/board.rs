@@ -1,8 +1,10 @@
-//! The chain's board, on which any account posts messages under a topic, as data entries in its own namespace.
+//! The chain's board, a public message board through which members exchange approvals. Any account posts under a topic by
+//! writing data entries (key-value pairs) in its own namespace.
 //!
-//! For each topic, a poster has a *contents* entry, which lists its posts, and a *marker*. The marker's key has the form of a
-//! contract publication, with the topic's hash in the place of a code hash, so that `list_publishers` finds the posters on every
-//! node. The two are separate because that method skips long entries.
+//! For each topic, a poster has a *contents* entry, which lists its posts, and a *marker*. Nodes already index the entries
+//! with which accounts publish a contract's ABI, by code hash. The marker has a key of that form, with the topic's hash in
+//! place of the code hash, so the API method `list_publishers` finds the posters on every node. The two entries are
+//! separate because that method skips long entries.
 //!
 //! The board only transports bytes. A reader must verify each post.
 
@@ -28,7 +30,7 @@ const JUNK_MAX: usize = 8;
 /// The maximum total size of the posts that a reader fetches, in bytes.
 const READ_BYTES_MAX: usize = 64 * 1024 * 1024;
 
-/// The warning for a board that [`Posts::is_complete`] reports as cut short.
+/// The warning to show if [`Posts::is_complete`] is false.
 pub const INCOMPLETE: &str = "the chain's board has more posts than a reader examines, so valid ones may be missing. Exchange files instead";
 
 /// The key of a data entry.
@@ -76,6 +78,7 @@ pub struct Posts<T> {
 }
 
 impl Listing {
+    /// Checks whether a post has the size and the hash of this listing.
     fn describes(&self, post: &[u8]) -> bool {
         Self::new(post, self.expires_ms) == *self
     }
@@ -193,10 +196,12 @@ impl Topic {
                 continue;
             }
             posts_left -= 1;
-            // A listing's size is only a claim, which costs its poster nothing.
+            // Only the bytes that really exist are charged, because a poster could use up the budget by listing a false
+            // size.
             let post = self.pieces(source, poster, &listing)?;
             bytes_left = bytes_left.saturating_sub(post.len());
-            // A digest counts only once its post has been read, because anybody can list another's digest.
+            // A digest is marked as seen only after its post has been read. Otherwise, anybody could hide a post by listing
+            // its digest.
             match Some(post).filter(|post| listing.describes(post)).and_then(&parse) {
                 Some(post) => {
                     digests.insert(listing.digest);
@@ -208,7 +213,7 @@ impl Topic {
         Ok(found)
     }
 
-    /// Returns the first posters by address, and whether they are all.
+    /// Returns the first posters by address, and whether the topic has no further ones.
     fn posters<E>(
         self,
         list: impl Fn(&ListPublishers) -> Result<Page<PublisherRow>, E>,

@@ -80,6 +80,7 @@ pub struct KeySignature {
     pub client_data: Option<Bytes<1_024>>,
 }
 
+/// Reads a key's name (its 32-byte identifier) in any of the forms of an account's address, such as an Ethereum address.
 fn key_name<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<PublicKey, D::Error> {
     <AccountId as Deserialize>::deserialize(deserializer).map(|id| PublicKey(id.0))
 }

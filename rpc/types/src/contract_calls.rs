@@ -21,6 +21,11 @@ use std::collections::BTreeSet;
 pub const ESTIMATED_GAS: u64 = 0;
 /// Gas that an estimate adds, so that a call still succeeds if a storage slot is emptied before it runs.
 const SPARE_GAS: u64 = 25_000;
+/// The selector of Solidity's `Error(string)`.
+const ERROR_SELECTOR: [u8; 4] = [0x08, 0xc3, 0x79, 0xa0];
+/// The selector of Solidity's `Panic(uint256)`.
+const PANIC_SELECTOR: [u8; 4] = [0x4e, 0x48, 0x7b, 0x71];
+
 /// The signatures of standard events whose second indexed argument is a recipient, each with a description of
 /// the thing received.
 const GRANTS: [(&str, &str); 3] = [
@@ -29,8 +34,9 @@ const GRANTS: [(&str, &str); 3] = [
     ("RoleGranted(bytes32,address,address)", "a role"),
 ];
 
-/// Returns the assets' addresses that these steps call before any of them links the asset. Unless the asset is linked already,
-/// such a call succeeds without effect. `is_checked` selects the calls by their gas limit.
+/// Returns the ERC-20 addresses of ledger assets that these steps call before any step links the asset to its address. An
+/// asset's address has no code until it is linked, so such a call succeeds without effect unless an earlier transaction has
+/// linked it. `is_checked` selects the calls by their gas limit.
 #[must_use]
 pub fn tokens_needing_a_link(steps: &[Step], is_checked: impl Fn(u64) -> bool) -> BTreeSet<Address> {
     let mut linked = Vec::new();
@@ -84,14 +90,14 @@ pub fn created_address(instruction: &Instruction) -> Option<Address> {
 pub fn revert_reason(data: &[u8]) -> Option<String> {
     let number = |bytes: &[u8]| usize::try_from(Word(*bytes.first_chunk()?).to_u128()?).ok();
     match data.split_first_chunk()? {
-        ([0x08, 0xc3, 0x79, 0xa0], fields) => {
+        (&ERROR_SELECTOR, fields) => {
             let field = fields.get(number(fields)?..)?;
             // A receipt truncates long revert data.
             let length = number(field)?;
             let text = field.get(32..)?;
             Some(shown(&String::from_utf8_lossy(&text[..length.min(text.len())])).into_owned())
         }
-        ([0x4e, 0x48, 0x7b, 0x71], fields) => Some(match number(fields)? {
+        (&PANIC_SELECTOR, fields) => Some(match number(fields)? {
             0x01 => "panic: an assertion failed".to_owned(),
             0x11 => "panic: arithmetic overflow".to_owned(),
             0x12 => "panic: division by zero".to_owned(),
@@ -194,7 +200,8 @@ impl GasEstimate {
         let total = used.iter().copied().fold(0, u64::saturating_add);
         let is_at_ceiling = self.limits.iter().flatten().all(|limit| *limit == self.ceiling);
         match (receipt.status, self.reference) {
-            // The payment was already made, so no call will run. The sender finds the original through the usual path.
+            // The idempotency key shows that the payment was already made, so no call will run and any limit will do.
+            // Sending the transaction then leads the sender to the original receipt.
             (Outcome::Failed, _) if is_repetition(&receipt) && IdempotencyKey::of(&self.body).is_some() => {
                 self.fit(&[]);
                 return Estimated::Done(Box::new(self.current()));
@@ -204,7 +211,8 @@ impl GasEstimate {
                 self.reference = Some(total);
                 self.fit(&used);
             }
-            // A contract can catch an inner call that runs out of gas, and succeed with another effect.
+            // A contract can catch an inner call that runs out of gas, and succeed with another effect. The limits are
+            // therefore accepted only if the gas used is within 1% of that of the first round.
             (Outcome::Success, Some(reference))
                 if is_at_ceiling || total.abs_diff(reference) <= reference / 100 =>
             {

@@ -1,7 +1,8 @@
 //! Methods that read a contract's code and storage, which support proofs, and the method that runs a call without one.
 //!
-//! The code and the balance slots of a ledger asset that is linked to an ERC-20 address are no state entries.
-//! Their proofs cover the link, asset and balance entries from which the EVM engine derives them (C21, C38).
+//! The code and the balance slots of a ledger asset that is linked to an ERC-20 address are not stored. The EVM engine
+//! derives them from the state entries of the link, the asset and the balances, so a proof covers those entries (rules C21
+//! and C38 in `docs/internals/contracts.md`).
 //!
 //! Protocol version 4 derives an asset's code and some of its slots from further entries. Only a request with `version_4`
 //! uses them, so the verifier's own request decides what a proof must cover.
@@ -153,7 +154,8 @@ fn differs_in_version_4(address: Address, slot: Word) -> bool {
     address.is_asset() && matches!(AssetSlot::of(slot), Some(AssetSlot::Status(_) | AssetSlot::Roles(_)))
 }
 
-/// A state whose registry has no slots, as before protocol version 4.
+/// A view of the state in which the registry has no storage. That is the built-in contract that protocol version 4 adds for
+/// membership and issuers' controls.
 struct WithoutRegistry<'a, S>(&'a S);
 
 impl<S: StateReader> StateReader for WithoutRegistry<'_, S> {
@@ -166,7 +168,7 @@ impl<S: StateReader> StateReader for WithoutRegistry<'_, S> {
 fn version_3_slot(state: &impl StateReader, address: Address, slot: Word) -> Result<Word, StateError> {
     match AssetSlot::of(slot).filter(|_| address.is_asset()) {
         Some(AssetSlot::Status(_)) => WithoutRegistry(state).storage(address, slot),
-        // This was an ordinary slot, which no code writes.
+        // In version 3, this is an ordinary slot that is always empty. It is still read, so that the proof covers it.
         Some(AssetSlot::Roles(_)) => state.get(&StateKey::Slot(address, slot)).map(|_| Word::ZERO),
         _ => state.storage(address, slot),
     }

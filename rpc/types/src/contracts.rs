@@ -1,4 +1,7 @@
 //! Methods that read the contract settings, Ethereum addresses and contracts. All but `contract_read` support proofs.
+//!
+//! Native accounts and assets have 32-byte ids. Contracts see each under a *reserved* Ethereum address, which is derived
+//! from the id by hashing. A *link* is a state entry that maps such an address back to the id.
 
 pub use crate::contract_state::{
     ContractCodeView, ContractRead, ContractReadView, ContractStorage, ContractStorageView, FullContractCode,

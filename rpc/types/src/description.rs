@@ -1,4 +1,8 @@
 //! Explains a transaction in sentences, for the people who must sign it.
+//!
+//! A *step* is one instruction of a transaction, and its *actor* is the account for which it acts. A *guard* is the pair of
+//! steps that enforces a payment's idempotency key, and a *unique marker* is a step without effect. Neither is listed as a
+//! step.
 
 mod private;
 mod system;
@@ -150,7 +154,8 @@ fn fold_guards(body: &TransactionBody) -> Vec<(&Step, String)> {
     let mut steps: Vec<_> = body.instructions.iter().map(|step| (step, String::new())).collect();
     for payment in keyed_payments(body).into_iter().rev() {
         let first = payment.steps.start;
-        // Otherwise the description would not show that the payer acts.
+        // A guard is hidden only if the payment's first step is the payer's too, so that the description still shows the
+        // payer.
         let is_own = |step: &Step| body.actor(step) == payment.payer && !is_unique_marker(step);
         if body.instructions[payment.steps].first().is_some_and(is_own) {
             let key = quoted(payment.key.to_string().as_bytes());
@@ -201,6 +206,7 @@ fn explain_call(
     token_call.map(|call| call.sentence(assets))
 }
 
+/// The known assets, with which amounts are put into words.
 struct Assets<'a> {
     labels: &'a [AssetLabel],
     /// Whether the labels' decimals come from the chain.

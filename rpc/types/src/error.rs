@@ -36,6 +36,7 @@ impl RpcError {
         let delay = delay.or_else(|| number("retry_after_ms").map(Duration::from_millis));
         // Some temporary errors carry no retry delay, so use a default.
         delay.or_else(|| match self.reason() {
+            // The node has found that the transaction can never be committed.
             "commit_timeout" if self.data["known"] == "never" => None,
             "stopping" | "timeout" | "commit_timeout" | "disk_low" => Some(Duration::from_secs(1)),
             _ => None,

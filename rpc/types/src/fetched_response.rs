@@ -2,7 +2,7 @@
 //! verified offline.
 //!
 //! A response does not repeat its request, so the method and the parameters are derived from its fields. The verifier then
-//! checks the response against them, and the command prints them, so a wrong guess cannot mislead.
+//! checks the response against them, and `quorate proof verify` prints them, so a wrong guess cannot mislead.
 
 use crate::{RpcError, SavedProof};
 use quorate_types::proof::Content;
@@ -67,8 +67,10 @@ pub fn to_saved(response: &Value) -> Result<SavedProof, String> {
 }
 
 fn request(result: &Value) -> Option<(&'static str, Value)> {
+    // These responses do not contain their parameters as plain fields, so `METHODS` cannot describe them.
     if let Some(validators) = result["validators"].as_array() {
-        // Only the last page can be shorter than the others.
+        // Find a page size, of at most 100, with which a page starts at the first index. The last page may be shorter than
+        // that size.
         let first = validators.first()?["index"].as_u64()?;
         let per_page = (validators.len() as u64..=100).find(|size| first.is_multiple_of(*size))?;
         return Some(("validators", json!({ "page": first / per_page + 1, "per_page": per_page })));
@@ -94,6 +96,7 @@ fn request(result: &Value) -> Option<(&'static str, Value)> {
     Some((method, params))
 }
 
+/// Converts a `not_found` error with a proof of absence. The request is derived from the state key that has no value.
 fn absence(error: RpcError) -> Result<SavedProof, String> {
     let proof = error.proof().ok_or_else(|| format!("it is an error without a proof: {error}"))?;
     let Content::State(entries) = &proof.content else {

@@ -1,5 +1,6 @@
-//! Fork evidence files. Verifying one needs only the genesis document, and the trusted checkpoint (an epoch
-//! and its validator set hash) if the file's creator started from one.
+//! Fork evidence files, which prove that validators have signed two conflicting blocks. Verifying one needs only the
+//! genesis document, and the trusted checkpoint (an epoch and its validator set hash) if the file's creator started from
+//! one.
 
 use crate::error::Unproven;
 use crate::json;

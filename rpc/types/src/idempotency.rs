@@ -1,8 +1,9 @@
 //! Makes a payment execute at most once, and keeps two payments with equal contents apart.
 //!
-//! A transaction with an [`IdempotencyKey`] starts with two extra steps. The first requires that a data entry named after
-//! the key does not exist, and the second creates it. The chain itself therefore rejects a second execution, whichever
-//! process, node or nonce it comes from. A failed transaction creates no entry, so its key can be used again.
+//! A transaction with an [`IdempotencyKey`] starts with two extra steps (instructions), called its *guard*. The first
+//! requires that a data entry named after the key does not exist, and the second creates it. The chain itself therefore
+//! rejects a second execution, whichever process, node or nonce it comes from. A failed transaction creates no entry, so
+//! its key can be used again.
 //!
 //! Ed25519 signatures are deterministic. Two processes that sign equal steps with the same nonce would create the same
 //! transaction, and both would take its receipt for their own. A transaction without a key therefore ends with a
@@ -143,7 +144,7 @@ impl IdempotencyKey {
 pub struct KeyedPayment {
     /// The account in whose namespace the key is recorded. It need not be the transaction's sender.
     pub payer: AccountId,
-    /// The payment's reference.
+    /// The payment's idempotency key, which statements call its reference.
     pub key: IdempotencyKey,
     /// The positions of the payment's own steps in the transaction. The guard is directly before them.
     pub steps: Range<usize>,
@@ -177,7 +178,8 @@ pub fn keyed_payments(body: &TransactionBody) -> Vec<KeyedPayment> {
         let Some((payer, key, recorded)) = read_guard(body.account, pair) else { continue };
         // Two guards cannot overlap, because their first and second steps differ in kind.
         let own = position + GUARD_STEPS..end;
-        // An omitted actor is the sender, so it has the fingerprint of the payer's step only if those are one account.
+        // A step without an explicit actor acts for the sender. `fingerprint` would take it for the payer's, so the actor
+        // is filled in first.
         let with_actor = |step: &Step| step.instruction.clone().by(step.actor.unwrap_or(body.account));
         let own_steps: Vec<_> = steps[own.clone()].iter().map(with_actor).collect();
         let fingerprint = fingerprint(payer, &own_steps);
@@ -199,9 +201,9 @@ fn read_guard(sender: AccountId, pair: &[Step]) -> Option<(AccountId, Idempotenc
     is_guard.then_some((*namespace, IdempotencyKey::of_entry(key)?, &value[..]))
 }
 
-/// Returns the hash of a payment's own instructions. It is the value of the data entry that records the
-/// idempotency key, and detects a key that is used again for another payment. It omits gas limits and
-/// replacement markers, because a repeated call can have other ones.
+/// Returns the hash of a payment's own instructions. It is the value of the data entry that records the idempotency key,
+/// and detects a key that is used again for another payment. It omits gas limits and the steps that mark a transaction as
+/// the replacement of a pending one, because a repeated call can have other ones.
 #[must_use]
 pub fn fingerprint(sender: AccountId, steps: &[Step]) -> Digest {
     let plain = |step: &Step| {
@@ -265,7 +267,8 @@ pub fn protect(
     Ok(steps)
 }
 
-/// Checks whether two transactions differ only in their signatures and cannot be two intended payments.
+/// Checks whether two transactions are the same payment. Equal bodies with different signatures count only if an
+/// idempotency key or a unique marker rules out that two processes meant to make two equal payments.
 #[must_use]
 pub fn is_same_payment(one: &Transaction, other: &Transaction) -> bool {
     let body = one.body();

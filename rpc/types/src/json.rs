@@ -1,8 +1,9 @@
 //! Reads untrusted JSON, such as responses and proofs.
 //!
-//! The parser limits the number of values before it allocates memory, and rejects duplicate keys. Unlike `serde_json`,
-//! its deserialiser reads a struct only from an object, and never from an array. That also keeps the WebAssembly
-//! verifier small.
+//! The parser limits the number of values before it allocates memory, and rejects duplicate keys. Unlike `serde_json`, its
+//! deserialiser reads a struct only from an object, and never from an array. The WebAssembly verifier therefore contains
+//! one decoder for each struct instead of two. Its own type errors also never quote a value, which could be the field of a
+//! private record.
 
 use quorate_input::json::{UniqueKeys, count_values};
 use serde::de::value::{BorrowedStrDeserializer, MapAccessDeserializer, SeqDeserializer};
@@ -98,11 +99,11 @@ fn expected<T>(what: &str) -> Result<T, Error> {
     Err(unexpected(what))
 }
 
-/// Defines `Deserializer` methods that forward to the method `$like`.
-macro_rules! like {
-    ($like:ident: $($name:ident($($argument:ty),*))*) => {
+/// Defines `Deserializer` methods that ignore their extra arguments and call the method `$target`.
+macro_rules! forward_to {
+    ($target:ident: $($name:ident($($argument:ty),*))*) => {
         $(fn $name<V: Visitor<'de>>(self, $(_: $argument,)* visitor: V) -> Result<V::Value, Error> {
-            self.$like(visitor)
+            self.$target(visitor)
         })*
     };
 }
@@ -176,11 +177,11 @@ impl<'de> Deserializer<'de> for Json<'de> {
         visitor.visit_unit()
     }
 
-    like! { deserialize_u64: deserialize_u8() deserialize_u16() deserialize_u32() }
-    like! { deserialize_i64: deserialize_i8() deserialize_i16() deserialize_i32() }
-    like! { deserialize_str: deserialize_string() deserialize_char() deserialize_identifier() }
-    like! { deserialize_seq: deserialize_tuple(usize) deserialize_tuple_struct(&'static str, usize) }
-    like! { deserialize_map: deserialize_struct(&'static str, &'static [&'static str]) }
+    forward_to! { deserialize_u64: deserialize_u8() deserialize_u16() deserialize_u32() }
+    forward_to! { deserialize_i64: deserialize_i8() deserialize_i16() deserialize_i32() }
+    forward_to! { deserialize_str: deserialize_string() deserialize_char() deserialize_identifier() }
+    forward_to! { deserialize_seq: deserialize_tuple(usize) deserialize_tuple_struct(&'static str, usize) }
+    forward_to! { deserialize_map: deserialize_struct(&'static str, &'static [&'static str]) }
 
     forward_to_deserialize_any! { bool i128 u128 f32 f64 bytes byte_buf unit unit_struct }
 }

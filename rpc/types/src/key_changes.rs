@@ -1,4 +1,5 @@
-//! Finds a change of an account's keys that would make earlier signatures count for more.
+//! Finds a change of an account's keys that would let signatures which were given earlier reach the account's threshold.
+//! Each key has a weight, and a transaction needs signatures whose total weight reaches that threshold.
 //!
 //! An approval of a payment request or a transaction file cannot be taken back, and the chain weighs it with the keys that the
 //! account has at the submission. A request that had too few approvals, or was declined, can therefore become payable.
@@ -32,6 +33,7 @@ pub fn check_not_weaker(present: &AccountView, keys: &[AccountKey], threshold: u
 
 /// Checks whether a subset of the `old` keys, of which there are at most 16, reaches only the new threshold.
 fn is_weaker(old: &[AccountKey], old_threshold: u16, new: &[AccountKey], new_threshold: u16) -> bool {
+    // Each subset is represented by its total weights before and after the change. The first one is the empty set.
     let mut subsets = vec![(0, 0)];
     for key in old {
         let new_weight = new.iter().find(|listed| listed.key == key.key).map_or(0, |listed| listed.weight);

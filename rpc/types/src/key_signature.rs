@@ -100,6 +100,7 @@ impl KeySignature {
                 "the assertion is not for this transaction: its client data must start with {start}"
             ));
         }
+        // Byte 32 holds the WebAuthn flags, of which 0x01 is "user present" and 0x04 is "user verified".
         if authenticator_data.get(32).is_none_or(|flags| flags & 0x05 != 0x05) {
             return Err(
                 "the authenticator did not verify the user. Set `userVerification` to `required`".to_owned()

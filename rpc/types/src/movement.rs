@@ -1,4 +1,5 @@
-//! The one kind of line in all books, and its encoding. The module `movements` derives it from a transaction.
+//! The [`Movement`], in which receipts, lists and statements all report a moved amount, and its binary encoding. The module
+//! `movements` derives it from a transaction.
 
 use borsh::io::{Read, Result as IoResult, Write};
 use borsh::{BorshDeserialize, BorshSerialize};
@@ -34,8 +35,9 @@ pub struct Movement {
     pub remainder: bool,
 }
 
-/// The byte that precedes the encoding of a contract call's net change. Other movements start with the 0 or 1 of an option.
-/// Only `Effects::net` is ever encoded, which has neither references nor remainders.
+/// The byte that precedes the encoding of a movement with `contract` set. Any other starts with the tag of the option
+/// `from`, which is 0 or 1. The fields `reference` and `remainder` are not encoded, because only a receipt's net balance
+/// changes are ever stored, and they have neither.
 const CONTRACT_PREFIX: u8 = 2;
 
 impl BorshSerialize for Movement {

@@ -1,7 +1,8 @@
 //! Summaries of transactions, with the amounts that they moved.
 //!
-//! A [`Movement`] is the one kind of line in all books: receipts, events, webhooks, lists, statements, SQL and the explorer.
-//! [`Effects`] holds the facts that a receipt records, and derives the movements from them.
+//! A [`Movement`] is one amount that went from one account to another, or was minted or burned. The same type is used by
+//! receipts, events, webhooks, lists, statements, SQL and the explorer. [`Effects`] holds the facts that a receipt records,
+//! and derives the movements from them.
 
 mod actions;
 mod call_movements;
@@ -60,8 +61,8 @@ pub struct TransactionRow {
 impl Movement {
     /// Returns the movements of a committed transaction in order, given the events in its receipt.
     ///
-    /// A receipt can lack the id of an account or asset that a contract call left with unchanged balances. Its Ethereum
-    /// address then stands in for it until [`Self::identify`] replaces that.
+    /// A receipt can lack the id of an account or asset that a contract call left with unchanged balances. The movement
+    /// then has the Ethereum address in place of the id, until [`Self::identify`] is called.
     #[must_use]
     pub fn all_of(body: &TransactionBody, events: &[Event]) -> Vec<Self> {
         Effects::of(body, events).movements(body.account)
@@ -138,6 +139,7 @@ pub fn display_text(bytes: &[u8]) -> String {
     std::str::from_utf8(bytes).map_or_else(|_| hex::encode_prefixed(bytes), |text| shown(text).into_owned())
 }
 
+/// Returns the value of the field `type` in an instruction's JSON form.
 const fn type_name(instruction: &Instruction) -> &'static str {
     match instruction {
         Instruction::RegisterOrganisation { .. } => "register_organisation",

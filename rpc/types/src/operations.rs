@@ -1,7 +1,12 @@
 //! The operations of protocol version 4 on membership, controlled assets, holds and the chain's service.
 //!
-//! An [`Operation`] is a typed form of one `call_contract` step, which calls the registry, an asset's token, the escrow
-//! or the service.
+//! An [`Operation`] is a typed form of one `call_contract` step, which calls a built-in contract or an asset's ERC-20
+//! token. The *actor* is the account for which the step acts.
+//!
+//! The registry (membership and settings), the escrow (holds, which are amounts locked for a conditional payment) and the
+//! service (an application's own state machine) are built-in contracts at fixed addresses. A *controlled asset* is one
+//! whose issuer has *powers*, such as forcing transfers, and its *office* is the right to use them. A native account or
+//! asset is *linked* once the chain has recorded its derived Ethereum address.
 
 pub(crate) mod calls;
 mod errors;
@@ -221,7 +226,8 @@ impl Operation {
             Self::CreateHold { asset: AssetId::NATIVE, amount, .. } => *amount,
             _ => Amount(0),
         };
-        // An estimate would cost round trips, and would let one node refuse the operation from an old state.
+        // The gas of a service's operation is not estimated. That would cost round trips, and a node with an outdated state
+        // could report a failure, which would stop the operation from being sent.
         let default = if address == SERVICE {
             SERVICE_GAS + SERVICE_BYTE_GAS * input.len() as u64
         } else {

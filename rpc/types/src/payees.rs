@@ -67,8 +67,9 @@ pub fn token_payee(call: &Instruction, written: &str) -> Option<Payee> {
     (token_recipient(call) == Some(address.ethereum())).then(|| Payee::written(address.account(), written))
 }
 
-/// Returns the payees of ERC-20 transfers that were written without a checksum, apart from those that an earlier step registers.
-/// Those accounts must exist. Each instruction comes with a text that may be its payee, and is repeated if it has several.
+/// Returns the payees of ERC-20 transfers that were written without a checksum, apart from those that an earlier step
+/// registers. Those accounts must exist. Each item of `written` pairs an instruction with an argument as the user wrote it.
+/// Arguments other than the payee are ignored, so a caller can pass one item for each.
 pub fn unchecked_token_payees<'a>(
     written: impl IntoIterator<Item = (&'a Instruction, Option<&'a str>)>,
 ) -> BTreeSet<AccountId> {
@@ -93,7 +94,8 @@ const fn payment(instruction: &Instruction) -> Option<(AccountId, AssetId)> {
     }
 }
 
-/// Returns the address that a hold, a forced transfer or the mint of a controlled asset's token pays.
+/// Returns the address that a call of a built-in contract pays: the beneficiary of a new hold (an amount in escrow), or the
+/// recipient of an issuer's forced transfer or mint.
 fn system_recipient(instruction: &Instruction) -> Option<Address> {
     let call = SystemCall::of(instruction)?;
     let position = match call.function {
@@ -108,7 +110,8 @@ fn system_recipient(instruction: &Instruction) -> Option<Address> {
 /// Returns the accounts that the steps pay, apart from those that an earlier step registers.
 pub fn payees<'a>(steps: impl IntoIterator<Item = &'a Step>) -> BTreeSet<AccountId> {
     unregistered(steps.into_iter().map(|Step { instruction, .. }| {
-        // A reserved address stands for a native account, and the contracts refuse one that is not linked.
+        // A reserved address is derived from a native account's id. The contracts themselves reject one that the chain has
+        // not linked to an account, so only the addresses of wallets need a check.
         let wallet = || system_recipient(instruction).filter(|to| !to.is_reserved());
         (instruction, payment(instruction).map(|(to, _)| to).or_else(|| wallet().map(Address::account)))
     }))

@@ -14,11 +14,11 @@
 //!           / "status" "=" ( "success" / "failed" )
 //!           / "height" ( "=" / "<" / "<=" / ">" / ">=" ) NUMBER
 //! ```
-//! Values may stand in single quotes. The conditions `type`, `asset`, `data`, `collection` and `commitment`
-//! must all match the same event. If there is such a condition, that event must also name each account that
-//! did not act itself. Only `account` and `height` may appear with several values, except that
-//! `type = transaction` can accompany another type. An action of protocol version 4 is matched like an event.
-//! So is a movement of a contract call, whose type is `transferred`, `minted` or `burned`.
+//! Values may stand in single quotes. The conditions `type`, `asset`, `data`, `collection` and `commitment` must all match
+//! the same event. If there is such a condition, that event must also name each account that did not act itself. Only
+//! `account` and `height` may appear with several values, except that `type = transaction` can accompany another type. An
+//! [`Action`], such as a forced transfer or a change of a hold (an amount in escrow), is matched like an event. So is a
+//! movement of a contract call, whose type is `transferred`, `minted` or `burned`.
 
 use crate::block::TransactionAnswer;
 use crate::idempotency::{IdempotencyKey, keyed_payments};
@@ -37,8 +37,10 @@ pub const QUERY_BYTES_MAX: usize = 1_024;
 pub struct Filter {
     /// Whether the query asks for blocks instead of transactions.
     pub blocks: bool,
-    /// The accounts that must all be involved. It is empty in a query for an action or a hold, in which a narrow
-    /// credential may name any account, so that a search must not follow that account's index.
+    /// The accounts that must all be involved. A search uses the index of the first one.
+    ///
+    /// The list is empty in a query for an action or a hold, which uses `parties` instead. Even a token that is restricted
+    /// to some accounts may name any account in such a query, and that account's index would reveal its other transactions.
     pub accounts: Vec<AccountId>,
     /// The accounts that must all be involved, in a query for an action or a hold.
     parties: Vec<AccountId>,
@@ -125,7 +127,8 @@ impl Filter {
         self.matches_excerpt(transaction, receipt, None)
     }
 
-    /// Works like [`Self::matches`] for a part of a transaction. The `movements` that it has cannot be derived from that part.
+    /// Works like [`Self::matches`] for a transaction from which the parts that a restricted token may not see are removed.
+    /// Its movements cannot be derived from the rest, so the caller passes them.
     #[must_use]
     pub fn matches_excerpt(
         &self,
@@ -156,7 +159,7 @@ impl Filter {
         if self.matches_receipt(receipt, &touched) {
             return true;
         }
-        // The events of a call have only its net effect.
+        // The event of a contract call has only net balance changes, so its individual movements are tried too.
         let has_call = receipt.events.iter().any(|event| matches!(event, Event::ContractRan { .. }));
         if !has_call || self.needs_action() || self.data.is_some() || self.is_private() {
             return false;

@@ -78,7 +78,8 @@ impl SavedProof {
         if let Some(params) = params.as_object_mut() {
             params.insert("prove".to_owned(), true.into());
             if method == StatementOf::METHOD {
-                // A node of release 0.6.0 rejects the first, and without the second omits the calls that have no net effect.
+                // A node of release 0.6.0 rejects `allow_other_payments`. Without `gross`, it omits the contract calls that
+                // leave the balance unchanged.
                 params.remove(ALLOW_OTHER_PAYMENTS);
                 params.insert("gross".to_owned(), true.into());
             }
@@ -92,7 +93,7 @@ impl SavedProof {
     #[must_use]
     pub fn new(method: &str, mut params: Value, answer: Result<Value, RpcError>) -> Self {
         if let Some(params) = params.as_object_mut().filter(|_| method == StatementOf::METHOD) {
-            // Neither changes what the file proves, and the verifiers of earlier releases reject them.
+            // Neither parameter changes what the file proves, and the verifiers of earlier releases reject them.
             params.remove("gross");
             params.remove(ALLOW_OTHER_PAYMENTS);
         }
@@ -399,8 +400,8 @@ impl SavedProof {
         serde_json::to_value(value).map_err(malformed_file)
     }
 
-    /// Verifies an account statement. The result has the additional field `unproven`, which lists the limits
-    /// of the proof.
+    /// Verifies an account statement. The file's readable part is only the statement's [outline](Evidence::outline). The
+    /// result has the additional field `unproven`, which lists the limits of the proof.
     fn statement(&self, trusted: &LightClient) -> Result<Verified<Value>, Unproven> {
         let proof = self.proof()?;
         let evidence = self.evidence()?;
@@ -425,7 +426,7 @@ impl SavedProof {
     /// cannot be proven. The text of a saved error is not checked. If `of_state` is set, the height and
     /// timestamp must match too.
     fn agreed(&self, proven: Verified<Value>, of_state: bool) -> Result<Verified<Value>, Unproven> {
-        // The age comes from the node's clock and the mark from its health.
+        // `age_ms` comes from the node's clock, and `stale` from its health.
         let is_compared = |name: &str| match name {
             "proof" | "age_ms" | "stale" => false,
             "evidence" => self.method != StatementOf::METHOD,

@@ -1,4 +1,5 @@
-//! The methods for a chain's replicated service, and the replies in a receipt.
+//! The methods for a chain's replicated service, and the replies in a receipt. The service is an application's own state
+//! machine, which every node runs.
 
 use crate::call::{At, call};
 use quorate_types::codec::{Bytes, encode};
@@ -9,7 +10,9 @@ use quorate_types::service::{Error, ServiceId};
 use quorate_types::{Digest, Height, TimestampMs};
 use serde::{Deserialize, Serialize};
 
-/// The first bytes of every challenge with which a validator vouches for a query's result (S9).
+/// The first bytes of every challenge with which a validator signs a query's result (rule S9 in
+/// `docs/internals/services.md`). The signature is an ordinary attestation, whose challenge is a hash of the query and the
+/// result.
 const RESULT_PREFIX: &[u8; 8] = b"\0quorate";
 /// The tag of the hash in such a challenge.
 const RESULT_TAG: &[u8] = b"quorate/service-query/1\0";
@@ -72,7 +75,7 @@ impl ServiceQuery {
         Self { query, height: At::Latest, min_height: None, challenge: None }
     }
 
-    /// Returns the challenge that a validator attests to vouch for this result of the request.
+    /// Returns the challenge that a validator signs to confirm this result of the request.
     #[must_use]
     pub fn result_challenge(&self, result: &ServiceQueryView) -> Digest {
         let request = encode(&(self.challenge, &self.query, self.height.height()));
@@ -82,8 +85,8 @@ impl ServiceQuery {
         challenge
     }
 
-    /// Returns whether a challenge has the form of [`Self::result_challenge`]. No client may choose such a one, because it could
-    /// then have a false result signed.
+    /// Returns whether a challenge has the form of [`Self::result_challenge`]. The method `attest` must refuse those,
+    /// because a client could otherwise have a validator sign a false result.
     #[must_use]
     pub fn is_result_challenge(challenge: Digest) -> bool {
         challenge.0.starts_with(RESULT_PREFIX)

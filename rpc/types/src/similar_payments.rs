@@ -1,4 +1,5 @@
-//! Finds the payments that a new one would probably repeat, although the chain would make both.
+//! Finds the payments that a new one would probably repeat, although the chain would make both. A payment's *reference* is
+//! its idempotency key, which the chain compares byte by byte.
 
 use crate::call::call;
 use crate::idempotency::{IdempotencyKey, fingerprint};
@@ -65,7 +66,7 @@ pub fn payment_fingerprint(body: &TransactionBody) -> Option<Digest> {
     (!steps.is_empty()).then(|| fingerprint(body.account, &steps))
 }
 
-/// Clears the deadline of a new hold, because a command that is typed again computes a later one.
+/// Clears the deadline of a new hold (an amount in escrow), because a command that is typed again computes a later one.
 fn without_deadline(step: &Step) -> Step {
     let mut step = step.clone();
     let words = SystemCall::of(&step.instruction)
@@ -86,7 +87,7 @@ pub fn folded(reference: &str) -> String {
     if reference.is_ascii() {
         return reference.to_ascii_lowercase();
     }
-    // The step through capitals joins ß with ss, and the final sigma with the other.
+    // Converting to upper case and back makes ß equal to ss, and ς equal to σ.
     let lower = reference.nfkd().flat_map(char::to_lowercase);
     lower.flat_map(char::to_uppercase).flat_map(char::to_lowercase).nfkd().map(plain_hyphen).collect()
 }

@@ -2,7 +2,8 @@
 //!
 //! Steps are written as the API returns them, so byte strings are hexadecimal. Each such field also has a text form, such
 //! as `memo_text`. A [`StepInput`] has its amounts in smallest units, and a [`WrittenStep`] may also give them with a unit.
-//! Both also accept the operations of protocol version 4, which become `call_contract` steps.
+//! Both also accept an [`Operation`](crate::operations::Operation) of protocol version 4, which becomes a `call_contract`
+//! step.
 
 mod operation;
 mod written;
@@ -100,7 +101,8 @@ impl TryFrom<Map<String, Value>> for StepInput {
     fn try_from(mut fields: Map<String, Value>) -> Result<Self, String> {
         // Generated clients send optional fields as null.
         fields.retain(|_, value| !value.is_null());
-        // A call's `payee` repeats an address of its input, in the form that shows whether it had a checksum.
+        // A contract call may have the extra field `payee`, which repeats the recipient of an ERC-20 transfer as the user
+        // wrote it. The encoded input does not show whether that address had a checksum.
         let is_call = fields.get("type").is_some_and(|kind| kind == "call_contract");
         let payee = if is_call { fields.remove("payee") } else { None };
         let names: Vec<String> = fields.keys().cloned().collect();

@@ -56,6 +56,8 @@ fn is_imitation(character: char) -> bool {
     let text = character.to_string();
     let is_variant =
         text.nfkc().all(|plain| plain.is_ascii()) || skeleton(&text).all(|plain| plain.is_ascii());
+    // These are the zero-width joiners, the blank Braille pattern, the variation selectors, the object replacement
+    // character and the null notehead.
     let is_invisible = matches!(
         character,
         '\u{200c}' | '\u{200d}' | '\u{2800}' | '\u{fe00}'..='\u{fe0f}' | '\u{fffc}' | '\u{1d159}'

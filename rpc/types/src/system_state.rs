@@ -1,4 +1,8 @@
 //! Methods that read the settings, consent, issuer's controls and holds of protocol version 4. All of them support proofs.
+//!
+//! Built-in contracts keep this state in their storage. An account's *consent* lets its organisation manage it. The issuer
+//! of a *controlled asset* has *powers*, such as forcing transfers, and the *office* is the right to use them. A *hold* is
+//! an amount that the escrow contract keeps until a hash preimage, an arbiter or a deadline decides who gets it.
 
 use crate::address::visible;
 use crate::state::state_call;

@@ -28,6 +28,7 @@ const END_OF_TIME_MS: u64 = 253_402_300_800_000;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Time {
     start_ms: u64,
+    /// The length of the year, month or day, or 0 for an instant.
     days: u64,
 }
 
@@ -51,10 +52,12 @@ impl Time {
     }
 
     fn parse(text: &str) -> Option<Self> {
+        // A number of 12 digits or more is in Unix milliseconds.
         if text.len() >= 12 && text.bytes().all(|byte| byte.is_ascii_digit()) {
             return Some(Self { start_ms: text.parse().ok().filter(|ms| *ms < END_OF_TIME_MS)?, days: 0 });
         }
         let midnight = |rest: &str| utc_ms(&format!("{text}{rest}T00:00:00"));
+        // The lengths are those of `2026`, `2026-03` and `2026-03-31`.
         let (start_ms, last_ms) = match text.len() {
             4 => (midnight("-01-01")?, midnight("-12-31")?),
             7 => (midnight("-01")?, ["-31", "-30", "-29", "-28"].into_iter().find_map(midnight)?),
@@ -66,14 +69,15 @@ impl Time {
 }
 
 fn utc_ms(text: &str) -> Option<u64> {
-    // The library indexes the text by bytes, and overflows on some long fractions of a second.
+    // `humantime` indexes the text by bytes, and overflows on some long fractions of a second.
     let is_plain =
         text.len() <= 29 && text.bytes().all(|byte| byte.is_ascii_digit() || b"-T :.".contains(&byte));
     let time = humantime::parse_rfc3339_weak(is_plain.then_some(text)?).ok()?;
     u64::try_from(time.duration_since(UNIX_EPOCH).ok()?.as_millis()).ok()
 }
 
-/// Parses a date with a time of day. The seconds and the offset from UTC are optional.
+/// Parses a date with a time of day. The seconds and the offset from UTC are optional. The time starts at byte 11, and ends
+/// at byte 16 if it has no seconds.
 fn instant_ms(text: &str) -> Option<u64> {
     let text = text.strip_suffix(" UTC").or_else(|| text.strip_suffix('Z')).unwrap_or(text);
     // A plus sign that was not escaped in a URL arrives as a space.

@@ -2,6 +2,7 @@
 
 use quorate_types::{Address, Amount, Instruction, Word};
 
+// The selectors of the ERC-20 functions.
 const TRANSFER: [u8; 4] = [0xa9, 0x05, 0x9c, 0xbb];
 const TRANSFER_FROM: [u8; 4] = [0x23, 0xb8, 0x72, 0xdd];
 const APPROVE: [u8; 4] = [0x09, 0x5e, 0xa7, 0xb3];

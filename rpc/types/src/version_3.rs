@@ -6,8 +6,8 @@ use quorate_types::crypto::KeyKind;
 use quorate_types::transaction::TRANSACTION_BYTES_BEFORE_V3;
 use quorate_types::{Instruction, PublicKey, TransactionBody};
 
-/// The size of a transaction's list of witnesses (signatures) if only its sender signs it with Ed25519, in
-/// bytes.
+/// The size of a transaction's list of witnesses (signatures) if only its sender signs it with Ed25519, in bytes. The list
+/// has a length of 4 bytes, and the witness a tag byte and the signature.
 const ONE_WITNESS_BYTES: usize = 4 + 65;
 
 /// Describes the first feature of a transaction that needs protocol version 3, or returns `None` if it has

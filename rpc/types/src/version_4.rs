@@ -1,4 +1,8 @@
-//! Finds the calls that need protocol version 4. Earlier versions execute them without effect, so a client must refuse them.
+//! Finds the calls that need protocol version 4. Earlier versions execute them without effect, so a client must refuse
+//! them.
+//!
+//! The registry (membership and settings), the escrow (holds, which are amounts locked for a conditional payment) and the
+//! service (an application's own state machine) are built-in contracts at fixed addresses.
 
 use quorate_types::contracts::{ESCROW, REGISTRY, SERVICE};
 use quorate_types::{Instruction, Step};

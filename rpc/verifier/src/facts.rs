@@ -1,4 +1,5 @@
-//! Puts a proven value into words, with addresses, amounts, memos and times as people write them.
+//! Puts a proven value into words, with addresses, amounts, memos and times as people write them. The result is a list of
+//! *facts*, each a pair of a label and either a text or a further list.
 
 use quorate_rpc_types::SavedProof;
 use quorate_rpc_types::address::{ADDRESS_FIELDS, visible};
@@ -13,7 +14,7 @@ use quorate_types::text::shown;
 use quorate_types::{AccountId, Amount, AssetId, TimestampMs};
 use serde_json::Value;
 
-/// The maximum number of items that are put into words of one list, such as the transactions of a block.
+/// The maximum number of items of one list that are put into words, such as the transactions of a block.
 const ITEMS_MAX: usize = 100;
 /// The fields that hold an address or the name of a key, besides [`ADDRESS_FIELDS`].
 const PARTY_FIELDS: [&str; 5] = ["address", "arbiter", "beneficiary", "payer", "signers"];
@@ -30,7 +31,7 @@ const AMOUNT_FIELDS: [&str; 10] = [
     "supply",
     "supply_max",
 ];
-/// A number of milliseconds from this one on is a time. No duration is that long, and no chain that old.
+/// A field ending in `_ms` is a time if it has at least this value (the year 2001), and otherwise a duration.
 const EARLIEST_TIME_MS: u64 = 1_000_000_000_000;
 
 /// Returns the fields `facts`, `unknown_assets` and `failure` for the verified file and its proven value.

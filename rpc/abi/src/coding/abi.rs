@@ -22,7 +22,8 @@ static ASSET: LazyLock<Abi> =
     LazyLock::new(|| Abi::parse(include_str!("asset_token.txt")).unwrap_or_default());
 static REGISTRY_ABI: LazyLock<Abi> = LazyLock::new(|| compiled(REGISTRY));
 static ESCROW_ABI: LazyLock<Abi> = LazyLock::new(|| compiled(ESCROW));
-/// The items of [`ASSET`] replace the compiler's, so that their parameters have the same names for every asset.
+/// The ABI of an asset whose issuer has controls, such as pausing it. Its ERC-20 items come from [`ASSET`] instead of the
+/// compiler, so that their parameters have the same names for every asset.
 static CONTROLLED_ASSET: LazyLock<Abi> = LazyLock::new(|| {
     let mut controls = compiled(ANY_ASSET);
     controls.items.retain(|item| ASSET.items.iter().all(|known| known.topic() != item.topic()));
@@ -125,7 +126,8 @@ impl Abi {
         &ASSET
     }
 
-    /// Returns the ABI of the registry, the escrow or an asset's token, or `None` for any other address.
+    /// Returns the ABI of a built-in contract (the registry of members, the escrow, or an asset's ERC-20 token), or `None`
+    /// for any other address.
     ///
     /// An asset's ABI is [`Self::asset`] followed by the issuer's controls, which only a controlled asset implements. The
     /// controls, the registry and the escrow exist from protocol version 4.

@@ -18,7 +18,8 @@ pub struct Artifact {
     pub deployed_code_bytes: usize,
 }
 
-/// Returns the hex digits of the first field that exists, in the form of Hardhat, Foundry or solc.
+/// Returns the hex digits of some code. Hardhat, Foundry and solc's standard JSON name it `field`, and solc's combined JSON
+/// `combined`.
 fn code<'a>(contract: &'a Value, field: &str, combined: &str) -> Option<&'a str> {
     let fields = [&contract[field], &contract["evm"][field], &contract[combined]];
     fields.into_iter().find_map(|json| json.as_str().or_else(|| json["object"].as_str()))
@@ -29,6 +30,7 @@ fn libraries(contract: &Value) -> Vec<String> {
     let places = [contract, &contract["bytecode"], &contract["evm"]["bytecode"]];
     let files = places.into_iter().filter_map(|place| place["linkReferences"].as_object()).flatten();
     let mut names = Vec::new();
+    // Very long paths are skipped, because each is copied once for each of its libraries.
     for (file, libraries) in files.filter(|(file, _)| file.len() <= 1_024) {
         names.extend(libraries.as_object().into_iter().flatten().map(|(name, _)| format!("{file}:{name}")));
     }

@@ -64,6 +64,7 @@ fn mismatch(kind: &Type, value: &Value) -> AbiError {
     AbiError::new(format!("{} is not a valid {}{form}", quoted(&given), quoted(&kind.to_string())))
 }
 
+/// Encodes one value of any type.
 fn one(kind: &Type, value: &Value) -> Result<Vec<u8>, AbiError> {
     match (kind, value) {
         (Type::String, Value::String(text)) => Ok(with_length(text.as_bytes())),

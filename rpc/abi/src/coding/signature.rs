@@ -81,6 +81,7 @@ impl<'a> Parser<'a> {
             "" | "tuple" => Type::tuple(self.params(depth + 1)?)?,
             name => Type::named(name)?,
         };
+        // In `address payable[]`, skip the modifier and keep the bracket.
         if let Some(rest) = self.rest.strip_prefix("payable[") {
             self.rest = &self.rest[self.rest.len() - rest.len() - 1..];
         }

@@ -44,6 +44,7 @@ pub(super) struct Trailer<'a> {
 pub(super) fn parse(code: &[u8]) -> Option<Trailer<'_>> {
     let (rest, length) = code.split_last_chunk()?;
     let cbor = &rest[rest.len().checked_sub(u16::from_be_bytes(*length).into())?..];
+    // In CBOR, the byte 0xa0 + n starts a map with n entries, for n up to 23.
     let (&map, mut fields) = cbor.split_first().filter(|(map, _)| matches!(map, 0xa1..=0xb7))?;
     let mut trailer = Trailer::default();
     for _ in 0xa0..map {
@@ -52,6 +53,7 @@ pub(super) fn parse(code: &[u8]) -> Option<Trailer<'_>> {
         if name == b"ipfs" {
             trailer.hash = Some(value);
         }
+        // An IPFS multihash has a prefix of 2 bytes, `bzzr0` and `bzzr1` are older Swarm hashes, and `solc` is the version.
         let variable_bytes = match (name, value.len()) {
             (b"ipfs", 34) | (b"bzzr0" | b"bzzr1", 32) => 32,
             (b"solc", 3) => 3,
@@ -66,6 +68,8 @@ pub(super) fn parse(code: &[u8]) -> Option<Trailer<'_>> {
 /// Takes a short string, a short byte string or a boolean from the start of `cbor`. Solc writes no other types.
 fn item<'a>(cbor: &mut &'a [u8]) -> Option<&'a [u8]> {
     let length = match *cbor.split_off_first()? {
+        // A byte string or a text with its length in the low five bits, then one with its length in the next byte, then
+        // `false` and `true`.
         first @ (0x40..=0x57 | 0x60..=0x77) => first & 0x1f,
         0x58 | 0x78 => *cbor.split_off_first()?,
         0xf4 | 0xf5 => 0,
@@ -80,6 +84,8 @@ pub fn ipfs_hash(file: &[u8]) -> Vec<u8> {
     if file.len() <= BLOCK_BYTES {
         return multihash(&leaf(file));
     }
+    // The root node has a link (field 2) to each block, with its hash, an empty name and its encoded size. Its data (field
+    // 1) is a UnixFS file with the total size and the size (field 4) of each block.
     let mut node = Vec::new();
     let mut sizes = [number(1, 2), number(3, file.len())].concat();
     for block in file.chunks(BLOCK_BYTES) {
@@ -94,16 +100,19 @@ pub fn ipfs_hash(file: &[u8]) -> Vec<u8> {
     multihash(&node)
 }
 
-/// Encodes one block as a UnixFS file within a DAG-PB node. Both formats use Protocol Buffers.
+/// Encodes one block as a UnixFS file within a DAG-PB node. Both formats use Protocol Buffers. The fields of a UnixFS file
+/// are its type (1, with the value 2), its data (2) and its size (3).
 fn leaf(block: &[u8]) -> Vec<u8> {
     let data = if block.is_empty() { Vec::new() } else { field(2, block) };
     field(1, &[number(1, 2), data, number(3, block.len())].concat())
 }
 
+/// Returns the SHA-256 hash after its multihash prefix, which has the code of the algorithm and the length.
 fn multihash(node: &[u8]) -> Vec<u8> {
     [&[0x12, 0x20], &Sha256::digest(node)[..]].concat()
 }
 
+/// Encodes a Protocol Buffers field of the wire type 0, a varint.
 fn number(tag: u8, mut value: usize) -> Vec<u8> {
     let mut bytes = vec![tag << 3];
     while value >= 0x80 {
@@ -114,6 +123,7 @@ fn number(tag: u8, mut value: usize) -> Vec<u8> {
     bytes
 }
 
+/// Encodes a Protocol Buffers field of the wire type 2, which is a length followed by that many bytes.
 fn field(tag: u8, contents: &[u8]) -> Vec<u8> {
     let mut bytes = number(tag, contents.len());
     bytes[0] |= 2;

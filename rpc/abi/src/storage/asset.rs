@@ -1,9 +1,12 @@
-//! The storage layout of every native asset that is linked to an ERC-20 address (C21).
+//! The storage layout of every native asset that is linked to an ERC-20 address. The EVM engine derives these slots from
+//! the ledger (rule C21 in `docs/internals/contracts.md`).
 
 use quorate_types::Address;
 use quorate_types::contracts::AssetSlot;
 use serde_json::Value;
 
+/// The types in the form of solc, with two encodings that only Quorate has. `quorate_by_holder` is a table whose slots are
+/// its own plus an address, and `quorate_symbol` is a text with its length in the last byte.
 const TYPES: &str = r#"{
 "t_address":{"encoding":"inplace","label":"address","numberOfBytes":"20"},
 "t_uint8":{"encoding":"inplace","label":"uint8","numberOfBytes":"1"},

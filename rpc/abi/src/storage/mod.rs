@@ -32,6 +32,7 @@ use serde_json::Value;
 /// its value, and some more in case it grows.
 pub const ROUNDS_MAX: usize = VALUE_DEPTH_MAX + 8;
 
+/// The notice for a layout that the user has supplied. See [`Variable::assumption`].
 const GIVEN: &str = "The chain stores only slots. The variable's name and type come from your layout, which is not \
                      checked against the contract's code.";
 const BUILT_IN: &str = "The protocol defines this layout for every linked asset. The balance of a native account \

@@ -22,7 +22,8 @@ pub(super) struct Reader<'a> {
     known: &'a [(Word, Word)],
     /// The slots that were read, each once.
     pub(super) needed: Vec<Word>,
-    /// Bounds the work for a layout whose members overlap. Real members fill a slot with at most 32 values.
+    /// Bounds the work for a layout whose members overlap. Real members fill a slot with at most 32 values, and each is
+    /// allowed four times [`PART_COST`].
     budget: usize,
     /// Whether each single value is replaced by the name of its type.
     shows_types: bool,

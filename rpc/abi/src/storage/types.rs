@@ -68,6 +68,7 @@ pub(super) fn shape<'a>(types: &'a Value, kind: &str) -> Result<Shape<'a>, AbiEr
             "quorate_symbol" => Shape::Symbol,
             "inplace" if kind.starts_with("t_struct") => Shape::Struct(json["members"].as_array()?),
             "inplace" if kind.starts_with("t_array") => {
+                // The identifier has the length after the element type, as in `t_array(t_uint8)32_storage`.
                 let length = number::parse(kind.rsplit(')').next()?.split('_').next()?)?;
                 Shape::Array {
                     element: json["base"].as_str()?,
@@ -112,6 +113,7 @@ pub(super) fn element<'a>(
     index: u64,
 ) -> Result<Place<'a>, AbiError> {
     let size = size(types, kind).ok_or_else(|| malformed(kind))?;
+    // Elements of up to 32 bytes are packed into slots, and larger ones take whole slots.
     let (slots, offset) = match 32 / size {
         0 => (u128::from(index) * u128::from(size.div_ceil(32)), 0),
         per_slot => (u128::from(index / per_slot), (index % per_slot * size).to_le_bytes()[0]),

@@ -28,6 +28,7 @@ pub(crate) fn sign(command: &[String], message: &[u8], timeout: Duration) -> Res
     let _ = child.kill();
     let _ = child.wait();
     let output = output.map_err(|error| failed(&error))?;
+    // A plain signature has 64 or 65 bytes, and one in DER form at most 72.
     let signature = Some(decode_signature(&output)).filter(|signature| (60..=72).contains(&signature.len()));
     signature.ok_or_else(|| failed(&"it printed neither a binary signature nor one in hex or base64"))
 }

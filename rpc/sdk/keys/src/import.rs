@@ -116,6 +116,7 @@ pub fn key_name(input: &[u8], kind: Option<KeyKind>) -> Result<PublicKey, KeyErr
     let text = text::read(input.to_vec()).unwrap_or_default();
     let name = match text.trim().parse::<AccountId>() {
         Ok(account) => PublicKey(account.0),
+        // A text with the length of an Ethereum address, or with the prefix of a native one, is a mistyped address.
         Err(error) if text.trim().len() == 42 || text.trim().starts_with("quorate1") => {
             return Err(KeyError(error.to_string()));
         }

@@ -1,4 +1,5 @@
-//! Finds, generates and destroys key pairs in a PKCS#11 token, and signs with them.
+//! Finds, generates and destroys key pairs in a PKCS#11 token, and signs with them. A key's *name* is its 32-byte
+//! identifier on the chain.
 
 use crate::algorithms::kind_of_parameters;
 use crate::file::Pkcs11Key;
@@ -78,13 +79,14 @@ impl Token {
             if !token.signs_as(login, name)? {
                 return Err(Cause(format!("it is not the key {name}, so it was not destroyed")));
             }
-            let mut halves = token.matching_public_keys(&login.session, private)?;
-            halves.retain(|half| token.name_of(&login.session, *half).is_ok_and(|found| found == name));
+            let mut public_keys = token.matching_public_keys(&login.session, private)?;
+            public_keys
+                .retain(|public| token.name_of(&login.session, *public).is_ok_and(|found| found == name));
             let session = login.writable()?;
             session.destroy_object(private)?;
-            for half in halves {
+            for public in public_keys {
                 // Some tokens remove the public key together with the private one.
-                let _ = session.destroy_object(half);
+                let _ = session.destroy_object(public);
             }
             Ok(())
         })
@@ -95,8 +97,8 @@ impl Token {
         self.connection.run(|login| {
             let private = self.private_key(login)?;
             let mut cause = Cause::from("the token has no public key with the private key's CKA_ID or label");
-            for half in self.matching_public_keys(&login.session, private)? {
-                cause = match self.name_of(&login.session, half) {
+            for public in self.matching_public_keys(&login.session, private)? {
+                cause = match self.name_of(&login.session, public) {
                     Ok(name) if self.signs_as(login, name)? => return Ok(name),
                     Ok(_) => "the public key with the same CKA_ID or label belongs to another key".into(),
                     Err(unusable) => unusable,
@@ -173,19 +175,19 @@ impl Token {
         session: &Session,
         private: ObjectHandle,
     ) -> Result<Vec<ObjectHandle>, Cause> {
-        let mut halves = Vec::new();
+        let mut public_keys = Vec::new();
         for kind in [AttributeType::Id, AttributeType::Label] {
             for link in session.get_attributes(private, &[kind])? {
                 if matches!(&link, Attribute::Id(bytes) | Attribute::Label(bytes) if !bytes.is_empty()) {
                     let class = Attribute::Class(ObjectClass::PUBLIC_KEY);
                     let mut found =
                         session.find_objects(&[class, Attribute::KeyType(self.key_type), link])?;
-                    found.retain(|half| !halves.contains(half));
-                    halves.append(&mut found);
+                    found.retain(|public| !public_keys.contains(public));
+                    public_keys.append(&mut found);
                 }
             }
         }
-        Ok(halves)
+        Ok(public_keys)
     }
 
     fn name_of(&self, session: &Session, public: ObjectHandle) -> Result<PublicKey, Cause> {

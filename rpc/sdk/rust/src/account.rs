@@ -1,4 +1,7 @@
 //! An account that signs and sends transactions, and that fills the nonce gaps which would block them.
+//!
+//! A *step* is one instruction of a transaction. An account's transactions execute in the order of their nonces, so a nonce
+//! that no valid pending transaction has is *stuck*, and blocks all later ones.
 
 use crate::client::Client;
 use crate::delivery::{Nonces, Status, Transport};
@@ -94,8 +97,8 @@ impl Client {
         }
     }
 
-    /// Returns the receipt of a successful transaction. If no node supplies the ids that its movements lack, they keep Ethereum
-    /// addresses, because an error could make the caller pay again.
+    /// Returns the receipt of a successful transaction. Its movements may name accounts only by Ethereum address, so a node
+    /// is asked for their ids. A failure of that request is ignored, because an error could make the caller pay again.
     async fn receipt_of(&self, mut answer: TransactionAnswer) -> Receipt {
         if answer.lacks_ids()
             && let Ok(named) = self.ask(&Tx { id: answer.committed.id, prove: false }).await
@@ -233,7 +236,7 @@ impl Account {
         self.signers.iter().chain(co_signers).map(|signer| signer.public_key()).collect()
     }
 
-    /// Returns one signed transaction for each body. The caller must check their consent.
+    /// Returns one signed transaction for each body. The caller must have run [`Client::check_consent`] on them.
     pub(crate) async fn sign(
         &self,
         bodies: Vec<TransactionBody>,

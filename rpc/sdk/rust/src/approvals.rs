@@ -31,7 +31,8 @@ pub struct Approval {
     keys: Vec<AccountKey>,
 }
 
-/// The state of a transaction file on the chain. Before the chain's first block, a verifying client can check nothing.
+/// The state of a transaction file on the chain. It has only a warning if the client verifies proofs and the chain has no
+/// block yet, because nothing can be proven then.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
 pub struct Approvals {
@@ -39,7 +40,8 @@ pub struct Approvals {
     pub accounts: Vec<Approval>,
     /// The reason why the file cannot be committed any more, if its nonce is used or it has expired.
     pub void: Option<String>,
-    /// The keys in the file that may not sign it. Nodes reject the transaction until their signatures are removed.
+    /// The keys that have signed the file, but belong to none of its accounts. Nodes reject the transaction until their
+    /// signatures are removed.
     pub foreign: Vec<PublicKey>,
     /// The keys that may sign, or `None` if they are not known.
     #[serde(skip)]

@@ -1,7 +1,7 @@
 //! Sends many transactions of one account with few requests.
 //!
-//! A batch is submitted at once, and its receipts are read block by block. Each transaction that does not take this path
-//! is finished as a single one, with the same signed bytes, so the guarantees are those of [`Account::send`].
+//! A batch is submitted at once, and its receipts are read block by block. Any transaction whose receipt is not found that
+//! way is then delivered by itself, with the same signed bytes, so the guarantees are those of [`Account::send`].
 
 use crate::account::{Account, Plan, SendOptions};
 use crate::client::Client;
@@ -35,7 +35,8 @@ const WORTH_RESUBMITTING: usize = 16;
 /// The result of each payment of a `send_many` call, or `None` while its outcome is undecided.
 type Results = Vec<Option<Result<Receipt, Error>>>;
 
-/// A node's response to one transaction of a batch. Each variant leaves more open than the one before it.
+/// A node's response to one transaction of a batch. The variants are ordered by how possible it remains that the
+/// transaction is committed, so the maximum combines two responses.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Offered {
     Refused,
@@ -169,7 +170,8 @@ impl Account {
                             .may_be_accepted(offered[position] == Offered::MayBeAccepted)
                             .signed_at(signed_at);
                     let sent = self.deliver(reserved, transaction, delivery).await;
-                    // A node responds again, but a restart may have emptied its mempool.
+                    // This delivery has worked, so a node is reachable. A restart may have emptied its mempool, so the rest
+                    // of the batch is submitted again in one request.
                     if sent.is_ok() && resubmissions > 0 && rest.len() >= WORTH_RESUBMITTING {
                         resubmissions -= 1;
                         answers.extend(client.resubmit(before, rest, &mut offered[position + 1..]).await);
@@ -200,7 +202,8 @@ fn batches(plans: &[Plan], recorded: &[bool]) -> Vec<Vec<usize>> {
     let mut bytes = 0;
     for (index, plan) in plans.iter().enumerate() {
         let size = encode(&plan.body).len();
-        // A transaction that may be too large must fail alone. A gas estimate needs the effects of earlier transactions.
+        // A transaction that may be too large with 2 KiB of signatures is sent alone, so that it cannot fail the batch. A
+        // gas estimate needs the effects of earlier transactions.
         if recorded[index]
             || !plan.options.co_signers.is_empty()
             || size > quorate_types::transaction::TRANSACTION_BYTES_BEFORE_V3 - 2_048
@@ -247,8 +250,8 @@ impl Client {
         offered
     }
 
-    /// Submits transactions that a node may already have, and returns the receipts that can be found after `before`. It adds
-    /// the responses to the earlier ones in `offered`.
+    /// Submits transactions that a node may already have, and returns their receipts from the blocks after `before`. It
+    /// merges the node's responses into `offered`, which has those of the earlier submissions.
     async fn resubmit(
         &self,
         before: Height,

@@ -1,6 +1,8 @@
 //! Refuses an account's first signature if it would give an unnamed organisation power over the account.
 //!
-//! An organisation's admin can register any unused address, so the owner may never have chosen that organisation.
+//! An organisation's admin can register any unused address, so the owner may never have chosen that organisation. The
+//! account's first signature counts as its *consent*, after which the organisation's admins can replace its keys. A *party*
+//! of a transaction is an account, other than the sender, for which one of its steps acts.
 
 use crate::approvals::keys_of;
 use crate::client::Client;
@@ -59,9 +61,10 @@ impl Client {
         let consent = self.0.consent;
         let account = match self.existing_account(id).await {
             Ok(account) => account,
-            // All accounts then come from the genesis document.
+            // Before the first block, all accounts come from the genesis document, so no stranger has registered one.
             Err(error) if error.is_before_first_block() && consent == Consent::Explicit => return Ok(()),
-            // An account that a stranger has registered still has the key of its address.
+            // An account that a stranger has registered can only be signed for by the key of its address. That key is not
+            // among the signers, so the failed read does not matter.
             Err(_) if !signers.contains(&PublicKey(id.0)) => return Ok(()),
             Err(error) => return Err(error),
         };

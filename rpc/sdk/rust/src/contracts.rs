@@ -11,7 +11,7 @@ use quorate_rpc_types::version_4::{check_version_4, needs_version_4};
 use quorate_types::{Address, PublicKey, TransactionBody};
 use std::sync::atomic::Ordering;
 
-/// Returns the error for a call of an asset's address that has no link.
+/// Returns the error for a call of an asset's ERC-20 address, which has no code until the issuer links the asset to it.
 pub(crate) fn not_linked(token: Address) -> Error {
     Error::invalid(format_args!(
         "there is no linked asset at {}, so the call would have no effect. Check the asset",
@@ -51,7 +51,8 @@ impl Client {
         Ok(version)
     }
 
-    /// Returns the protocol version that a node reports, but at most 3.
+    /// Returns the protocol version that a node reports. It is capped at 3, because a false claim of version 4 could lose
+    /// funds.
     async fn unproven_version(&self) -> Result<u16, Error> {
         Ok(self.ask(&Rules::new()).await?.value.version.min(3))
     }
@@ -67,7 +68,8 @@ impl Client {
         Ok(())
     }
 
-    /// Waits until the node has this client's last receipt, because it may lack a new contract before that.
+    /// Waits until the node has reached the highest block that this client has seen. A node that is behind may lack a new
+    /// contract.
     pub(crate) async fn catch_up(&self) -> Result<(), Error> {
         let mut recent = Rules::new();
         recent.min_height = Some(self.seen_height());

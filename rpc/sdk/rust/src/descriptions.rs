@@ -27,6 +27,8 @@ impl Client {
     /// # Errors
     /// Fails if no node gives a valid response.
     pub async fn describe(&self, file: &TransactionFile) -> Result<Description, Error> {
+        // Each ledger asset has a reserved ERC-20 address, which works only once the issuer has linked the asset to it. All
+        // other tokens are Solidity contracts.
         let (mut reserved, contracts): (BTreeSet<_>, BTreeSet<_>) =
             tokens_of(&file.body).into_iter().partition(|token| token.is_asset());
         let mut unlinked = tokens_needing_a_link(&file.body.instructions, |_| true);
@@ -55,7 +57,8 @@ impl Client {
         if needs_version_4(&file.body.instructions).is_some() {
             let checks = async {
                 self.check_version(&file.body, Vec::new()).await?;
-                // `find_mistakes` has reported a claim that is not alone.
+                // `find_mistakes` has already warned if the claim of a hold (an amount in escrow) shares the transaction
+                // with other steps.
                 if check_claim_is_alone(&file.body.instructions).is_ok() {
                     self.check_holds(&file.body).await?;
                 }

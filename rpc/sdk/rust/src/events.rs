@@ -76,7 +76,8 @@ impl Client {
         loop {
             let error = match self.page_at_node(attempts.node, &call).await {
                 Ok(page) => {
-                    // A node that is cut off from the others would stay silent for ever.
+                    // The chain has not advanced on this node. It may be cut off from the others, so the next poll goes to
+                    // another one.
                     if since == Some(page.cursor) {
                         self.leave(attempts.node);
                     }
@@ -115,7 +116,8 @@ impl Client {
             }
             *notice = proven;
         }
-        // A stored cursor beyond the end of the chain would silence the stream on every node.
+        // A stored cursor beyond the end of the chain would make every node skip the events up to it, so its block must be
+        // proven.
         if call.since != Some(page.cursor) && page.cursor.height > self.seen_height() {
             let header = self
                 .block_at_node(node, &HeaderAt { height: At::Height(page.cursor.height), prove: true })
@@ -169,9 +171,11 @@ impl Client {
 pub struct Events {
     client: Client,
     query: String,
+    /// The position that the application asked to start after.
     since: Option<Cursor>,
     /// The position of the last event that was returned, or of the end of the last page.
     cursor: Option<Cursor>,
+    /// The position that was last stored in `checkpoint`.
     saved: Option<Cursor>,
     page: VecDeque<Notice>,
     /// The position up to which the current page has searched.

@@ -27,7 +27,8 @@ impl Client {
         for step in body.instructions.iter().filter(|_| !self.0.allow_weaker_keys) {
             if let Instruction::SetAccountKeys { account, keys, threshold } = &step.instruction
                 && let Some(present) = self.present_account(*account).await?
-                // A transaction that is submitted again has used its nonce. A new one has none yet, which is written as 0.
+                // Skip a transaction whose nonce is already used, because it is only being submitted again. The nonce 0
+                // does not count, because it is also the placeholder in a new transaction.
                 && !(*account == body.account && (Nonce(1)..present.nonce).contains(&body.nonce))
             {
                 check_not_weaker(&present, keys, *threshold)
@@ -37,7 +38,8 @@ impl Client {
         Ok(())
     }
 
-    /// Reads an account, if the credential may. Before the chain's first block nothing can be proven, so it takes the node's word.
+    /// Reads an account, or returns `None` if the API token may not read it. Nothing can be proven before the chain's first
+    /// block, so the node's response is then accepted unverified.
     async fn present_account(&self, id: AccountId) -> Result<Option<AccountView>, Error> {
         match self.possibly_stale(Account::new(id)).await {
             Err(error) if error.is_before_first_block() => match self.ask(&Account::new(id)).await {

@@ -1,4 +1,6 @@
-//! Checks the creation and the claim of a hash-locked hold, because a swap with another ledger relies on them (V14).
+//! Checks the creation and the claim of a hash-locked hold, because an atomic swap with another ledger relies on them. A
+//! hold is an amount in the built-in escrow contract. Revealing the preimage of its digest before its deadline *claims* it
+//! for the beneficiary (rule V14 in `docs/internals/version-4.md`).
 //!
 //! A claim reveals its preimage even if it fails or is only simulated. The methods that send, simulate or read a claim therefore
 //! run [`Client::check_claims`] first.
@@ -19,7 +21,8 @@ use serde::Deserialize;
 use serde_json::Value;
 
 const MINUTE_MS: u64 = 60_000;
-/// The shortest life of a new hold. A Byzantine primary can hold back the block time by about two hours (C17).
+/// The shortest life of a new hold. A Byzantine primary can hold back the block time by about two hours (rule C17 in
+/// `docs/internals/contracts.md`).
 const NEW_HOLD_MARGIN_MS: u64 = 180 * MINUTE_MS;
 /// The time that a claim has for its commit.
 const CLAIM_MARGIN_MS: u64 = 10 * MINUTE_MS;
@@ -66,8 +69,8 @@ impl Claim {
 /// Refuses steps in which another step could undo a claim. This needs no node.
 ///
 /// # Errors
-/// Fails if a claim has any other step beside it, such as those of an idempotency key. A unique marker cannot fail, so it
-/// is allowed.
+/// Fails if a claim has any other step beside it, such as those of an idempotency key. The step that only makes a
+/// transaction unique cannot fail, so it is allowed.
 pub fn check_claim_is_alone(steps: &[Step]) -> Result<(), Error> {
     if Claim::first_of(steps).is_none() || steps.iter().filter(|step| !is_unique_marker(step)).count() == 1 {
         return Ok(());

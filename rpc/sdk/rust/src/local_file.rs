@@ -1,4 +1,4 @@
-//! Keeps a trust file on the local disk.
+//! Stores a trust file, in which a client remembers the validator sets that it has verified, on the local disk.
 
 use crate::host::BoxFuture;
 use crate::trust_storage::TrustStorage;
@@ -66,7 +66,7 @@ impl LocalFile {
             #[cfg(unix)]
             {
                 use std::os::unix::fs::{MetadataExt, fchown};
-                // Only root can keep the file with another user.
+                // Only root can keep another user as the owner, so a failure is ignored.
                 let _ = fchown(new.as_file(), Some(old.uid()), Some(old.gid()));
             }
         }

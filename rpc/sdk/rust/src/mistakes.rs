@@ -7,15 +7,15 @@ use quorate_types::genesis::NATIVE_SYMBOL;
 use quorate_types::state::{AccountKey, check_keys};
 use quorate_types::{Amount, Instruction, Step};
 
-/// Returns a warning for each step that is certain to fail, that creates an asset with a misleading symbol, or that
-/// uses a hash-locked hold in a way that is unsafe for a swap.
+/// Returns a warning for each step that is certain to fail, that creates an asset with a misleading symbol, or that uses a
+/// hash-locked hold (an amount in escrow that a preimage releases) in a way that is unsafe for a swap.
 #[must_use]
 pub fn find_mistakes(steps: &[Step]) -> Vec<String> {
     let shared_claim = check_claim_is_alone(steps).err().map(|error| do_not_sign(&error));
     steps.iter().filter_map(|step| mistake(&step.instruction)).chain(shared_claim).collect()
 }
 
-/// Words the error with which a transaction would be refused as a warning for its signers.
+/// Turns the error with which a transaction would be refused into a warning for its signers.
 pub(crate) fn do_not_sign(error: &Error) -> String {
     format!("Do not sign, because {error}.")
 }

@@ -1,7 +1,8 @@
 //! Refuses a payment that nobody may be able to spend.
 //!
-//! An [`AccountId`] does not show whether its address had a checksum. The client therefore remembers the addresses that had one,
-//! and looks up all others. It takes the node's word, because a proof for each payee would cost more than the payment.
+//! An [`AccountId`] does not show whether its address had a checksum. The client therefore remembers the addresses that had
+//! one, and looks up all others. That lookup is not verified, because a proof for each payee would cost more than the
+//! payment.
 
 use crate::client::Client;
 use crate::error::Error;

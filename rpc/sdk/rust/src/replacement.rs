@@ -1,7 +1,7 @@
 //! Replaces or cancels a pending transaction.
 //!
-//! These calls never fill a nonce gap. That would release the transaction that is to be cancelled on any node that still
-//! holds it, and later ones that the sender has yet to cancel.
+//! These calls never fill a nonce gap. Doing so would unblock the very transaction that is to be cancelled, on any node
+//! that still has it, and also later ones that the sender has yet to cancel.
 
 use crate::account::{Account, SendOptions};
 use crate::error::{Error, ErrorKind};
@@ -29,9 +29,10 @@ impl Account {
         mut options: SendOptions,
     ) -> Result<Receipt, Error> {
         let client = &self.client;
-        // A repeated call signs other bytes. If they lose to this attempt, only a key shows that the payment was made.
+        // A repeated call signs a different transaction. If this attempt is committed instead of it, only an idempotency
+        // key can show that the payment was made. A cancellation pays nothing, so it is always safe to repeat.
         let is_idempotent = steps.is_empty() || options.idempotency_key.is_some();
-        // Without steps, the usual guard would record the key as paid.
+        // A cancellation must record the idempotency key as cancelled. `plan` would record it as paid.
         if let Some(key) = options.idempotency_key.take_if(|_| steps.is_empty()) {
             steps.extend(key.cancellation(self.address()));
         }

@@ -1,4 +1,4 @@
-//! Connects the rules of the module `delivery` to a client's nodes.
+//! Implements [`Transport`], through which a [`Delivery`] sends a transaction, for a client's nodes.
 
 use crate::account::Account;
 use crate::client::Client;
@@ -13,7 +13,8 @@ use std::time::Duration;
 /// The transport of one call.
 pub(crate) struct Route {
     client: Client,
-    /// The account that fills the gaps below a transaction's nonce, if its keys are at hand.
+    /// The sending account, if the client has its keys. It sends empty transactions for missing nonces that block the
+    /// delivery.
     account: Option<Account>,
 }
 

@@ -70,9 +70,11 @@ impl Account {
 
     /// Sends a body as [`Self::send`] does, for a program that checks and signs transactions itself.
     ///
-    /// `inspect` is that of [`Client::with_gas`]. `sign` receives the body with its gas limits and nonce, once for each
-    /// nonce that is tried. It must randomise its signatures, unless the body has an idempotency key or a unique marker.
-    /// The call adds no step, and checks neither the protocol version, consent, payees nor keys.
+    /// `inspect` receives the first simulation of each gas estimate, as in [`Client::with_gas`]. `sign` receives the body
+    /// with its gas limits and nonce, once for each nonce that is tried. It must randomise its signatures, unless the body
+    /// has an idempotency key or a step that makes it unique. Otherwise, two processes that make equal payments could
+    /// create the same transaction. The call adds no step, and checks neither the protocol version, consent, payees nor
+    /// keys.
     ///
     /// # Errors
     /// Fails as [`Self::send`] does, and with the errors of the two functions.
@@ -102,7 +104,8 @@ impl Account {
             let reserved = self.nonces.reserve();
             let signed_at = TimestampMs(client.0.host.unix_ms());
             let transaction = sign(TransactionBody { nonce: reserved.nonce, ..body }).await?;
-            // A person may have taken long to approve the signature.
+            // An interactive call gets the whole timeout again, because a person may have taken long to approve the
+            // signature.
             let timeout = if sending.fail_fast { client.0.timeout } else { client.time_left(deadline) };
             let delivery = sending.delivery(origin, timeout).signed_at(signed_at);
             if let Some(sent) = self.deliver(reserved, &transaction, delivery).await? {

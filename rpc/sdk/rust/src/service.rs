@@ -1,4 +1,5 @@
-//! Calls the chain's replicated service. An operation is a transaction, and a query is put to a quorum of the validators (S8).
+//! Calls the chain's replicated service, an application's own state machine that every node runs. An operation is sent as a
+//! transaction, and a query to a quorum of the validators (rule S8 in `docs/internals/services.md`).
 
 mod tally;
 
@@ -105,7 +106,8 @@ impl Client {
             match response.map(|vote| tally.add(vote)) {
                 Ok(Next::Accept(result)) => return Ok(*result),
                 Ok(Next::AskAt(height)) => {
-                    // An earlier height may have been a lie, for which honest nodes would wait in vain.
+                    // Drop the requests for a height that was chosen before. A faulty validator may have invented it, and
+                    // honest nodes would wait for it in vain.
                     requests.retain(|(asked, _)| *asked == At::Latest);
                     requests.extend(ask_all(At::Height(height)));
                 }
@@ -152,6 +154,7 @@ impl Client {
         let signed = result.attestation.ok_or_else(|| Error::unverified("the result is not signed"))?;
         let epoch = signed.attestation.epoch;
         let light = self.learn(trust, node, epoch).await?;
+        // A trusted checkpoint (pin) for a later epoch also shows that this validator set is outdated.
         if epoch != light.epoch() || light.pin_ahead().is_some() {
             return Err(self.unavailable(node, "it did not sign for the latest known validator set"));
         }

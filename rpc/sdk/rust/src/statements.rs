@@ -74,7 +74,8 @@ impl Client {
     /// transactions in a single block are too large for a proof.
     pub async fn statement(&self, mut call: StatementOf) -> Result<WholeStatement, Error> {
         (call.cursor, call.limit, call.prove) = (None, None, false);
-        // The caller gets only the account's own lines, and no proof file.
+        // A proof may reveal other accounts' payments. That is harmless here, because only the account's own lines are
+        // returned.
         call.allow_other_payments = self.is_verifying();
         if let Some(light) = self.light_client().await? {
             let (saved, mut rest) = self.statement_part(json!(call)).await?;

@@ -19,7 +19,7 @@ pub(crate) struct Payment {
     /// The hash of the payment's steps (instructions), which detects the reuse of its idempotency key for a
     /// different payment.
     pub(crate) fingerprint: Digest,
-    /// The status, which is open if no node has a receipt that can be verified.
+    /// The status, which is [`Status::Open`] if no node has a receipt that can be verified.
     pub(crate) status: Status,
 }
 
@@ -85,7 +85,8 @@ impl Client {
         Ok(self.payment(sender, key).await?.map_or_else(|open| *open, |payment| payment.status.into()))
     }
 
-    /// Returns the successful payment with this key, or else the node's report on it.
+    /// Looks up the payment with this idempotency key. The inner `Err` is no failure, but the node's status if no such
+    /// payment has succeeded.
     pub(crate) async fn payment(
         &self,
         sender: AccountId,
@@ -118,7 +119,8 @@ impl Client {
             prove: true,
         };
         let view: TxStatusView = match self.call_node(node, PaymentStatus::METHOD, &json!(call)).await {
-            // This is how a node reports a key that was cancelled or has paid nothing, which the state must confirm.
+            // A node returns this error if the key was cancelled, or if its data entry was written without a payment. That
+            // claim is checked against the state.
             Err(error) if error.kind() == ErrorKind::InvalidInput => {
                 return self.recorded_payment(sender, key, false).await?.map(Ok).ok_or(error);
             }

@@ -3,7 +3,8 @@
 //! The builders that take text or bytes fail if these exceed the instruction's limit. For the governance
 //! instructions, convert an [`Instruction`] with `into()`.
 //!
-//! The steps of protocol version 4, for membership, issuer's controls and holds, are the variants of [`Operation`].
+//! The steps of protocol version 4, for membership of organisations, issuers' controls over assets, and holds (amounts in
+//! escrow), are the variants of [`Operation`].
 //!
 //! ```
 //! use quorate_sdk::steps::Operation;

@@ -1,4 +1,5 @@
-//! Reads an account and its signers from an operation's arguments.
+//! Reads an account and its signers from the JSON arguments of a call into this WebAssembly module. The secret keys stay in
+//! the calling SDK, so each signer is only a public key, with which signatures are requested from it.
 
 use crate::tasks::{EffectSigner, argument};
 use quorate_sdk::types::PublicKey;

@@ -1,4 +1,5 @@
-//! The operations that read a written amount and list a transaction's movements and actions.
+//! The operations (calls from the SDKs of other languages) that read a written amount, and that list a transaction's moved
+//! amounts and its actions, such as forced transfers.
 
 use crate::tasks::{Outcome, argument};
 use quorate_sdk::Asset;

@@ -1,7 +1,7 @@
 //! The operations that encode, send, read and decode contract calls with an ABI.
 //!
-//! The host languages (TypeScript and Python) keep no state for a contract, so each operation gets the
-//! address as `contract` and the ABI's text as `abi`.
+//! This module keeps no state for a contract between the calls of the SDK that runs it, so each operation gets the address
+//! as `contract` and the ABI's text as `abi`.
 
 use crate::tasks::{Outcome, argument, bytes, error_json};
 use crate::{marked, simulation};
@@ -24,7 +24,7 @@ fn abi(arguments: &Value) -> Result<Abi, Error> {
     Abi::parse(&argument::<String>(arguments, "abi")?).map_err(invalid("ABI"))
 }
 
-/// Reads the arguments `contract` and `abi`. An asset's token, the registry and the escrow need no ABI.
+/// Reads the arguments `contract` and `abi`. The built-in contracts, such as an asset's ERC-20 token, need no ABI.
 pub(crate) fn contract(arguments: &Value) -> Result<Contract, Error> {
     let address: Address = argument(arguments, "contract")?;
     match (arguments["abi"].is_null(), Abi::built_in(address)) {
@@ -92,7 +92,8 @@ fn check_assets(arguments: &Value) -> Result<(), Error> {
     }
 }
 
-/// Returns a call's `input`. For an ERC-20 transfer, `payee` is the position of the argument that the step must repeat as written.
+/// Returns a call's `input`. For an ERC-20 transfer, `payee` is the position of the recipient among the arguments. The
+/// caller copies that text into the step's field `payee`, so that its checksum can be checked.
 pub(crate) fn encode_call(arguments: &Value) -> Outcome {
     let function: String = argument(arguments, "function")?;
     let call = abi(arguments)?.encode_call(&function, values(arguments, "arguments")?)?;
@@ -114,7 +115,8 @@ pub(crate) fn init_code(arguments: &Value) -> Result<Vec<u8>, Error> {
     Ok(artifact.init_code(values(arguments, "arguments")?)?)
 }
 
-/// Decodes a contract's logs. Those of an asset include its native transfers, mints and burns, as in the Ethereum API (C34).
+/// Decodes a contract's logs. Those of an asset include its native transfers, mints and burns, which the node's Ethereum
+/// API also shows as `Transfer` logs.
 pub(crate) fn logs(contract: &Contract, events: &[Event]) -> Value {
     let mut logs = Vec::new();
     let mut add = |topics: &[Word], data: &[u8]| {

@@ -1,5 +1,5 @@
-//! Opens an event stream at the height that the chain had when the application subscribed. The host language may send the
-//! first request much later, and the events in between must not be lost.
+//! Opens an event stream at the height that the chain had when the application subscribed. The SDK that runs this module
+//! (the host) may send the first request much later, and the events in between must not be lost.
 
 use crate::tasks::{EffectHost, warn};
 use quorate_sdk::api::history::BlockAt;
@@ -44,7 +44,8 @@ impl Opening {
         // Only the response's height, block time and age are used.
         let tip = client.ask(&Rules::new()).await?;
         let node_ms = tip.timestamp_ms.0.saturating_add(tip.age_ms);
-        // The node has read its clock between the request and the response. Our clock is more exact, unless it is wrong.
+        // The node has read its clock between the request and the response, which bounds the time of the opening by its
+        // clock. The host's own reading is more exact, and is used if it lies within these bounds.
         let earliest = node_ms.saturating_sub(self.age_ms());
         let latest = node_ms.saturating_sub(age_at_request).saturating_add(ROUNDING_MS);
         let time =

@@ -1,4 +1,4 @@
-//! The functions that the host language calls in this WebAssembly module. Its messages (frames) pass
+//! The functions that the SDK of another language (the host) calls in this WebAssembly module. Its messages (frames) pass
 //! through the exported memory.
 
 #![allow(unsafe_code, reason = "an export has its own name, which `no_mangle` keeps")]

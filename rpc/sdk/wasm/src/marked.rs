@@ -1,6 +1,7 @@
 //! Marks the integers and bytes in decoded Solidity values, which are all strings in JSON.
 //!
-//! The host turns `{"#int": "5"}` and `{"#bytes": "0x12"}` into its own types. No Solidity name contains `#`.
+//! The SDK that runs this module turns `{"#int": "5"}` and `{"#bytes": "0x12"}` into its own types. No Solidity name
+//! contains `#`.
 
 use quorate_sdk::abi::{Argument, Decoded, Scalar, Type};
 use serde_json::{Map, Value, json};

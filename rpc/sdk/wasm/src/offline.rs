@@ -1,4 +1,5 @@
-//! The operations that need no node: addresses, amounts, encodings, transaction files and saved proofs.
+//! The operations that need no node: addresses, amounts, encodings, transaction files and saved proofs. An operation is a
+//! named call, with JSON arguments and a JSON result, from the SDK that runs this WebAssembly module.
 
 use crate::tasks::{Outcome, argument, bytes, text_file};
 use crate::trust::{proof_file, unverified};

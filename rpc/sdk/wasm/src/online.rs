@@ -1,4 +1,5 @@
-//! The operations that use nodes or signers. Each instance of the module has one client, which `connect` creates.
+//! The operations that use nodes or signers. An operation is a named call, with JSON arguments and a JSON result, from the
+//! SDK that runs this WebAssembly module (the host). Each instance of the module has one client, which `connect` creates.
 
 use crate::accounts::{account, signers};
 use crate::contract_proofs::file_text;

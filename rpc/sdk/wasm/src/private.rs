@@ -1,7 +1,7 @@
 //! The operations on private data.
 //!
-//! The host language runs those that start with `private_` on a separate request driver whose only node is
-//! the one with the organisation's vault, so the API token and the records cannot reach the client's nodes.
+//! The SDK that runs this module sends the HTTP requests of those that start with `private_` only to the node with the
+//! organisation's vault (its store of private records), so the API token and the records cannot reach the client's nodes.
 //! Each gets the vault's settings as `vault`. Field values are in the API's JSON form.
 
 use crate::contract_proofs::file_text;

@@ -61,7 +61,9 @@ impl Provider<'_> {
         match method {
             "eth_accounts" | "eth_requestAccounts" => Ok(Ok(json!([self.address.checksummed()]))),
             "eth_sendTransaction" => self.send(transaction).await.or_else(rejection),
-            // The Ethereum API would estimate a plain creation, and sees no balances before the address is linked.
+            // The Ethereum API would estimate a plain creation, instead of a call of the CREATE2 factory, and sees no
+            // balances until the account is linked to its Ethereum address. A request with state overrides (the third
+            // parameter) is still forwarded.
             "eth_estimateGas" if self.is_sender(transaction) && params[2].is_null() => {
                 self.estimate(transaction).await.or_else(rejection)
             }
@@ -77,7 +79,8 @@ impl Provider<'_> {
         }
     }
 
-    /// Passes a request to the Ethereum API. A dry run such as `eth_call` would show a claim's preimage to the node.
+    /// Passes a request to the Ethereum API. A dry run such as `eth_call` could reveal the secret preimage that claims a
+    /// hash-locked hold, so such a claim is checked first.
     async fn forward(&self, method: &str, params: &Value) -> Result<Reply, Error> {
         if let Ok(call) = instruction(&params[0], ESTIMATED_GAS)
             && let Err(error) = self.client.check_claims(&[call.into()]).await
@@ -85,6 +88,7 @@ impl Provider<'_> {
             return rejection(error);
         }
         if method.starts_with("eth_sendRawTransaction") {
+            // If the caller is interrupted from here on, it must report that the outcome is unknown.
             set_stake(Stake::PRESIGNED);
         }
         ethereum_port::request(method, params).await
@@ -99,6 +103,7 @@ impl Provider<'_> {
         Ok(self.gas_limit(&call).await?.map(|gas| json!(format!("{gas:#x}"))))
     }
 
+    /// Returns the gas limit of a call, or else the JSON-RPC error that says why the call would fail.
     async fn gas_limit(&self, call: &Instruction) -> Result<Result<u64, Value>, Error> {
         let sender = self.account.address();
         let receipt = match simulation::gas_limit(self.client, sender, call).await? {

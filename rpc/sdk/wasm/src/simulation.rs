@@ -43,6 +43,7 @@ pub(crate) async fn gas_limit(
 /// Rejects call data for an address without code, because the EVM lets such a call succeed and transfers its value.
 async fn check_callee(client: &Client, call: &Instruction) -> Result<(), Error> {
     let Instruction::CallContract { address, input, .. } = call else { return Ok(()) };
+    // These are Ethereum's precompiled contracts, which have no code.
     let is_precompile = matches!(Word::from(*address).to_u128(), Some(0x01..=0x11 | 0x100));
     // Without contracts, the factory is missing too, and the simulation names that cause.
     let is_exempt = input.is_empty() || is_precompile || *address == CREATE2_FACTORY;

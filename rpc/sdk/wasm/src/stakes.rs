@@ -1,8 +1,9 @@
-//! Decides what the host must report if it abandons a task, for example because its caller was interrupted.
+//! Decides what is at stake if the SDK that runs this module (the host) abandons an operation, for example because its
+//! caller was interrupted. The host must then report that the outcome is unknown, and whether a retry is safe.
 
 use serde_json::{Value, json};
 
-/// Describes an operation that can submit a transaction or a consent.
+/// Describes an operation that can submit a transaction, or an organisation's consent to erase a private record.
 #[derive(Clone, Copy)]
 pub(crate) struct Stake {
     /// Whether the operation can submit nothing until a signer has signed.

@@ -1,5 +1,5 @@
-//! Runs the SDK's futures step by step, and turns their I/O into effects: requests that the host language
-//! performs.
+//! Runs the SDK's futures step by step, and turns their I/O into effects: requests that the SDK which runs this WebAssembly
+//! module (the host) performs. A *task* is one running operation, and a *frame* is one message to or from the host.
 
 use crate::stakes::Stake;
 use quorate_sdk::api::SAVED_BYTES_MAX;
@@ -53,7 +53,8 @@ struct EffectResult {
 
 thread_local! {
     static TASKS: RefCell<BTreeMap<u64, (Task, Option<Stake>)>> = const { RefCell::new(BTreeMap::new()) };
-    /// The stake of the running task, until the host has been told.
+    /// The warning that the host must give if it abandons the running task. It is sent with the first request that may
+    /// submit something.
     static STAKE: RefCell<Option<Stake>> = const { RefCell::new(None) };
     /// The encoded message with which the running task asks the host language for an effect.
     static EFFECT: Cell<Vec<u8>> = const { Cell::new(Vec::new()) };
@@ -108,7 +109,7 @@ fn finished(outcome: Outcome) -> Vec<u8> {
     encode_header(Value::from_iter([(name, value)]))
 }
 
-/// Replaces the stake of the running task.
+/// Replaces the warning that the host must give if it abandons the running task.
 pub(crate) fn set_stake(stake: Stake) {
     STAKE.set(Some(stake));
 }
@@ -263,7 +264,7 @@ impl Signer for EffectSigner {
             let witness = |(signature, message): (&Value, &Vec<u8>)| {
                 let signature = KeySignature::deserialize(signature).map_err(|error| error.to_string())?;
                 match KeyKind::of(self.0) {
-                    // The node verifies it much faster.
+                    // An Ed25519 signature is left to the node to verify, which is much faster at it than WebAssembly.
                     KeyKind::Ed25519 => {
                         signature.ed25519().map(|(key, signature)| KeyWitness::Ed25519 { key, signature })
                     }

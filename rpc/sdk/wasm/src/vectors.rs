@@ -30,7 +30,8 @@ pub(crate) fn check(arguments: &Value) -> Outcome {
             let message = &member("message")?;
             let signature = argument(vector, "signature")?;
             let zip215 = verify_zip215(SignedMessage { key, message, signature });
-            // The later rounds use a table, if the signature is valid.
+            // After 32 valid signatures, a key is checked with a precomputed table. The last of 40 rounds therefore tests
+            // that code.
             let strict = (0..40).fold(false, |_, _| crate::key_tables::strict(key, message, &signature));
             json!({ "strict": strict, "zip215": zip215 })
         }

@@ -1,8 +1,8 @@
 //! The Ethereum hashes and key kinds of transactions, from protocol version 3.
 //!
-//! The JSON form of [`TransactionView`] derives `signer_kinds` and `ethereum_hash` from its other fields.
-//! Transactions of earlier versions have neither field, because released
-//! verifiers compare the JSON exactly.
+//! The JSON form of [`TransactionView`] derives `signer_kinds` and `ethereum_hash` from its other fields. Both are omitted
+//! for a transaction that earlier protocol versions could contain, because the verifiers of earlier releases reject a
+//! response with any additional field.
 
 use super::TransactionView;
 use quorate_types::crypto::KeyKind;
@@ -25,6 +25,7 @@ impl TransactionView {
     }
 }
 
+/// The JSON form of a [`TransactionView`].
 #[derive(Serialize)]
 struct Fields<'a> {
     id: &'a TransactionId,

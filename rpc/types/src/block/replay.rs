@@ -1,4 +1,7 @@
-//! Derives the result of each block method from its proof.
+//! Implements [`BlockCall`], which derives the result of each method that reads a block or a transaction from a proof.
+//!
+//! The text of a [`ProofError::Other`] names what the proof is really about. It continues a sentence in the error's
+//! message.
 
 use super::{
     Block, BlockByHash, BlockCall, BlockResults, BlockView, HeaderAt, HeaderView, ResultsView,

@@ -1,4 +1,6 @@
-//! Explains the transaction steps (instructions) for private data to the people who sign them.
+//! Explains the transaction steps (instructions) for private data to the people who sign them. The chain holds only a hash
+//! (the *commitment*) of each private record. The contents stay in the *vaults* (record stores) of the organisations that
+//! are members of the record's *collection*.
 
 use super::quoted;
 use quorate_types::private::{Terms, VaultSignature};

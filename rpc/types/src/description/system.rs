@@ -1,4 +1,9 @@
 //! Explains the calls of the registry, the escrow, the service and a controlled asset's token to the people who sign them.
+//!
+//! The registry (membership and settings), the escrow (holds, which are amounts locked for a conditional payment) and the
+//! service (an application's own state machine) are built-in contracts at fixed addresses. A *controlled asset* is one
+//! whose issuer has *powers*, such as pausing it or forcing transfers. The account that has these powers holds the asset's
+//! *office*, and can grant them to *delegates*.
 
 use super::{Assets, quoted};
 use crate::address::visible;
@@ -52,7 +57,8 @@ pub(super) fn token_of(instruction: &Instruction) -> Option<Address> {
     token.is_asset().then_some(token)
 }
 
-/// Checks that a call sends the only value with which it can succeed.
+/// Checks the native amount that a call sends. It must be the held amount for a new hold of the native asset, and otherwise
+/// zero.
 fn has_its_value(call: &SystemCall<'_>, instruction: &Instruction) -> bool {
     let expected = match (call.function, &call.words[..]) {
         ("createHold", &[Word::ZERO, amount, ..]) => amount,
@@ -108,6 +114,7 @@ fn consent_risk(account: AccountId, organisation: OrganisationId) -> String {
     )
 }
 
+/// Describes the arguments of `createHold`, the last of which is a salt. The token 0 stands for the native asset.
 fn new_hold(terms: &[Word], id: Word, assets: &Assets<'_>) -> Option<String> {
     let &[token, units, beneficiary, deadline, digest, arbiter, _] = terms else { return None };
     let held = match token {
@@ -129,7 +136,8 @@ fn new_hold(terms: &[Word], id: Word, assets: &Assets<'_>) -> Option<String> {
     ))
 }
 
-/// Returns a warning if a hold's arbiter is one of its parties. A native account's Ethereum address would not show that.
+/// Returns a warning if a hold's arbiter is one of its parties. A signer could not see that, because the description names
+/// a native account by its derived Ethereum address.
 fn arbiter_risk(terms: &[Word], payer: AccountId) -> Option<String> {
     let &[_, _, beneficiary, _, _, arbiter, _] = terms else { return None };
     let risk = if arbiter == Word::from(account_address(payer)) {

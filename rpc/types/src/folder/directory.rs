@@ -38,8 +38,8 @@ impl Name {
         &self.0
     }
 
-    /// Returns the number of the child bucket that holds this name when `bucket` of `directory` is split.
-    /// Buckets are the nodes of a directory's trie of names.
+    /// Returns the number of the child bucket that holds this name when `bucket` of `directory` is split. The bit of the
+    /// name's hash at the bucket's depth selects the child.
     #[must_use]
     pub fn half(&self, directory: InodeNumber, bucket: u32) -> u32 {
         let hash =

@@ -126,6 +126,7 @@ pub trait Entries {
 pub struct InState<'a, S> {
     state: &'a S,
     folder: AccountId,
+    /// The error with which the state could not be read. [`Entries::get`] can only report it as [`Damage`].
     failed: Option<StateError>,
 }
 

@@ -13,7 +13,8 @@ use serde::{Deserialize, Serialize};
 /// The maximum number of components in a [`FolderPath`].
 pub const PATH_DEPTH_MAX: usize = 40;
 
-// The longest path must fit into one proof. A long value takes two proof entries.
+// The longest path must fit into one proof. Each component needs the buckets on one branch of its directory's trie, and the
+// folder's marker and the inode come on top. A long value takes two proof entries.
 const _: () = assert!(PATH_DEPTH_MAX * (BUCKET_DEPTH_MAX as usize + 2) + 4 <= ENTRIES_MAX);
 
 /// A path from the root of a shared folder, written as names separated by slashes.

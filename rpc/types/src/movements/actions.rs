@@ -1,5 +1,7 @@
-//! Actions, which say what a call of protocol version 4 did. Its balance changes show neither a forced transfer's reason nor
-//! the parties of a hold.
+//! Actions, which report what a call of a built-in contract of protocol version 4 did, beyond changing balances.
+//!
+//! They concern *controlled assets*, whose issuer can force transfers, and *holds*. A hold is an amount that the escrow
+//! contract keeps until a hash preimage, an arbiter or a deadline decides whether the beneficiary or the payer gets it.
 
 use super::display_text;
 use crate::system_state::PartyView;

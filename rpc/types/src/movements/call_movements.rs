@@ -1,7 +1,8 @@
 //! Derives the movements of one contract call.
 //!
-//! Each recorded transfer is a movement. The call's net changes still decide the balances, and a remainder covers any
-//! difference, so no log can unbalance the books.
+//! A receipt has two sources: the call's exact net change of each balance, and the individual transfers that its logs
+//! record. Each recorded transfer becomes a movement. Contracts also pay native amounts without a log, so a *remainder* (a
+//! movement with only one party) covers any difference. The movements therefore always add up to the net changes.
 
 use super::{Movement, Owners};
 use borsh::{BorshDeserialize, BorshSerialize};
@@ -22,7 +23,8 @@ pub struct CallTransfer {
     pub amount: Amount,
 }
 
-/// A balance during a call. Both amounts are lower than the real ones by the same unknown amount.
+/// A balance after the transfers so far, and at the end of the call. Only changes are known, so both amounts are lower than
+/// the real ones by the same unknown amount.
 #[derive(Clone, Copy, Default)]
 struct Balance {
     current: u128,
@@ -53,7 +55,9 @@ pub(super) fn of(transfers: &[CallTransfer], net: &[Movement], owners: &Owners) 
         if let Some(from) = from {
             let balance = balances.entry((asset, from)).or_default();
             let shortfall = amount.0.saturating_sub(balance.current);
-            // Only a hold's funding can be a recorded debit that follows an unrecorded credit.
+            // The payer seems to lack the amount. If it pays a native amount into the escrow contract, it may have received
+            // that without a log, so this credit is listed first. Otherwise it had the amount before the call, and both
+            // figures rise.
             if shortfall > 0 && asset == AssetId::NATIVE && transfer.to == Some(ESCROW) {
                 movements.push(remainder(None, Some(from), asset, shortfall));
             } else {

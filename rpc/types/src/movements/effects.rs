@@ -1,4 +1,5 @@
-//! The facts about moved amounts that a transaction and its receipt record.
+//! Extracts from a transaction and its receipt the data from which its [`Movement`]s are derived. A *step* is one
+//! instruction, and a payment's *reference* is its idempotency key.
 
 use super::{Action, ActionKind, CallTransfer, Movement, Owners, call_movements, net_changes};
 use crate::idempotency::keyed_payments;
@@ -12,8 +13,8 @@ use quorate_types::{AccountId, Address, Amount, Instruction, Step, TransactionBo
 /// The facts from which a transaction's movements are derived. The history index stores them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Effects {
-    /// The transfers, mints and burns, and the net balance changes of contract calls. The parties of a call's item may not have
-    /// paid each other, so never show these to a user.
+    /// The transfers, mints and burns, and the net balance changes of contract calls. A call's changes are paired
+    /// arbitrarily, and the two parties of such an item may not have paid each other, so never show these to a user.
     pub net: Vec<Movement>,
     /// The steps that moved an amount, in order. It may be empty if none has a reference or is a contract call.
     pub steps: Vec<StepEffects>,
@@ -26,8 +27,8 @@ pub struct StepEffects {
     pub event_index: u32,
     /// The number of consecutive items of [`Effects::net`] that the step caused.
     pub net_count: u32,
-    /// The payer and the reference of the payment to which the step belongs. Anybody can put a guard around another
-    /// account's step, so the reference applies only to amounts that left this payer or were minted.
+    /// The payer and the reference of the payment to which the step belongs. Anybody can attach an idempotency key to
+    /// another account's step, so the reference applies only to amounts that left this payer or were minted.
     pub reference: Option<(AccountId, String)>,
     /// The recorded transfers of a contract call in order, or `None` for another step. A native amount that a contract pays
     /// is not recorded, so they need not add up to the net changes.
@@ -108,7 +109,8 @@ impl Effects {
         found
     }
 
-    /// Returns the ids that the transaction itself names. A node therefore cannot hide a reference by withholding its payer.
+    /// Returns the accounts and assets that the transaction itself names, with which the Ethereum addresses in logs are
+    /// resolved. They include the payers of references, so a node cannot hide a reference by not resolving its payer.
     fn owners(&self, sender: AccountId) -> Owners {
         let mut owners = Owners::of(&self.net);
         owners.add_account(sender);
@@ -167,7 +169,7 @@ fn of_value(caller: AccountId, call: &Instruction, created: Option<Address>) -> 
         }
         _ => return None,
     };
-    // The escrow logs the amount itself, and the other two are not contracts that receive a value.
+    // Of these built-in contracts, the escrow reports the amount in a log, and the other two accept no value.
     let is_system = matches!(to, ESCROW | REGISTRY | SERVICE);
     let from = Some(account_address(caller));
     (!is_system).then_some(CallTransfer { token: Address::default(), from, to: Some(to), amount })

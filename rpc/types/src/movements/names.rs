@@ -1,7 +1,8 @@
 //! Finds the native accounts and the assets that logs name by their reserved Ethereum addresses.
 //!
-//! Such an address is derived from the id, so an id needs no proof. Until it is known, a movement has the address in the form
-//! of a wallet's id, which is displayed as `0x…`.
+//! Such an address is derived from the 32-byte id by hashing, so an id needs no proof. The state maps it back to the id
+//! once it is *linked*. While the id is unknown, a movement holds the address instead, padded to 32 bytes like that of an
+//! Ethereum wallet and displayed as `0x…`.
 
 use super::{Action, Movement};
 use crate::block::TransactionAnswer;

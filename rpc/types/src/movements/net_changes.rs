@@ -1,4 +1,5 @@
-//! Pairs the balance changes of a contract call, in the form that proof files and the history index store.
+//! Converts the net balance changes of a contract call to [`Movement`]s, in the form that proof files and the history index
+//! store.
 //!
 //! The pairs say nothing about who paid whom. Only each account's total is meaningful.
 
@@ -6,8 +7,8 @@ use super::Movement;
 use quorate_types::contracts::BalanceChange;
 use quorate_types::{AccountId, Amount, AssetId};
 
-/// Returns the net changes of each asset. Debits without a payee precede credits without a payer, and exceed them by the
-/// amount that the call burned.
+/// Returns the net changes of each asset. A single debited account is paired with each credited one, and the reverse if
+/// nothing was burned. Otherwise, all debits are listed without a payee, followed by all credits without a payer.
 pub(super) fn of_call(changes: &[BalanceChange]) -> Vec<Movement> {
     let mut assets = Vec::new();
     for change in changes {

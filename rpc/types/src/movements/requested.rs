@@ -15,7 +15,8 @@ impl Movement {
         let requested = |(position, step): (usize, &Step)| {
             let actor = body.actor(step);
             let mut movement = requested_by(actor, &step.instruction)?;
-            // Anybody can put a guard around another account's step.
+            // The reference is the payment's idempotency key. Anybody can attach one to another account's step, so the
+            // payer must be the account that acts.
             let payment = payments.iter().find(|one| one.payer == actor && one.steps.contains(&position));
             movement.reference = payment.map(|payment| payment.key.to_string());
             Some(movement)

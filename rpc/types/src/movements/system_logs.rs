@@ -1,4 +1,5 @@
-//! Decodes actions from the logs of controlled assets, the escrow and the registry.
+//! Decodes actions from the logs of the built-in contracts: the tokens of assets with issuer's controls, the escrow that
+//! keeps holds (amounts locked for a conditional payment), and the registry of organisations' members.
 //!
 //! Only the protocol's own code runs at those addresses, and it never delegates a call. No other contract can therefore forge
 //! an action, and no block before protocol version 4 has one.
@@ -11,6 +12,7 @@ use quorate_types::receipt::Event;
 use quorate_types::state::HoldState;
 use quorate_types::{AccountId, Address, Amount, Word};
 
+// The Solidity signatures of the events. Their indexed arguments are in the topics, and the others in the data.
 const FORCED: &str = "ForcedTransferReason(address,address,bytes32,uint256,address,string)";
 const CREATED: &str = "HoldCreated(bytes32,address,address,address,uint256,uint64,bytes32,address)";
 const DECIDED: &str = "HoldDecided(bytes32,address,address,uint8,bytes32,address,address)";
@@ -48,8 +50,8 @@ impl Action {
         Self::with_sources(logs).map(|(action, _)| action).collect()
     }
 
-    /// Returns the actions of [`Self::of_logs`], each with the positions of the logs from which it is decoded. The two are
-    /// equal, except for a forced transfer out of a hold.
+    /// Returns the actions of [`Self::of_logs`], each with the positions of the logs from which it is decoded. Both
+    /// positions are the same, except for a forced transfer out of a hold, which takes two logs.
     pub fn with_sources(logs: &[Log]) -> impl Iterator<Item = (Self, [usize; 2])> {
         // The escrow names the parties of a hold before the token reports a forced transfer out of it.
         let mut seized = None;
@@ -94,6 +96,7 @@ fn departure(account: Word) -> Action {
     Action { kind: ActionKind::AccountLeft, from: Some(from), ..Action::default() }
 }
 
+/// Decodes a log of an asset's token. `seized` has the payer and the beneficiary from the latest `HoldSeized` log.
 fn of_token(log: &Log, seized: Option<(Word, Word)>) -> Option<Action> {
     let (kind, from, to, hold) = match log.topics[..] {
         [TRANSFER_TOPIC, Word::ZERO, to] => (ActionKind::TokenMinted, Word::ZERO, to, None),

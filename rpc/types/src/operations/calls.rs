@@ -1,9 +1,14 @@
 //! Decodes the calls that change the escrow or a controlled asset's token, apart from those of ERC-20.
+//!
+//! The escrow is the built-in contract that keeps *holds*, which are amounts locked until a hash preimage, an arbiter or a
+//! deadline decides who gets them. A controlled asset is one whose issuer can pause it or force transfers.
 
 use crate::system_state::deadline_time;
 use quorate_types::contracts::{Arguments, ESCROW, account_address, encode_call, selector};
 use quorate_types::{AccountId, Address, Instruction, Step, TimestampMs, Word};
 
+/// The arguments of `createHold` are the token, the amount, the beneficiary, the deadline, the digest, the arbiter and a
+/// salt.
 const ESCROW_FUNCTIONS: &[&str] = &[
     "createHold(address,uint128,address,uint64,bytes32,address,bytes32)",
     "claim(bytes32,bytes32)",
@@ -40,8 +45,9 @@ pub(crate) struct SystemCall<'a> {
 }
 
 impl<'a> SystemCall<'a> {
-    /// Decodes a call whose input starts with its canonical encoding. The contracts ignore further bytes, so those must not
-    /// hide a call. They also accept a string at another offset, for which this returns `None`.
+    /// Decodes a call whose input starts with its canonical encoding. The contracts ignore trailing bytes, so this function
+    /// does too. Otherwise, appending a byte would hide a call from the checks. They also accept a string at another
+    /// offset, for which this returns `None`.
     pub(crate) fn of(instruction: &'a Instruction) -> Option<Self> {
         let Instruction::CallContract { address, input, .. } = instruction else { return None };
         let signatures = match *address {

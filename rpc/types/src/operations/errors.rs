@@ -1,4 +1,7 @@
-//! Explains the errors with which the tokens of ledger assets, the registry and the escrow revert.
+//! Explains the errors with which the ERC-20 tokens of ledger assets and the built-in contracts revert.
+//!
+//! The registry (membership and settings), the escrow (holds, which are amounts locked for a conditional payment) and the
+//! service (an application's own state machine) are built-in contracts at fixed addresses.
 
 use super::calls::SystemCall;
 use crate::block::ReceiptView;

@@ -1,5 +1,5 @@
-//! The methods with which a vault (an organisation's record store) reveals chosen fields of its private
-//! records to someone outside their collection (P26).
+//! The methods with which a vault (an organisation's record store) reveals chosen fields of its private records to someone
+//! outside their collection. Rule P26 in `docs/internals/private-data.md` specifies such a disclosure.
 
 use super::disclosure::OpenedRecord;
 use super::fields::hidden_debug;

@@ -1,4 +1,6 @@
-//! The part of a saved proof that reveals fields of private records, and its verification (P26).
+//! The part of a saved proof that reveals fields of private records, and its verification. Rule P26 in
+//! `docs/internals/private-data.md` specifies it. The chain holds only each record's *commitment*, a hash that covers the
+//! Merkle root of its salted fields.
 //!
 //! A disclosure file is a saved proof of `collection_record`, or of the first page of `collection_records`, with the
 //! additional member `disclosure`. No error in this file repeats a field's name or value.
@@ -214,6 +216,7 @@ fn committing(entry: &RecordView, proof: &Proof, trusted: &LightClient) -> Optio
     })
 }
 
+/// Returns a record of which no field has been revealed yet.
 fn withheld(entry: RecordView, proof: &Proof) -> DisclosedRecord {
     let height = proof.block.header.height;
     DisclosedRecord { entry, height, fields: Vec::new(), hidden: None, transaction: None }
@@ -258,7 +261,8 @@ impl Disclosure {
             if page.block.header.height < proof.block.header.height {
                 return Err(other("a page of records that is older than the collection's head"));
             }
-            // A page has the head and one entry for each record.
+            // A page's proof has one state entry for the collection's head (its count and newest record), and one for each
+            // record.
             let limit = match &page.content {
                 Content::State(entries) => u32::try_from(entries.len() - 1).unwrap_or(0),
                 _ => 0,

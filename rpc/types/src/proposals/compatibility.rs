@@ -1,10 +1,13 @@
-//! Which program versions can decode which transactions (R51).
+//! Decides whether a release of the program can decode a transaction. A validator that cannot would treat a block with that
+//! transaction as damaged.
 
-/// Returns whether a program of the given version can decode transactions of the release generation `since`,
-/// as returned by [`quorate_types::Instruction::readable_since`].
+/// Returns whether a program of the given version can decode transactions of the format generation `since`. Each addition
+/// to the transaction format starts a generation, and [`quorate_types::Instruction::readable_since`] returns that of an
+/// instruction.
 #[must_use]
 pub fn can_decode(program: &str, since: u16) -> bool {
     // Generations 2 and 3 were first released in 0.4.0. Development builds before it had the lower numbers.
+    // This is the first version (major, minor, patch) that decodes each generation.
     let first: [u64; 3] = match since {
         0 | 1 => return true,
         2 => [0, 2, 0],

@@ -1,4 +1,5 @@
-//! Describes the changes that a governance proposal would make.
+//! Describes the changes that a governance proposal would make. In names, a *seat* is a validator, a *card* is its signed
+//! descriptor, and the *rules* are the protocol version.
 
 use super::governance::Governance;
 use super::subject::Subject;

@@ -1,4 +1,7 @@
-//! The part of the chain's state against which governance proposals are judged.
+//! Reads the part of the chain's state against which governance proposals are checked.
+//!
+//! In names, a *seat* is a validator, a *card* is the signed descriptor of one that joins, and the *rules* are the protocol
+//! version. The *registry* is the built-in contract that stores the settings which protocol version 4 adds.
 
 use super::subject::Subject;
 use crate::board::Source;
@@ -117,7 +120,8 @@ impl<'a, S: Source> Governance<'a, S> {
         change.apply(&self.set).map_err(|error| S::invalid(format!("invalid validator set change: {error}")))
     }
 
-    /// Checks whether a validator set change needs a quorum's approval and can still be made. A consensus key joins only once.
+    /// Checks whether a validator set change needs a quorum's approval and can still be made. A consensus key that has ever
+    /// been in the set cannot join again.
     pub(super) fn is_open(&self, change: ValidatorSetChange<'_>) -> Result<bool, S::Error> {
         if change.is_key_rotation(&self.set) || self.after(change).is_err() {
             return Ok(false);
@@ -126,11 +130,12 @@ impl<'a, S: Source> Governance<'a, S> {
         Ok(entry(self.source, StateKey::Seated(card.validator.consensus))?.is_none())
     }
 
-    /// Returns the time after which the approvals of a proposal must be dated.
+    /// Returns the time after which the approvals of a proposal must be dated, so that old ones cannot be replayed (rule
+    /// R53 in `docs/internals/protocol.md`). For a validator set change, it depends on when the affected validator joined
+    /// or last rotated its keys. For other proposals, it is when the previous one took effect.
     ///
     /// # Errors
     /// Fails if the source does.
-    // Protocol rule R53.
     pub fn approved_after(&self, subject: Subject<'_>) -> Result<TimestampMs, S::Error> {
         let Subject::Decision(GovernanceProposal::Seat(change)) = subject else {
             return Ok(self.rules.decided_ms);

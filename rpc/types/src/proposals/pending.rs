@@ -1,4 +1,5 @@
-//! Verifies the approvals on the chain's board, and groups them by proposal.
+//! Verifies the validators' approvals of governance proposals that are posted on the [chain's board](crate::board), and
+//! groups them by proposal. A *seat* is a validator, or its index in the validator set.
 
 use super::governance::Governance;
 use super::subject::{Subject, shortened};

@@ -1,4 +1,5 @@
-//! Gives the governance proposals that are instructions and the registry's settings one interface.
+//! A common interface for the two forms of governance proposal. Some have an instruction of their own, and the others are
+//! calls of the registry, the built-in contract that stores the settings of protocol version 4.
 
 use quorate_types::codec::{DecodeError, List, encode};
 use quorate_types::decision::{Approval, Approvals, GovernanceProposal};

@@ -1,4 +1,5 @@
-//! The warnings that the commands and the explorer show about a governance proposal.
+//! The warnings that the commands and the explorer show about a governance proposal. In names, a *seat* is a validator, and
+//! the *rules* are the protocol version.
 
 use super::{Governance, Subject, ValidatorReports, can_decode, describe_quorum};
 use crate::address::visible;
@@ -60,7 +61,7 @@ impl<S: Source> Governance<'_, S> {
 
     /// Returns a warning for each validator that would stop if the chain moved to a protocol version of 3 or later.
     fn outdated_validators(&self, version: u16, reports: &ValidatorReports) -> Vec<String> {
-        // See `Instruction::readable_since`.
+        // Each protocol version needs a generation of the transaction format, which `can_decode` maps to releases.
         let (generation, release) = if version == 3 { (4, "0.5.0") } else { (5, "0.6.0") };
         let warning = |seat: &Validator| {
             let program = reports.program(seat).filter(|program| !can_decode(program, generation))?;

@@ -1,4 +1,5 @@
-//! Methods that read the chain parameters, the protocol version and the validator set.
+//! Methods that read the chain parameters, the protocol version and the validator set. In names, a *seat* is a validator,
+//! and the *rules* are the protocol version.
 
 use super::page::{PER_PAGE_MAX, first_page, from_one, on_page, per_page};
 use super::read::state_call;

@@ -28,10 +28,11 @@ pub struct ReadOptions {
 }
 
 impl ReadOptions {
-    /// Checks the mark `stale` of a response. A query with `max_age_ms` has its own limit, and ignores the mark.
+    /// Checks the field `stale` of a response, which a node sets if it may be behind the chain. A query with `max_age_ms`
+    /// has its own limit, and ignores the field.
     ///
     /// # Errors
-    /// Fails with the reason `stale` if the node has marked its latest state.
+    /// Fails with the reason `stale` if the field is set.
     pub fn check_current(&self, stale: Option<HealthStatus>) -> Result<(), RpcError> {
         let Some(health) = stale.filter(|_| self.max_age_ms.is_none()) else { return Ok(()) };
         let message = format!(

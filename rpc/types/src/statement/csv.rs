@@ -80,6 +80,7 @@ impl Csv {
             Self::quoted(&format!("{symbol} {number}"), !symbol.starts_with(char::is_alphabetic))
         };
         let reference = line.and_then(|line| line.reference.as_ref());
+        // The fields are in the order of `COLUMNS`. The time starts with `YYYY-MM-DD HH:MM:SS`.
         let fields = [
             time.get(..10).unwrap_or_default().to_owned(),
             time.get(11..19).unwrap_or_default().to_owned(),
@@ -136,6 +137,7 @@ impl Csv {
         Self::quoted(text, is_formula(text) || is_converted(text))
     }
 
+    /// Quotes a field. With `is_guarded`, it starts with an apostrophe, which makes a spreadsheet keep it as text.
     fn quoted(text: &str, is_guarded: bool) -> String {
         let mut field = String::from('"');
         if is_guarded {

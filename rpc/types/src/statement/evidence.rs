@@ -97,7 +97,7 @@ impl Boundary {
     }
 
     /// Returns the protocol version of the block that produced this state. For genesis, it is that of the first block,
-    /// because a successor chain inherits the counters of its predecessor.
+    /// because a chain that replaces another in a disaster recovery inherits its counters.
     #[must_use]
     pub fn version(&self) -> u16 {
         self.block.as_ref().or(self.next.as_ref()).map_or(0, |block| block.header.version)

@@ -283,6 +283,7 @@ impl Statement {
         let place = |line: &Line| (line.height, line.index);
         let first = self.movements.partition_point(|line| place(line) < (height, index));
         let lines = self.movements[first..].iter_mut().take_while(|line| place(line) == (height, index));
+        // The arrays are compared lexicographically, so an earlier difference weighs more.
         let differences = |line: &&mut Line| {
             [
                 line.credit != credit,
@@ -296,8 +297,8 @@ impl Statement {
         }
     }
 
-    /// Returns whether contract calls can have moved this statement's balance up to `state`. A link is permanent, and calls
-    /// cannot reach an asset or a native account without one.
+    /// Returns whether contract calls can have moved this statement's balance up to `state`. Calls can reach an asset or a
+    /// native account only after it is linked to its Ethereum address, and a link is never removed.
     ///
     /// # Errors
     /// Fails if the state cannot be read.

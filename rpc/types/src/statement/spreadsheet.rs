@@ -25,6 +25,7 @@ pub(super) fn is_converted(text: &str) -> bool {
     text.contains(char::is_numeric) && !text.contains(['#', '_']) && has_only_words_of_numbers(&text)
 }
 
+/// Checks whether every word of a lower-case text could be part of a number, an amount or a date.
 fn has_only_words_of_numbers(mut text: &str) -> bool {
     while let Some(start) = text.find(char::is_alphabetic) {
         let (before, rest) = text.split_at(start);

@@ -1,4 +1,6 @@
-//! The JSON member `gross`, which release 0.6.0 needs in requests, responses and evidence.
+//! The JSON member `gross`, in the requests, responses and proofs of account statements. Release 0.6.0 lists a contract
+//! call's individual transfers only if it is set, and net changes otherwise. Later releases always list the transfers, but
+//! keep sending the member so that they work with 0.6.0.
 
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};

@@ -16,7 +16,8 @@ struct OperationStep {
 
 /// Reads a step of the type `kind` as an operation, after reading it as an instruction has failed with `first`.
 pub(super) fn read(kind: &str, fields: &Value, first: &Error) -> Result<Step, String> {
-    // Only Serde knows the names of all types, and lists them after these words.
+    // Serde reports an unknown `type` only by this text, which is followed by the valid names. If the type is neither an
+    // instruction nor an operation, both lists are joined.
     let unknown_type = format!("unknown variant `{kind}`, expected one of ");
     if !first.to_string().starts_with(&unknown_type) {
         return Err(first.to_string());

@@ -25,7 +25,7 @@ pub enum Origin {
     Fixed,
     /// The caller has just made all signatures of this body.
     Fresh,
-    /// The transaction is fresh, and its own conditions prevent a second execution.
+    /// The transaction is fresh, and executing it twice does no harm, for example because it has an idempotency key.
     Guarded,
 }
 
@@ -76,7 +76,7 @@ pub struct Delivery {
     wait: Wait,
     timeout: Duration,
     fail_fast: bool,
-    /// Whether a node may have the transaction, which a dishonest one may even after a rejection.
+    /// Whether a node may have the transaction. A dishonest node may have kept it although it reported a nonce conflict.
     may_exist: bool,
     /// Whether a node may have the transaction even if all nodes are honest.
     may_be_accepted: bool,
@@ -101,8 +101,8 @@ impl Delivery {
         }
     }
 
-    /// Sets whether the first rejection ends the delivery even if it is temporary, and a node's own time limit too.
-    /// `pool_full` is still retried, because it is the ordinary response of a network under load.
+    /// Sets whether the delivery ends at the first rejection, even a temporary one, and when a node's wait for the commit
+    /// times out. `pool_full` is still retried, because it is the ordinary response of a network under load.
     #[must_use]
     pub fn fail_fast(self, fail_fast: bool) -> Self {
         Self { fail_fast, ..self }
@@ -114,7 +114,8 @@ impl Delivery {
         Self { may_exist, may_be_accepted: may_exist, ..self }
     }
 
-    /// Corrects [`Self::may_exist`] for a transaction that only a dishonest node may have, because it was refused for its nonce.
+    /// Sets whether an honest node may have the transaction. Call it after [`Self::may_exist`] with `false` if the
+    /// transaction was refused for its nonce, so that only a dishonest node can have it.
     #[must_use]
     pub fn may_be_accepted(self, may_be_accepted: bool) -> Self {
         Self { may_be_accepted, ..self }
@@ -200,8 +201,9 @@ impl Delivery {
         match (view.status, view.reason) {
             (TxState::Never, StatusReason::Expired) => Some(UndeliveredReason::Expired),
             (TxState::Never, StatusReason::Replaced) => {
-                // The transaction may just have got a nonce that was cancelled before. A node can lie about a rejection,
-                // and a clock can be wrong, so both must show that.
+                // The replacement may be older than this transaction, which then merely got a used nonce and can be signed
+                // again. A node can lie and a clock can be wrong, so that needs both an earlier time and a rejection by
+                // every node asked.
                 let is_earlier = view.replaced_at_ms.is_some_and(|time| time < self.signed_at);
                 Some(if is_earlier && !self.may_be_accepted {
                     UndeliveredReason::Overtaken
@@ -210,7 +212,8 @@ impl Delivery {
                 })
             }
             (TxState::Never, _) => Some(UndeliveredReason::Overtaken),
-            // The winner has none of the caller's signatures, so another process has made an equal payment.
+            // The committed transaction has the same body but none of the caller's signatures. Unless others could sign
+            // this body, it is an equal but separate payment by another process.
             (_, StatusReason::SameContent) => overtaken_if(self.origin != Origin::Fixed),
             _ if is_untraceable => overtaken_if(self.origin == Origin::Guarded),
             _ => None,

@@ -70,6 +70,7 @@ pub(crate) fn is_wrong_url(error: &RpcError) -> bool {
 pub fn is_nonce_conflict(error: &RpcError) -> bool {
     match error.reason() {
         "duplicate" | "already_committed" | "nonce_taken" | "wrong_nonce" | "expired" => true,
+        // The field `known` has the transaction's status at the moment when the node stopped waiting.
         "commit_timeout" => error.data["known"] != "pending",
         _ => false,
     }

@@ -3,7 +3,8 @@
 //! This module is internal to Quorate and has no stable API.
 //!
 //! [`Nonces`] chooses the nonce, [`Delivery`] decides whether to retry, and [`status()`] derives the outcome from a proof.
-//! They reach the nodes through a [`Transport`], which is that of a [`Client`](crate::Client) or of a shared folder's relay.
+//! They reach the nodes through a [`Transport`], which is implemented for a [`Client`](crate::Client), and for the relay
+//! that presents a shared folder on the chain as local files.
 
 mod attempts;
 mod failure;

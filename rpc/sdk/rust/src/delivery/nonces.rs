@@ -50,7 +50,8 @@ impl Nonces {
     pub fn observe(&self, view: &PendingNonceView, now: Duration) {
         let mut state = lock(&self.0);
         if state.held.is_empty() {
-            // The next transaction replaces an invalid one, which would hold it up.
+            // If the pending transaction with the next nonce is invalid, it blocks all later ones. Its nonce is handed out
+            // again, so that the next transaction replaces it.
             let is_replaceable = view.blocked.is_some() && view.nonce >= state.committed;
             state.free = is_replaceable.then_some(view.nonce).into_iter().collect();
             state.next = state.committed;

@@ -1,4 +1,4 @@
-//! The trait through which the shared rules reach the nodes and the clock.
+//! The trait through which the code that delivers a transaction reaches the nodes and the clock.
 
 use super::failure::Failure;
 use quorate_rpc_types::Call;
@@ -37,12 +37,14 @@ pub trait Transport: Send {
     /// Records that a node has failed, and that the next one is tried.
     fn leave(&mut self, _node: usize, _error: &Self::Error) {}
 
-    /// Submits the transactions that precede the delivered one. It sets `may_exist` if the node may have any.
+    /// Runs before each submission, so that a caller that delivers a series of transactions can submit the earlier ones
+    /// first. It sets `may_exist` if the node may have received any of them.
     fn submit_earlier(&mut self, _node: usize, _may_exist: &mut bool) -> Result<(), Self::Error> {
         Ok(())
     }
 
-    /// Uses up the sender's stuck nonces below `below`, if the client can.
+    /// Sends empty transactions for the sender's missing or blocked nonces below `below`, if the client has the keys for
+    /// that.
     fn fill_gaps(&mut self, _node: usize, _below: Nonce) -> impl Future<Output = ()> + Send {
         ready(())
     }

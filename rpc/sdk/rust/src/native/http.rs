@@ -21,8 +21,8 @@ use std::time::{Duration, Instant, SystemTime};
 use tokio::net::TcpStream;
 use tokio::sync::oneshot;
 
-/// How long a request goes on after its caller has stopped waiting. Ending it closes its connection, and a query leaves the
-/// slowest validators behind every time.
+/// How long a request goes on after its caller has stopped waiting. Cancelling a request closes its connection. A query to
+/// a quorum never waits for the slowest validators, and would otherwise have to reconnect to them every time.
 const LINGER: Duration = Duration::from_millis(250);
 
 type BoxError = Box<dyn std::error::Error + Send + Sync>;
@@ -46,7 +46,7 @@ impl Tls {
     }
 }
 
-/// The way to one node.
+/// The way in which requests reach one node.
 enum Route {
     Direct,
     /// A proxy that receives each `http` request on a new connection.

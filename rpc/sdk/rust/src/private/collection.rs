@@ -1,4 +1,7 @@
 //! Writes, reads, searches and erases the records of one private data collection.
+//!
+//! Only the collection's member organisations have the records, each in its *vault*. The chain has only a record's
+//! *commitment*, the hash that identifies it. A record is *committed* once a transaction has put that hash on the chain.
 
 use super::records::Records;
 use super::vault::Vault;

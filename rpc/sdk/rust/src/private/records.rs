@@ -1,4 +1,5 @@
-//! Iterates over the records of a collection, or over the result of a search.
+//! Iterates over the private records that an organisation's vault (record store) has of a collection, or over the result of
+//! a search.
 
 use super::vault::Vault;
 use crate::error::Error;

@@ -1,4 +1,5 @@
-//! Approves, declines and submits a request.
+//! Approves, declines and submits a payment request. Its transactions are called *parts*, and a payment's *reference* is
+//! its idempotency key.
 
 use super::file::PaymentRequest;
 use super::review::{RequestReview, failure};
@@ -140,7 +141,8 @@ impl Client {
                 break;
             };
             let receipt = simulated.receipt;
-            // Waiting cannot help if the deadline has passed, or if a concurrent submission has used a reference.
+            // Step 0 checks the deadline, and `ConditionData` means that a concurrent submission has used a reference.
+            // Neither failure can pass, so holding the request back would not help.
             let is_final =
                 receipt.instruction == Some(0) || receipt.error == Some(ExecutionError::ConditionData);
             if receipt.status == Outcome::Failed && !is_final {

@@ -1,4 +1,7 @@
-//! The calls of a request's author, who creates and withdraws it.
+//! The calls with which an author creates, cancels and withdraws payment requests.
+//!
+//! A request's transactions are its *parts*. Their sender is a *carrier*, an auxiliary account that supplies only the
+//! nonces. A payment's *reference* is its idempotency key. Using up the carrier's nonces withdraws the request.
 
 use super::file::PaymentRequest;
 use super::payment::{Payment, ReferenceState};
@@ -83,7 +86,8 @@ impl Account {
         let standing = self.client.standing(request).await?;
         let mut terms = self.draft(request.payer(), DAY).await?;
         terms.expires_ms = terms.expires_ms.max(request.expires_ms());
-        // The parts correspond to those of the payments, so one that is paid meanwhile does not keep others from being cancelled.
+        // Each part of the cancellation covers one part of the original. If that part is paid meanwhile, the others can
+        // still be cancelled.
         for (references, states) in request.terms.references().into_iter().zip(&standing.progress.references)
         {
             let unused =

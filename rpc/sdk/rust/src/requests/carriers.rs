@@ -1,4 +1,5 @@
-//! Derives, registers and reserves carriers, the auxiliary accounts that send a request's transactions.
+//! Derives, registers and reserves carriers, the auxiliary accounts that send a payment request's transactions (its
+//! *parts*). They let several requests wait for approval at once without competing for the payer's nonces.
 //!
 //! A carrier holds no assets, and lends only its nonces. It is reserved by a transaction of its own. Two authors that read
 //! the same state sign that with the same nonce, so only one of them gets the carrier.
@@ -39,6 +40,7 @@ const CARRIER_TAG: &[u8] = b"quorate/payment-request-carrier/1\0";
 pub(super) struct Carriers(Signature);
 
 impl Carriers {
+    /// Derives the secret from a signature on a fixed message, which is made twice to check that it is deterministic.
     pub(super) async fn of(author: &dyn Signer, chain: ChainId) -> Result<Self, Error> {
         if KeyKind::of(author.public_key()) != KeyKind::Passkey {
             let message = [SECRET_TAG, &chain.0[..]].concat();
@@ -71,7 +73,8 @@ pub(super) fn is_usable(carrier: &AccountView) -> bool {
     carrier.status == AccountStatus::Active && carrier.roles.transact() && carrier.keys.is_empty()
 }
 
-/// Returns the carriers to try first. A sample keeps the search short while an author has many open requests.
+/// Returns the indexes of the carriers to try first: [`PROBES`] from each of the ranges 0..4, 4..8, 8..16 and so on. A
+/// sample keeps the search short while an author has many open requests.
 fn sample(random: u64) -> Vec<u32> {
     let mut indexes: Vec<_> = (0..PROBES).collect();
     let mut size = PROBES;
@@ -228,13 +231,14 @@ impl Account {
     /// Fails as [`Self::send`] does. Some requests may then still be open, and it is safe to repeat the call.
     pub async fn withdraw_all_requests(&self) -> Result<usize, Error> {
         let carriers = self.carriers().await?;
-        // After a new transaction's receipt, no node can hide a reservation behind an older state.
+        // The client rejects any state that is older than its last receipt. After this empty transaction, no node can
+        // therefore hide a reservation by serving an old state.
         let marker = unique_marker(self.client.0.host.random());
         Box::pin(self.send(vec![marker], SendOptions::default())).await?;
         let mut withdrawn = 0;
         let mut failure = None;
         let mut indexes = 0..PROBES;
-        // An author uses a range of carriers only if some exist in the range before it.
+        // Carriers are registered in ranges of doubling size, and one is used only if some exist in the range before it.
         let mut has_carriers = true;
         while has_carriers && indexes.start < CARRIERS_MAX {
             has_carriers = false;

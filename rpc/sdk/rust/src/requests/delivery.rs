@@ -23,7 +23,7 @@ impl Client {
             let delivery = Delivery::new(Origin::Fixed, Wait::InTurn, self.0.timeout);
             let failure = delivery.run(&mut route, first).await.err();
             if failure.is_none() && accepted > 1 {
-                // The account's nonce shows the result, and the next round deals with a failure.
+                // This call only waits. The account's nonce shows the result, and the next round deals with a failure.
                 let _ = status(&mut route, self.preferred_node(), &remaining[accepted - 1], PATIENCE).await;
             }
             let sender = self.state(Account::new(first.body().account)).await;

@@ -1,4 +1,7 @@
 //! The file of a payment request, which carries it from its author to the approvers.
+//!
+//! A request's transactions are its *parts*. Their sender is a *carrier*, an auxiliary account that supplies only the
+//! nonces. A payment's *reference* is its idempotency key.
 
 use super::payment::Payment;
 use super::terms::Terms;

@@ -1,4 +1,4 @@
-//! A payment with its reference, and the status of that reference on the chain.
+//! A payment with its reference (idempotency key), and the status of that reference on the chain.
 
 use crate::amount::AssetAmount;
 use crate::client::Client;
@@ -79,7 +79,8 @@ impl Payment {
 }
 
 impl ReferenceState {
-    /// Interprets a reference's data entry. Without a `payment` to compare it with, every payment counts as `Paid`.
+    /// Interprets the data entry in which the chain records a used reference. It holds the hash of the payment, or
+    /// [`CANCELLED`]. Without a `payment` to compare it with, every payment counts as `Paid`.
     pub(super) fn of(entry: Option<&Written>, payer: AccountId, payment: Option<&Payment>) -> Self {
         let Some(entry) = entry else { return Self::Unused };
         if entry.value[..] == *CANCELLED {

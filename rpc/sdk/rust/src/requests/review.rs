@@ -1,4 +1,5 @@
-//! Describes a request and its state in words. Every word comes from the signed terms or from the chain's state.
+//! Describes a payment request and its state in words. Every word comes from the signed terms or from the chain's state. A
+//! request's transactions are its *parts*, and a payment's *reference* is its idempotency key.
 
 use super::file::{Decline, PaymentRequest};
 use super::payment::ReferenceState;
@@ -250,7 +251,8 @@ impl Client {
         Ok(warnings)
     }
 
-    /// Finds out why the first part without an effect has used its nonce. The review stays as it is if no node can tell.
+    /// Finds the first part whose nonce is used although its references are not, and reports whether it failed, expired or
+    /// was withdrawn. The review stays as it is if no node can tell.
     async fn explain_used_nonce(
         &self,
         request: &PaymentRequest,

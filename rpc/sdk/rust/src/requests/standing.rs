@@ -1,4 +1,8 @@
-//! Compares a request with the chain's state, and decides which state the request is in.
+//! Compares a payment request with the chain's state, and decides which state the request is in.
+//!
+//! A request's transactions are its *parts*. Their sender is a *carrier*, an auxiliary account that supplies only the
+//! nonces. A payment's *reference* is its idempotency key. A *cancellation* is a request that makes references unusable
+//! instead of paying them.
 
 use super::carriers::is_usable;
 use super::file::PaymentRequest;
@@ -88,7 +92,8 @@ impl Progress {
             && self.references[part].iter().all(|state| *state == ReferenceState::Unused)
     }
 
-    /// Returns the request's state. `Failed` also stands for a withdrawal, which only the block with the nonce reveals.
+    /// Returns the request's state. A withdrawn request also gives `Failed`, because only the transaction that used its
+    /// nonce tells the two apart.
     pub(super) fn state(&self, is_cancellation: bool, is_approved: bool) -> RequestState {
         let states = self.references.concat();
         let paid = states.iter().filter(|state| matches!(state, ReferenceState::Paid { .. })).count();

@@ -1,6 +1,10 @@
-//! The content of a request, and the transactions that follow from it.
+//! The content of a payment request, and the transactions that follow from it.
 //!
 //! A file contains no transaction bodies. Every reader builds them from the terms, so they can contain no other steps.
+//!
+//! A request's transactions are its *parts*. Their sender is a *carrier*, an auxiliary account that supplies only the
+//! nonces. A payment's *reference* is its idempotency key. A part starts with a step that checks the deadline. Each payment
+//! then has [`GUARD_STEPS`] steps that enforce its reference, and a transfer.
 
 use super::payment::Payment;
 use crate::error::Error;

@@ -1,4 +1,4 @@
-//! Puts a request's payments and totals into words.
+//! Puts the payments and totals of a payment request into words. A payment's *reference* is its idempotency key.
 
 use super::file::PaymentRequest;
 use super::payment::ReferenceState;

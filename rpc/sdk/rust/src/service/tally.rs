@@ -1,4 +1,8 @@
-//! Counts the signed results of a query, and decides when one of them is certain to be correct and current (S8).
+//! Counts the validators' signed results of a query to the chain's service, and decides when one is certain to be correct
+//! and current (rule S8 in `docs/internals/services.md`).
+//!
+//! A result for the latest state needs a quorum of equal votes. If these differ, the validators are asked again for one
+//! height, where f + 1 equal votes suffice.
 
 use quorate_rpc_types::At;
 use quorate_rpc_types::service::ServiceQueryView;

@@ -1,4 +1,4 @@
-//! Derives a statement's lines from the transactions in its evidence.
+//! Derives the lines (debits and credits) of an account statement from the transactions in its proof, the [`Evidence`].
 
 use super::{Evidence, incomplete, require};
 use crate::movements::{Effects, Movement, Owners, TransactionRow};
@@ -47,7 +47,8 @@ impl Evidence {
     }
 
     /// Returns the outline of a statement that accompanies its evidence in a response or a proof file. The verifiers of all
-    /// releases compare it with their own, so it has the [net changes](Effects::net) and none of the later fields.
+    /// releases compare it with the one that they derive, so it keeps the original form: it lists a contract call's [net
+    /// changes](Effects::net), and lacks the fields that later releases added.
     ///
     /// # Errors
     /// Fails if the changes do not lead to the closing balance.
@@ -62,8 +63,8 @@ impl Evidence {
         require(balance == outline.closing.balance, UNBALANCED).map(|()| outline)
     }
 
-    /// Counts the movements in the evidence that neither left nor reached an account. A remainder that a contract paid is
-    /// not counted, because its payees have movements of their own.
+    /// Counts the movements in the evidence that neither left nor reached an account. A contract's debit with an unknown
+    /// payee (a remainder) is not counted, because its payees have movements of their own.
     #[must_use]
     pub fn other_payments(&self, account: AccountId) -> usize {
         let mut owners = Owners::default();
@@ -76,7 +77,7 @@ impl Evidence {
     }
 }
 
-/// Returns the limit of the proof that concerns contract calls, if there is one.
+/// Returns a caveat if the evidence cannot prove that it has all contract calls that concern the account.
 pub(super) fn unproven(evidence: &Evidence, statement: &Statement) -> Option<&'static str> {
     let has_calls =
         statement.opening.height < statement.closing.height && evidence.closing.version() >= COUNTING_VERSION;
