@@ -72,7 +72,7 @@ impl Bench<'_> {
     /// after the end of the schedule stay unsent.
     pub(crate) fn run(&mut self, rate: u32, overtime: Duration) -> Result<RunResults, BenchError> {
         let schedule = Schedule::new(rate, self.options.duration, self.lanes);
-        self.output.progress(&format!("signing {} transactions before the run", schedule.count()));
+        self.output.progress(&format!("signing {} transactions before the run", schedule.count));
         let work = sign(self.workload, &self.accounts, schedule, self.stop)?;
         // Whether remote nodes share processors is unknown.
         let local = self.network.nodes.iter().all(|node| node.process.is_some());
@@ -83,7 +83,7 @@ impl Bench<'_> {
             bench: self,
             work: &work,
             schedule,
-            tally: Tally::new(schedule.count()),
+            tally: Tally::new(schedule.count),
             timeline: Mutex::new(Timeline::new(self.options.duration)),
             over: AtomicBool::new(false),
             start: Instant::now() + LEAD,

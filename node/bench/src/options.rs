@@ -106,16 +106,8 @@ pub enum Kind {
 
 impl Kind {
     /// Returns the name that the command line uses.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Transfer => "transfer",
-            Self::Data => "data",
-            Self::Atomic => "atomic",
-            Self::Erc20 => "erc20",
-            Self::Asset => "asset",
-            Self::Controlled => "controlled",
-            Self::Service => "service",
-        }
+    pub(crate) fn name(self) -> String {
+        self.to_possible_value().map(|value| value.get_name().to_owned()).unwrap_or_default()
     }
 }
 

@@ -1,7 +1,8 @@
 //! Reads the processor time and memory of local nodes and of this program from `/proc`.
 
 use crate::target_network::Node;
-use rustix::param::{clock_ticks_per_second, page_size};
+use quorate_platform::memory::resident_of;
+use rustix::param::clock_ticks_per_second;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
@@ -90,9 +91,7 @@ impl Process {
 /// Reads a process's CPU time and resident bytes from its directory in `/proc`.
 fn read(directory: &Path) -> Option<(Duration, u64)> {
     let stat = std::fs::read_to_string(directory.join("stat")).ok()?;
-    let statm = std::fs::read_to_string(directory.join("statm")).ok()?;
-    let pages: u64 = statm.split(' ').nth(1)?.parse().ok()?;
-    Some((cpu_time(&stat, clock_ticks_per_second())?, pages * page_size() as u64))
+    Some((cpu_time(&stat, clock_ticks_per_second())?, resident_of(directory)?.total))
 }
 
 /// Parses the CPU time from fields 14 and 15 of `/proc/PID/stat`. Fields are counted from the end of the

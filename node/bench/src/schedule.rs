@@ -10,8 +10,9 @@ use std::time::Duration;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Schedule {
     rate: u32,
-    count: usize,
-    lanes: usize,
+    /// The total number of transactions in the run.
+    pub(crate) count: usize,
+    pub(crate) lanes: usize,
 }
 
 impl Schedule {
@@ -19,16 +20,6 @@ impl Schedule {
     pub(crate) fn new(rate: u32, duration: Duration, lanes: usize) -> Self {
         let count = duration.as_millis() * u128::from(rate) / 1000;
         Self { rate, count: usize::try_from(count).unwrap_or(usize::MAX), lanes: lanes.max(1) }
-    }
-
-    /// Returns the total number of transactions in the run.
-    pub(crate) const fn count(self) -> usize {
-        self.count
-    }
-
-    /// Returns the number of sending connections (lanes).
-    pub(crate) const fn lanes(self) -> usize {
-        self.lanes
     }
 
     /// When transaction `number` is due, from the start.
@@ -58,7 +49,7 @@ mod tests {
     #[test]
     fn transactions_are_due_at_the_rate_to_the_nanosecond() {
         let schedule = Schedule::new(3, Duration::from_secs(10), 1);
-        assert_eq!(schedule.count(), 30);
+        assert_eq!(schedule.count, 30);
         assert_eq!(schedule.due(0), Duration::ZERO);
         assert_eq!(schedule.due(1), Duration::from_nanos(333_333_333));
         assert_eq!(schedule.due(29), Duration::from_nanos(9_666_666_666));
@@ -73,7 +64,7 @@ mod tests {
             let places = |lane| (0..schedule.of_lane(lane)).map(move |place| schedule.number(lane, place));
             let mut all: Vec<_> = (0..lanes).flat_map(places).collect();
             all.sort_unstable();
-            assert_eq!(all, (0..schedule.count()).collect::<Vec<_>>());
+            assert_eq!(all, (0..schedule.count).collect::<Vec<_>>());
         }
     }
 }

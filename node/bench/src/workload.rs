@@ -118,8 +118,8 @@ pub(crate) fn sign(
     schedule: Schedule,
     stop: &AtomicBool,
 ) -> Result<Workload, BenchError> {
-    let count = schedule.count();
-    let lanes = schedule.lanes();
+    let count = schedule.count;
+    let lanes = schedule.lanes;
     if count > SIGNED_AHEAD_MAX {
         return Err(BenchError::Invalid(format!(
             "--rate multiplied by --duration is {count} transactions, but the benchmark can sign at most \
@@ -167,12 +167,12 @@ fn sign_lane(
         if place == POLL_INTERVAL {
             // A buffer of gigabytes that grows by doubling would need twice its size while it is copied.
             let expected = (work.bytes.len() / place + 1) * (count - place);
-            work.bytes.try_reserve_exact(expected).map_err(|_| too_large(expected * schedule.lanes()))?;
+            work.bytes.try_reserve_exact(expected).map_err(|_| too_large(expected * schedule.lanes))?;
             work.ends.reserve_exact(count - place);
             ids.reserve_exact(count - place);
         }
         let number = schedule.number(lane, place);
-        let transaction = make(settings, accounts, schedule.lanes(), number)?;
+        let transaction = make(settings, accounts, schedule.lanes, number)?;
         ids.push(short(&transaction.id()));
         work.push(transaction.bytes());
     }
@@ -348,7 +348,7 @@ mod tests {
     #[test]
     fn so_many_are_signed_ahead_and_more_are_refused_with_what_to_do() {
         let schedule = Schedule::new(1, Duration::from_secs(SIGNED_AHEAD_MAX as u64), 1);
-        assert_eq!(schedule.count(), SIGNED_AHEAD_MAX);
+        assert_eq!(schedule.count, SIGNED_AHEAD_MAX);
         let settings = WorkloadSettings {
             chain: CHAIN,
             mix: &[Kind::Data],

@@ -85,8 +85,8 @@ pub(crate) fn file(home: &Path) -> Result<Option<TokenFile>, ConfigError> {
     toml::from_str(&text).map(Some).map_err(|error| ConfigError::in_file(&path, message(error)))
 }
 
-/// Locks the node directory, so that a command cannot write back a token that another has just revoked.
-fn lock(home: &Path) -> Result<File, ConfigError> {
+/// Locks the node directory, so that a command cannot overwrite another's change, such as the revocation of a token.
+pub(crate) fn lock(home: &Path) -> Result<File, ConfigError> {
     let directory = File::open(home).map_err(ConfigError::file("open", home))?;
     directory.lock().map_err(ConfigError::file("lock", home))?;
     Ok(directory)

@@ -1,5 +1,6 @@
 //! The webhook targets of a node (`HOME/webhooks.toml`). The file contains secrets, so no error quotes it.
 
+use crate::api_tokens::lock;
 use crate::error::ConfigError;
 use quorate_input::FileKind;
 use quorate_platform::ErrorContext;
@@ -50,9 +51,7 @@ pub fn edit<E: From<ConfigError>>(
         let problem = "it is a symbolic link, which this command does not follow. Edit the file by hand";
         return Err(ConfigError::in_file(&path, problem).into());
     }
-    // The lock keeps two commands from overwriting each other's change.
-    let directory = File::open(home).map_err(ConfigError::file("open", home))?;
-    directory.lock().map_err(ConfigError::file("lock", home))?;
+    let directory = lock(home)?;
     let mut webhook = read(&path)?;
     change(&mut webhook)?;
     Target::list(webhook.clone()).map_err(|error| ConfigError::Invalid(error.to_string()))?;

@@ -5,7 +5,7 @@
 //! genesis document.
 
 use crate::error::{ErrorContext, PlatformError};
-use crate::{leftovers, ownership};
+use crate::ownership;
 use quorate_genesis::Genesis;
 use quorate_input::{FileKind, json};
 use quorate_journal::FsDisk;
@@ -15,6 +15,8 @@ use std::fs::{File, OpenOptions};
 use std::io::{ErrorKind, Write};
 use std::path::Path;
 use tempfile::NamedTempFile;
+
+pub use crate::leftovers::temporary_file_in;
 
 /// Reads a file within the limits of its kind.
 ///
@@ -83,22 +85,17 @@ pub fn sync_parent_directory(path: &Path) -> std::io::Result<()> {
     FsDisk.sync_dir_if_possible(parent_directory(path))
 }
 
-/// Creates a temporary file in a directory. The file is deleted unless the caller persists it. If the process
-/// is killed, the next call for that directory deletes it.
-pub fn temporary_file_in(folder: &Path, mode: u32) -> std::io::Result<NamedTempFile> {
-    leftovers::file(folder, mode)
-}
-
-fn write_and_sync(mut file: NamedTempFile, bytes: &[u8]) -> std::io::Result<NamedTempFile> {
-    file.write_all(bytes)?;
+/// Atomically and durably gives a temporary file its name. Fails with [`ErrorKind::AlreadyExists`] if the name is taken.
+pub(crate) fn persist_new(file: NamedTempFile, path: &Path) -> std::io::Result<()> {
     file.as_file().sync_all()?;
-    Ok(file)
+    file.persist_noclobber(path)?;
+    sync_parent_directory(path)
 }
 
-/// Atomically and durably creates a file. Fails with [`ErrorKind::AlreadyExists`] if the name is taken.
 fn create(path: &Path, mode: u32, bytes: &[u8]) -> std::io::Result<()> {
-    write_and_sync(temporary_file_in(parent_directory(path), mode)?, bytes)?.persist_noclobber(path)?;
-    sync_parent_directory(path)
+    let mut file = temporary_file_in(parent_directory(path), mode)?;
+    file.write_all(bytes)?;
+    persist_new(file, path)
 }
 
 /// Atomically and durably replaces a file that this program owns. Its permissions and any symbolic link to it
@@ -109,9 +106,12 @@ pub fn replace(path: &Path, bytes: &[u8]) -> Result<(), PlatformError> {
     let place = path.canonicalize().unwrap_or_else(|_| path.to_owned());
     let write = || {
         let directory = ownership::open_directory(parent_directory(&place))?;
-        let file = temporary_file_in(parent_directory(&place), if place.exists() { 0o600 } else { 0o644 })?;
+        let mut file =
+            temporary_file_in(parent_directory(&place), if place.exists() { 0o600 } else { 0o644 })?;
         ownership::inherit(&file, &directory, place.file_name().unwrap_or_default())?;
-        write_and_sync(file, bytes)?.persist(&place)?;
+        file.write_all(bytes)?;
+        file.as_file().sync_all()?;
+        file.persist(&place)?;
         directory.sync_all()
     };
     write().map_err(PlatformError::file("write", path))

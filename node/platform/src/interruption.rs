@@ -7,13 +7,13 @@
 //! After SIGKILL or a power loss, the next run cleans up instead (see [`leftovers`]).
 
 use crate::error::{ErrorContext, PlatformError};
-use crate::files::{parent_directory, sync_parent_directory, temporary_file_in};
+use crate::files::{parent_directory, persist_new, temporary_file_in};
 use crate::leftovers;
 use crate::signals::stop_signals;
 use parking_lot::Mutex;
 use std::cell::Cell;
 use std::fs::{self, File};
-use std::io::{self, ErrorKind};
+use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
@@ -203,14 +203,8 @@ pub fn create_file<T, E: From<PlatformError>>(
     }
     let (_registered, mut file) = Temporary::file(parent_directory(path), mode)?;
     let written = write(file.as_file_mut())?;
-    publish(file, path).map_err(PlatformError::file("write", path))?;
+    persist_new(file, path).map_err(PlatformError::file("write", path))?;
     Ok(written)
-}
-
-fn publish(file: NamedTempFile, path: &Path) -> io::Result<()> {
-    file.as_file().sync_all()?;
-    file.persist_noclobber(path)?;
-    sync_parent_directory(path)
 }
 
 #[cfg(test)]

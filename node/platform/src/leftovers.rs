@@ -35,8 +35,9 @@ fn remove_if_unlocked(entry: &DirEntry) -> io::Result<()> {
     if kind.is_dir() { fs::remove_dir_all(path) } else { fs::remove_file(path) }
 }
 
-/// Creates a hidden temporary file in `parent`, which stays locked while it is open.
-pub(crate) fn file(parent: &Path, mode: u32) -> io::Result<NamedTempFile> {
+/// Creates a hidden temporary file in `parent`, which stays locked while it is open. The file is deleted unless the
+/// caller persists it. If the process is killed, the next call for that directory deletes it.
+pub fn temporary_file_in(parent: &Path, mode: u32) -> io::Result<NamedTempFile> {
     create(parent, || {
         let file = builder(".", mode).tempfile_in(parent)?;
         lock(file.as_file(), file.path())?;
@@ -89,12 +90,12 @@ mod tests {
         fs::create_dir(&foreign).unwrap();
         fs::write(foreign.join("ledger"), "mine").unwrap();
         std::os::unix::fs::symlink(&foreign, parent.join("link.quorate-tmp")).unwrap();
-        let used_file = file(parent, 0o600).unwrap();
+        let used_file = temporary_file_in(parent, 0o600).unwrap();
         let (used_directory, _lock) = directory(parent, "restoring-").unwrap();
 
         let abandoned_directory = directory(parent, "restoring-").unwrap().0.keep();
         fs::write(abandoned_directory.join("ledger"), "half").unwrap();
-        let abandoned_file = file(parent, 0o600).unwrap().keep().unwrap().1;
+        let abandoned_file = temporary_file_in(parent, 0o600).unwrap().keep().unwrap().1;
         assert!(!abandoned_directory.exists() && abandoned_file.exists());
         remove_abandoned(parent);
         assert!(!abandoned_file.exists());

@@ -3,7 +3,7 @@
 use std::fs::read_to_string;
 use std::path::Path;
 
-/// The resident memory of this process, in bytes.
+/// The resident memory of a process, in bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Resident {
     /// All resident memory.
@@ -15,7 +15,14 @@ pub struct Resident {
 /// Returns the resident memory of this process, or `None` if the system does not report it.
 #[must_use]
 pub fn resident() -> Option<Resident> {
-    let text = read_to_string("/proc/self/statm").ok()?;
+    resident_of(Path::new("/proc/self"))
+}
+
+/// Returns the resident memory of the process that has this directory in `/proc`.
+#[must_use]
+pub fn resident_of(process: &Path) -> Option<Resident> {
+    // The file counts pages. Its second field has the resident ones, and its third those that are backed by files.
+    let text = read_to_string(process.join("statm")).ok()?;
     let page = rustix::param::page_size() as u64;
     let field = |index| Some(text.split(' ').nth(index)?.parse::<u64>().ok()? * page);
     Some(Resident { total: field(1)?, files: field(2)? })

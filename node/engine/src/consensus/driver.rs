@@ -434,19 +434,15 @@ impl Core {
         status.cannot_sign = self.votes.cannot_sign();
         status.voting &= !status.cannot_sign;
         self.status.send_if_modified(|shown| {
-            let modified = *shown != status;
-            if modified {
-                if shown.view != status.view || shown.voting != status.voting {
-                    tracing::info!(
-                        view = status.view.0,
-                        primary = status.primary.0,
-                        voting = status.voting,
-                        "the consensus view or this node's voting status changed"
-                    );
-                }
-                *shown = status;
+            if shown.view != status.view || shown.voting != status.voting {
+                tracing::info!(
+                    view = status.view.0,
+                    primary = status.primary.0,
+                    voting = status.voting,
+                    "the consensus view or this node's voting status changed"
+                );
             }
-            modified
+            std::mem::replace(shown, status) != *shown
         });
     }
 }

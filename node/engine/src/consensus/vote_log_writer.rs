@@ -4,6 +4,7 @@ use crate::error::EngineError;
 #[cfg(test)]
 use crate::injected_bugs::{InjectedBug, is_injected};
 use crate::runtime::failure::Fatal;
+use crate::runtime::shortage::Shortage;
 use crate::telemetry::metrics::{Metrics, Stage};
 use quorate_consensus::message::Signable;
 use quorate_consensus::{DurableState, Input, PersistId, Record};
@@ -159,7 +160,7 @@ impl VoteThread {
             match self.work(group.drain(..)) {
                 Ok(()) => {}
                 Err(SignerError::VoteLog(error)) => return fatal.failed("the vote log", &error),
-                Err(error) => return fatal.lost_signer(&error),
+                Err(error) => return fatal.pause_for(Shortage::of_signer(&error)),
             }
         }
     }

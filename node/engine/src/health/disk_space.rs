@@ -61,31 +61,22 @@ fn poll(source: &impl FreeSpace, reserve_bytes: u64, low: &watch::Sender<DiskLow
         Err(error) => return tracing::warn!(%error, "cannot determine the free disk space"),
     };
     gauge.set(i64::try_from(coarse(free)).unwrap_or(i64::MAX));
-    low.send_if_modified(|low| {
-        let enough = match low {
-            None => reserve_bytes,
-            Some(_) => reserve_bytes.saturating_add(reserve_bytes / 8),
-        };
-        let now = (free < enough).then(|| {
-            format!(
-                "the disk has less than {} MiB free (disk_reserve_bytes) or lacks inodes, so this node has paused \
-                 voting and rejects transactions. If you make space on that disk, the node goes on by itself",
-                reserve_bytes / 1024 / 1024
-            )
-        });
-        let modified = now.is_some() != low.is_some();
-        if modified {
-            match &now {
-                Some(why) => tracing::error!(free_bytes = free, "{why}"),
-                None => tracing::info!(
-                    free_bytes = free,
-                    "enough disk space is free again, so this node resumes voting and accepting transactions"
-                ),
-            }
-            *low = now;
-        }
-        modified
-    });
+    let was_low = low.borrow().is_some();
+    if !was_low && free < reserve_bytes {
+        let why = format!(
+            "the disk has less than {} MiB free (disk_reserve_bytes) or lacks inodes, so this node has paused \
+             voting and rejects transactions. If you make space on that disk, the node goes on by itself",
+            reserve_bytes / 1024 / 1024
+        );
+        tracing::error!(free_bytes = free, "{why}");
+        low.send_replace(Some(why));
+    } else if was_low && free >= reserve_bytes.saturating_add(reserve_bytes / 8) {
+        tracing::info!(
+            free_bytes = free,
+            "enough disk space is free again, so this node resumes voting and accepting transactions"
+        );
+        low.send_replace(None);
+    }
 }
 
 #[cfg(test)]

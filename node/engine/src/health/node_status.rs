@@ -101,11 +101,7 @@ impl StatusTask {
             diagnosed.is_overloaded = rejections.are_recent(self.overload_rejections.get(), Instant::now());
             log_changes(&diagnosis.send_replace(diagnosed.clone()), &diagnosed);
             report.send_replace(Some(own));
-            status.send_if_modified(|shown| {
-                let modified = *shown != current;
-                *shown = current;
-                modified
-            });
+            status.send_if_modified(|shown| std::mem::replace(shown, current) != *shown);
             tokio::select! {
                 _ = renew.tick() => {}
                 changed = self.core_status.changed() => if changed.is_err() { return },

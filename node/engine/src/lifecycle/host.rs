@@ -64,9 +64,9 @@ impl Host {
     /// Adds the store probe, which test-opens the state store in a child process after a crash, to the
     /// ledger's options. The probe runs this program again, so an embedded node has none.
     pub(super) fn ledger_options(&self, options: &LedgerOptions) -> LedgerOptions {
-        if self.dedicated {
-            LedgerOptions { probe: Some(Arc::new(probe)), ..options.clone() }
-        } else {
+        let mut options = options.clone();
+if self.dedicated { options.probe = Some(Arc::new(probe)); }
+options } else {
             options.clone()
         }
     }

@@ -6,6 +6,7 @@
 use super::host::Host;
 use super::startup;
 use crate::error::EngineError;
+use crate::network::allowlist::peer_address;
 use crate::network::wire_format::Request;
 use crate::runtime::clock::now;
 use crate::runtime::cpu_throttle::CpuThrottle;
@@ -16,7 +17,7 @@ use quorate_config::{NodeConfig, PeerConfig, add_peer};
 use quorate_journal::{DamageScan, FsDisk, Owner};
 use quorate_ledger::state_sync::{SyncReason, last_committed};
 use quorate_ledger::{LedgerError, SnapshotCatalog};
-use quorate_p2p::{Event, NetworkKey, PeerAddress};
+use quorate_p2p::{Event, PeerAddress};
 use quorate_types::codec::decode;
 use quorate_types::{Header, Height, ValidatorSet};
 use sd_notify::NotifyState;
@@ -37,8 +38,8 @@ pub(crate) fn rescue(config: &NodeConfig, host: &Host) -> Result<(), EngineError
     // This also holds the ledger's lock.
     let mut journal = journal.map_err(LedgerError::from)?;
     let catalog = Arc::new(SnapshotCatalog::open(&data, &genesis)?);
-    let (_running, rest) = CpuThrottle::new();
-    catalog.check(&mut || rest.check_stop())?;
+    let (_running, throttle) = CpuThrottle::new();
+    catalog.check(&mut || throttle.check_stop())?;
     if !catalog.cannot_rebuild_state() {
         return Ok(());
     }
@@ -54,8 +55,11 @@ pub(crate) fn rescue(config: &NodeConfig, host: &Host) -> Result<(), EngineError
         std::thread::sleep(ASK_EVERY);
         host.check_running()?;
         let trusted_peers = sources.trusted_peers((epoch, &validators));
-        let mut choices =
-            trusted_peers.choices(&catalog, SyncReason::Repair(None), &sources.offers(&trusted_peers, &rest));
+        let mut choices = trusted_peers.choices(
+            &catalog,
+            SyncReason::Repair(None),
+            &sources.offers(&trusted_peers, &throttle),
+        );
         // A snapshot within the journal repairs the ledger without costing it a block, so those come first.
         choices.iter_mut().for_each(|choice| {
             choice.discards_older_blocks &= last.is_none_or(|last| last.height < choice.id.height)
@@ -78,7 +82,7 @@ pub(crate) fn rescue(config: &NodeConfig, host: &Host) -> Result<(), EngineError
             is_refused |= !is_permitted;
             is_permitted
         };
-        let Err(why) = sources.take(&catalog, choices, (epoch, &validators), &rest, is_wanted)? else {
+        let Err(why) = sources.take(&catalog, choices, (epoch, &validators), &throttle, is_wanted)? else {
             return Err(host.restart("a damaged state snapshot was repaired"));
         };
         let newer = "peers offer only snapshots that are newer than this node's last block. To continue \
@@ -99,23 +103,12 @@ pub(crate) fn rescue(config: &NodeConfig, host: &Host) -> Result<(), EngineError
 fn peers(config: &NodeConfig, validators: &ValidatorSet) -> Vec<PeerAddress> {
     let mut peers = config.configured.clone();
     for validator in validators.validators() {
-        let descriptor = config
-            .genesis
-            .members()
-            .iter()
-            .find(|descriptor| descriptor.validator.identity == validator.identity);
-        add_peer(
-            &mut peers,
-            PeerConfig {
-                network: validator.network,
-                address: descriptor.map(|descriptor| descriptor.address.to_string()),
-            },
-        );
+        let descriptor =
+            config.genesis.members().iter().find(|member| member.validator.identity == validator.identity);
+        let address = descriptor.map(|descriptor| descriptor.address.to_string());
+        add_peer(&mut peers, PeerConfig { network: validator.network, address });
     }
-    peers
-        .into_iter()
-        .map(|peer| PeerAddress { key: NetworkKey(peer.network.0), address: peer.address })
-        .collect()
+    peers.into_iter().map(peer_address).collect()
 }
 
 async fn serve(catalog: Arc<SnapshotCatalog>, mut events: Receiver<Event>) {

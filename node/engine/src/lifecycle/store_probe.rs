@@ -5,7 +5,7 @@
 //! store can be large and a machine can be busy.
 
 use quorate_ledger::SledStore;
-use rustix::param::page_size;
+use quorate_platform::memory::resident_of;
 use rustix::process::{Resource, Signal, getrlimit};
 use std::os::unix::process::ExitStatusExt;
 use std::path::Path;
@@ -50,16 +50,16 @@ pub fn open_in_child(directory: &Path) -> Result<(), String> {
 /// Returns the reason why the store must be rebuilt.
 pub(crate) fn probe(directory: &Path) -> Result<(), String> {
     // A failure to start the child process is no evidence of damage.
-    let nobody = |error: io::Error| {
+    let warn = |error: io::Error| {
         tracing::warn!(
             %error,
             "cannot start a child process to test the state store, so the store is opened without that test"
         )
     };
-    let Ok(program) = std::env::current_exe().map_err(nobody) else { return Ok(()) };
+    let Ok(program) = std::env::current_exe().map_err(warn) else { return Ok(()) };
     let mut command = Command::new(program);
     command.arg(COMMAND).arg(directory).stdin(Stdio::null()).stdout(Stdio::null());
-    let Ok(child) = command.spawn().map_err(nobody) else { return Ok(()) };
+    let Ok(child) = command.spawn().map_err(warn) else { return Ok(()) };
     match Limits::of(directory).wait(child) {
         ProbeExit::By(status) if indicates_damage(status, may_refuse_allocations()) => {
             Err(format!("a child process that tested the state store exited with {status}"))
@@ -100,9 +100,9 @@ enum ProbeExit {
 
 /// Checks whether the exit status of the process that test-opened the state store is evidence of a damaged
 /// store. It is not if the program could not be loaded, or if something else ended it, such as the out-of-memory
-/// killer or a service manager. If the system limits allocations (`rationed`), a lack of memory also explains
+/// killer or a service manager. If the system limits allocations (`allocations_may_fail`), a lack of memory also explains
 /// a panic or an abort.
-fn indicates_damage(status: ExitStatus, rationed: bool) -> bool {
+fn indicates_damage(status: ExitStatus, allocations_may_fail: bool) -> bool {
     /// The exit code of a Rust program that has panicked.
     const PANICKED: i32 = 101;
     /// The exit code of the dynamic loader if it fails.
@@ -110,9 +110,9 @@ fn indicates_damage(status: ExitStatus, rationed: bool) -> bool {
     const CRASHES: [Signal; 4] = [Signal::SEGV, Signal::BUS, Signal::ILL, Signal::FPE];
     match status.code() {
         Some(0 | NOT_LOADED) => false,
-        Some(PANICKED) => !rationed,
+        Some(PANICKED) => !allocations_may_fail,
         Some(_) => true,
-        None if status.signal() == Some(Signal::ABORT.as_raw()) => !rationed,
+        None if status.signal() == Some(Signal::ABORT.as_raw()) => !allocations_may_fail,
         None => CRASHES.iter().any(|crash| status.signal() == Some(crash.as_raw())),
     }
 }
@@ -139,6 +139,7 @@ impl Limits {
     /// Waits for the child process to exit, and kills it if it exceeds a limit.
     fn wait(self, mut child: Child) -> ProbeExit {
         let began = Instant::now();
+        let process_directory = Path::new("/proc").join(child.id().to_string());
         let mut logged_at = Duration::ZERO;
         let ended = loop {
             if began.elapsed() >= logged_at + LOG_INTERVAL {
@@ -157,7 +158,11 @@ impl Limits {
             match child.try_wait() {
                 Ok(Some(status)) => return ProbeExit::By(status),
                 Ok(None) if began.elapsed() >= self.time_limit => break ProbeExit::Time,
-                Ok(None) if memory_of(&child) > self.memory_bytes => break ProbeExit::Memory,
+                Ok(None)
+                    if resident_of(&process_directory).is_some_and(|used| used.total > self.memory_bytes) =>
+                {
+                    break ProbeExit::Memory;
+                }
                 Ok(None) => std::thread::sleep(POLL),
                 Err(error) => {
                     tracing::warn!(
@@ -168,18 +173,11 @@ impl Limits {
                 }
             }
         };
-        // It may have ended this very moment.
+        // Killing fails harmlessly if the child has just exited.
         let _ = child.kill();
         let _ = child.wait();
         ended
     }
-}
-
-/// Returns a child process's memory use in bytes, or 0 if the system does not report it.
-fn memory_of(child: &Child) -> u64 {
-    let pages = fs::read_to_string(format!("/proc/{}/statm", child.id())).ok();
-    let resident = pages.and_then(|pages| pages.split(' ').nth(1)?.parse::<u64>().ok());
-    resident.unwrap_or(0) * page_size() as u64
 }
 
 #[cfg(test)]
@@ -202,8 +200,8 @@ mod tests {
 
     #[test]
     fn only_an_end_of_its_own_speaks_against_a_store() {
-        let with_recovery_status = |script: &str, rationed| match LIMITS.wait(run(script)) {
-            ProbeExit::By(status) => indicates_damage(status, rationed),
+        let with_recovery_status = |script: &str, allocations_may_fail| match LIMITS.wait(run(script)) {
+            ProbeExit::By(status) => indicates_damage(status, allocations_may_fail),
             ended => panic!("{ended:?}"),
         };
         assert!(

@@ -349,7 +349,7 @@ fn check_signatures(chain: ChainId, transactions: &[&Transaction], metrics: &Met
     let began = Instant::now();
     let verdicts = verify_transactions(chain, transactions);
     metrics.stage(Stage::Verify, began);
-    metrics.verify_batch(transactions.len());
+    metrics.verify_batch.observe(transactions.len() as f64);
     metrics.verified.inc_by(transactions.iter().map(|one| one.signers().count() as u64).sum());
     verdicts
 }

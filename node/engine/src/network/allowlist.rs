@@ -56,37 +56,21 @@ pub(crate) struct Admission {
 impl Admission {
     pub(crate) fn new(config: &NodeConfig, reader: Reader) -> Self {
         let descriptors = config.genesis.members().iter();
-        let genesis = descriptors
-            .map(|descriptor| (descriptor.validator.identity, descriptor.address.to_string()))
-            .collect();
-        let configured = config.configured.clone();
-        let directory = newcomers_folder(&config.home);
-        let watcher = config.peer_watcher.clone();
-        let audit = config.audit.clone();
+        let genesis =
+            descriptors.map(|descriptor| (descriptor.validator.identity, descriptor.address.to_string()));
         Self {
-            configured,
-            watcher,
-            audit,
+            configured: config.configured.clone(),
+            watcher: config.peer_watcher.clone(),
+            audit: config.audit.clone(),
             clean: config.clean.clone(),
-            genesis,
-            ..Self::of_chain(directory, reader)
-        }
-    }
-
-    fn of_chain(directory: PathBuf, reader: Reader) -> Self {
-        Self {
-            configured: Vec::new(),
-            watcher: None,
-            audit: AuditLog::default(),
-            clean: None,
-            genesis: BTreeMap::new(),
+            genesis: genesis.collect(),
             reader,
             epoch: None,
             present: Vec::new(),
             former: BTreeMap::new(),
-            peer_files: PeerFiles { directory, ..PeerFiles::default() },
+            peer_files: PeerFiles { directory: newcomers_folder(&config.home), ..PeerFiles::default() },
             former_keys: FormerKeys::default(),
-            outdated: watch::channel(BTreeMap::new()).0,
+            outdated: watch::Sender::default(),
         }
     }
 
@@ -136,9 +120,7 @@ impl Admission {
                 notice.peers.iter().filter_map(|peer| peer.parse().ok()).filter(is_new).collect();
             named.into_iter().for_each(|peer| add_peer(&mut peers, peer));
         }
-        let address =
-            |peer: PeerConfig| PeerAddress { key: NetworkKey(peer.network.0), address: peer.address };
-        peers.into_iter().map(address).collect()
+        peers.into_iter().map(peer_address).collect()
     }
 
     /// Updates the current and former validators for the tip's epoch. Epochs end by block time, so a node
@@ -186,6 +168,11 @@ impl Admission {
             }
         }
     }
+}
+
+/// Converts a peer to the form that the network layer takes.
+pub(crate) fn peer_address(peer: PeerConfig) -> PeerAddress {
+    PeerAddress { key: NetworkKey(peer.network.0), address: peer.address }
 }
 
 /// Returns the peers that the settings or a `.peer` file admit.

@@ -7,7 +7,6 @@ use crate::error::EngineError;
 use parking_lot::Mutex;
 use quorate_ledger::LedgerError;
 use quorate_platform::ErrorContext;
-use quorate_signer::SignerError;
 use std::sync::{Arc, OnceLock};
 use std::thread::JoinHandle;
 use tokio::sync::{mpsc, watch};
@@ -103,12 +102,8 @@ impl Fatal {
         self.0.storage_error.get().cloned()
     }
 
-    /// Pauses the node because the connection to its remote signer is lost. The signer may come back.
-    pub(crate) fn lost_signer(&self, error: &SignerError) {
-        self.pause_for(Shortage::of_signer(error));
-    }
-
-    fn pause_for(&self, shortage: Shortage) {
+    /// Pauses the node until a missing resource, such as its remote signer, is available again.
+    pub(crate) fn pause_for(&self, shortage: Shortage) {
         if self.enter(Phase::Stopping) {
             tracing::error!(
                 lacks = shortage.why,

@@ -55,10 +55,6 @@ impl CommitLatency {
         2 * self.distance()
     }
 
-    pub(crate) fn is_distant(&self) -> bool {
-        !self.distance().is_zero()
-    }
-
     pub(crate) fn tip(&self) -> Height {
         Height(self.0.tip.load(Ordering::Relaxed))
     }
@@ -84,7 +80,8 @@ impl CommitLatency {
     /// would delay the backups' timers too much, or because the validators are distant and the primary's link
     /// would carry everything.
     pub(crate) fn direct_period(&self) -> Option<Duration> {
-        let commit = self.commit().filter(|commit| *commit <= DIRECT_PERIOD_MAX / 2 && !self.is_distant())?;
+        let commit =
+            self.commit().filter(|commit| *commit <= DIRECT_PERIOD_MAX / 2 && self.distance().is_zero())?;
         Some((4 * commit).clamp(DIRECT_PERIOD_MIN, DIRECT_PERIOD_MAX))
     }
 

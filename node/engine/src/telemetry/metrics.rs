@@ -108,7 +108,7 @@ metric_set! {
         /// Transactions that a compact block proposal referenced and this node did not have
         pub(crate) missing: Counter as "compact_proposals_missing_transactions",
         /// Number of transactions in each batch of signature verification
-        verify_batch: Histogram as "verify_batch_transactions" = counts(),
+        pub(crate) verify_batch: Histogram as "verify_batch_transactions" = counts(),
         /// Number of transactions in each committed block
         block: Histogram as "block_transactions" = counts(),
         /// Transactions in the blocks that this node has committed
@@ -198,11 +198,6 @@ impl Metrics {
     /// Counts a compact proposal with the given outcome.
     pub(crate) fn proposal(&self, outcome: Reconstruction) {
         self.proposals.get_or_create(&Proposals { outcome }).inc();
-    }
-
-    /// Records the number of transactions in a signature verification batch.
-    pub(crate) fn verify_batch(&self, transactions: usize) {
-        self.verify_batch.observe(transactions as f64);
     }
 
     /// Records the number and size of the transactions in a committed block.

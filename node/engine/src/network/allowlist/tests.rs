@@ -5,6 +5,24 @@ use crate::test_support::Chain;
 use quorate_ledger::fixture::{commit, next_block};
 use quorate_types::validator::fixture::{card, network_key};
 
+/// Returns the allowlist of a node that has only its ledger and the peer files in `directory`.
+fn admission_without_settings(directory: PathBuf, reader: Reader) -> Admission {
+    Admission {
+        configured: Vec::new(),
+        watcher: None,
+        audit: AuditLog::default(),
+        clean: None,
+        genesis: BTreeMap::new(),
+        reader,
+        epoch: None,
+        present: Vec::new(),
+        former: BTreeMap::new(),
+        peer_files: PeerFiles { directory, ..PeerFiles::default() },
+        former_keys: FormerKeys::default(),
+        outdated: watch::Sender::default(),
+    }
+}
+
 /// Returns which of the fixture's keys are on the allowlist at the given time.
 fn admitted(admission: &mut Admission, at_ms: u64) -> Vec<u16> {
     let peers = admission.admitted(TimestampMs(at_ms));
@@ -18,7 +36,7 @@ fn r50_the_sets_of_the_last_ten_minutes_are_let_in() {
     let mut chain = Chain::open();
     let later = FORMER_MS + 100;
     let reader = chain.reader.clone();
-    let started = || Admission::of_chain(PathBuf::new(), reader.clone());
+    let started = || admission_without_settings(PathBuf::new(), reader.clone());
     let mut running = started();
     assert_eq!(admitted(&mut running, 1), [0, 1, 2, 3]);
     chain.change_seat(Some(3), Some((3, 13)));
@@ -40,7 +58,7 @@ fn r50_the_sets_of_the_last_ten_minutes_are_let_in() {
 fn r50_so_many_cards_let_their_nodes_in_until_they_have_had_a_seat() {
     let mut chain = Chain::open();
     let directory = tempfile::tempdir().unwrap();
-    let mut admission = Admission::of_chain(directory.path().to_owned(), chain.reader.clone());
+    let mut admission = admission_without_settings(directory.path().to_owned(), chain.reader.clone());
     let path = |number| directory.path().join(format!("{number:03}.json"));
     let last = 4 + PEER_FILES_MAX as u16;
     for number in 4..=last {
@@ -59,7 +77,7 @@ fn r50_so_many_cards_let_their_nodes_in_until_they_have_had_a_seat() {
 fn a_peer_file_admits_an_observer_until_it_is_removed_even_while_it_is_half_written() {
     let chain = Chain::open();
     let directory = tempfile::tempdir().unwrap();
-    let mut admission = Admission::of_chain(directory.path().to_owned(), chain.reader.clone());
+    let mut admission = admission_without_settings(directory.path().to_owned(), chain.reader.clone());
     let path = directory.path().join("auditor.peer");
     let key = network_key(7).public().to_string();
     for text in [format!("{key}\n").as_str(), &key[..9], ""] {
@@ -74,7 +92,7 @@ fn a_peer_file_admits_an_observer_until_it_is_removed_even_while_it_is_half_writ
 fn r50_no_setting_or_file_admits_a_rotated_key_but_a_removed_member_can_observe() {
     let mut chain = Chain::open();
     let directory = tempfile::tempdir().unwrap();
-    let mut admission = Admission::of_chain(directory.path().to_owned(), chain.reader.clone());
+    let mut admission = admission_without_settings(directory.path().to_owned(), chain.reader.clone());
     let key = |number| network_key(number).public();
     let later = 2 * FORMER_MS;
     // Key 13 is a `--peer` from an epoch that this node has not reached yet.
@@ -99,7 +117,7 @@ fn r50_no_setting_or_file_admits_a_rotated_key_but_a_removed_member_can_observe(
 fn r50_a_descriptor_lapses_with_its_approval_by_block_time() {
     let mut chain = Chain::open();
     let directory = tempfile::tempdir().unwrap();
-    let mut admission = Admission::of_chain(directory.path().to_owned(), chain.reader.clone());
+    let mut admission = admission_without_settings(directory.path().to_owned(), chain.reader.clone());
     let write = |name: &str, content: &[u8], at_ms| {
         let path = directory.path().join(name);
         std::fs::write(&path, content).unwrap();
