@@ -1,4 +1,4 @@
-//! The limit on the gas that the contract calls of one block reserve (C27).
+//! The limit on the gas that the contract calls of one block reserve (rule C27 in `docs/internals/contracts.md`).
 
 use quorate_types::contracts::{BLOCK_GAS_MAX, ContractRejection, ContractSettings, EthereumTransaction};
 use quorate_types::execution::InvalidTransaction;
@@ -34,6 +34,7 @@ impl BlockGas {
         let work = rules.work(transaction);
         let max = parameters.block_work_max;
         let expected = settings.evm_chain_id;
+        // Only an Ethereum transaction names an EVM chain id.
         let signed_for =
             transaction.ethereum_raw().and_then(|raw| EthereumTransaction::decode(raw).ok()?.chain_id);
         Err(InvalidTransaction::Contract(match signed_for {

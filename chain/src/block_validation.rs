@@ -1,4 +1,5 @@
-//! Validates a newly proposed block against its parent's state, before a validator votes for it (R6).
+//! Validates a newly proposed block against its parent's state, before a validator votes for it (rule R6 in
+//! `docs/internals/protocol.md`).
 //!
 //! The consensus core separately checks the proposer, and that the block's time is not ahead of the
 //! local clock.
@@ -52,7 +53,13 @@ pub fn validate_block<R: StateReader>(
     if admission.work() > parameters.block_work_max {
         return Err(BlockError::TooLarge("work"));
     }
-    check_signatures(chain, block, authentic)
+    let unverified: Vec<_> = block.transactions.iter().filter(|t| !authentic(t.id())).collect();
+    match verify_transactions(chain, &unverified).iter().position(|ok| !ok) {
+        None => Ok(()),
+        Some(bad) => {
+            Err(BlockError::Transaction { id: unverified[bad].id(), error: InvalidTransaction::Signature })
+        }
+    }
 }
 
 fn check_header(
@@ -81,20 +88,6 @@ fn check_header(
         return Err(BlockError::TooLarge("bytes"));
     }
     if block.is_bound() { Ok(()) } else { Err(BlockError::Transactions) }
-}
-
-fn check_signatures(
-    chain: ChainId,
-    block: &Block,
-    authentic: impl Fn(TransactionId) -> bool,
-) -> Result<(), BlockError> {
-    let unknown: Vec<_> = block.transactions.iter().filter(|t| !authentic(t.id())).collect();
-    match verify_transactions(chain, &unknown).iter().position(|ok| !ok) {
-        None => Ok(()),
-        Some(bad) => {
-            Err(BlockError::Transaction { id: unknown[bad].id(), error: InvalidTransaction::Signature })
-        }
-    }
 }
 
 /// Rejects a governance proposal whose approvals are dated after this block, and so would still be valid

@@ -1,7 +1,9 @@
 //! The interface between block execution and the EVM.
 //!
-//! The engine only reads the state and reports what a call would change. This crate applies those changes, with
-//! quotas and the check that no money was created.
+//! The engine only reads the state and reports what a call would change. This crate applies those changes, with quotas
+//! and the check that no money was created. Calls to two addresses run native code instead of the EVM: the *registry*
+//! (memberships and chain settings) and the *service* (an application that is compiled into the node). The numbered
+//! rules are in `docs/internals/`: `contracts.md` (C16) and `version-4.md` (V17).
 
 use quorate_types::contracts::{
     AccessList, BLOCK_GAS_MAX, CODE_BYTES_MAX, ContractMode, ContractsEntry, EthereumTransaction,
@@ -34,7 +36,8 @@ pub trait ContractEngine {
         Services::none()
     }
 
-    /// Learns of a call that the registry or the service has handled in place of the EVM. An engine that traces calls needs this.
+    /// Is told of a call that the registry or the service has handled in place of the EVM. An engine that traces calls
+    /// needs this.
     fn note_native_call(&self, _call: &Call<'_>, _run: &Run) {}
 }
 
@@ -56,7 +59,8 @@ pub struct Environment {
     /// The chain parameter `open`, which allows accounts to be created without an admin. If it is false,
     /// value cannot be sent to an unknown address.
     pub open: bool,
-    /// Whether code beyond a call's allowance costs gas, instead of failing the call (V17).
+    /// Whether a call that loads more contract code than its gas limit covers pays gas for the excess, instead of
+    /// failing (V17).
     pub charges_for_code: bool,
     /// The maximum size of a contract's code, in bytes. Init code may have twice that size (V15).
     pub code_bytes_limit: usize,
@@ -226,8 +230,10 @@ pub(super) struct BlockContext<'a> {
     /// The `contract_failed` event of the contract call that failed, which the receipt keeps despite the
     /// rollback.
     pub(super) failure: Option<Event>,
-    /// The last setting that a call in this block has changed. Its transaction may have failed afterwards.
+    /// The last chain setting that a registry call in this block has changed. It is stored at the end of the block,
+    /// unless that call's transaction has failed.
     pub(super) setting: Option<Setting>,
-    /// The last asset that was found to have no controls, which saves a lookup in most transfers.
+    /// The last asset that was found to have no issuer's controls (such as a pause or a list of approved holders),
+    /// which saves a lookup in most transfers.
     pub(super) uncontrolled: Option<AssetId>,
 }

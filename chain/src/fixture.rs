@@ -24,8 +24,7 @@ pub fn check_state<'a>(
     parameters: &Parameters,
     native: Amount,
 ) {
-    let sums = sum(entries.clone());
-    let mut held = sums.held;
+    let Sums { mut held, holdings } = sum(entries.clone());
     assert_eq!(
         held.remove(&AssetId::NATIVE).unwrap_or(0),
         native.0,
@@ -34,12 +33,10 @@ pub fn check_state<'a>(
     for (key, value) in entries {
         match (key, value) {
             (StateKey::Account(id), StateValue::Account(account)) => {
-                check_account(account, sums.holdings.get(id).copied().unwrap_or(0), parameters);
+                check_account(account, holdings.get(id).copied().unwrap_or(0), parameters);
             }
             (StateKey::Organisation(_), StateValue::Organisation(Organisation { quota, .. })) => {
-                let work = parameters.organisation_work_max;
-                let bytes = parameters.organisation_state_bytes_max;
-                check_quota(quota, work, bytes);
+                check_quota(quota, parameters.organisation_work_max, parameters.organisation_state_bytes_max);
             }
             (StateKey::Asset(id), StateValue::Asset(asset)) if *id != AssetId::NATIVE => {
                 check_asset(asset, held.remove(id).unwrap_or(0));
@@ -81,6 +78,7 @@ fn check_account(account: &Account, holdings: u32, parameters: &Parameters) {
 }
 
 fn check_quota(quota: &Quota, work_max: u64, state_bytes_max: u64) {
+    // `spent` counts thousandths of a work unit.
     assert!(quota.spent <= work_max.saturating_mul(1_000), "{quota:?}");
     assert!(quota.state_bytes <= state_bytes_max, "{quota:?}");
 }

@@ -10,7 +10,7 @@
 //! The modules in `instructions/` apply each instruction to the draft of the next state in
 //! `pending_state.rs`. [`ProtocolVersion`] holds the costs and switches of each protocol version, and [`RIGHTS`] lists the permissions.
 
-// Protocol rule R6.
+// Protocol rule R6 in `docs/internals/protocol.md`.
 
 mod block_gas;
 mod block_validation;
@@ -106,13 +106,10 @@ fn execute_transaction(draft: &mut Draft<'_>, transaction: &Transaction) -> Resu
     let payer = payer(draft, transaction)?;
     draft.charge_work(payer, draft.rules.work(transaction) - refundable_work(transaction))?;
     draft.begin();
-    let status = match execute_steps(draft, transaction)? {
-        Ok(()) => ReceiptStatus::Success,
-        Err((position, error)) => {
-            draft.roll_back();
-            ReceiptStatus::Failed { instruction: u8::try_from(position).unwrap_or(u8::MAX), error }
-        }
-    };
+    let status = execute_steps(draft, transaction)?;
+    if status != ReceiptStatus::Success {
+        draft.roll_back();
+    }
     let events = draft.finish();
     count_debits(draft, body.account, &events)?;
     let events = contract_steps::end_transaction(draft, payer, events)?;
@@ -120,8 +117,8 @@ fn execute_transaction(draft: &mut Draft<'_>, transaction: &Transaction) -> Resu
     Ok(Receipt { transaction: transaction.id(), status, events })
 }
 
-/// Counts the transaction for each account that it debited, other than its sender (ADR 31). No storage quota
-/// is charged for the counter, because an account has at most one.
+/// Counts the transaction for each account that it debited, other than its sender (its statement can then be proven
+/// complete). No storage quota is charged for the counter, because an account has at most one.
 fn count_debits(draft: &mut Draft<'_>, sender: AccountId, events: &[Event]) -> Result<(), StateError> {
     if draft.rules.count_debits_by_others {
         for account in debited_by_others(sender, events) {
@@ -162,14 +159,14 @@ fn lost_authority(draft: &Draft<'_>, transaction: &Transaction) -> Result<Option
     Ok(None)
 }
 
-/// Executes all steps of a transaction. The inner error is the position and the error of the first
-/// step that failed.
-fn execute_steps(
-    draft: &mut Draft<'_>,
-    transaction: &Transaction,
-) -> Result<Result<(), (usize, ExecutionError)>, StateError> {
+/// Executes the steps of a transaction, up to the first that fails.
+fn execute_steps(draft: &mut Draft<'_>, transaction: &Transaction) -> Result<ReceiptStatus, StateError> {
+    let failed = |position: usize, error| ReceiptStatus::Failed {
+        instruction: position.try_into().unwrap_or(u8::MAX),
+        error,
+    };
     if let Some(position) = lost_authority(draft, transaction)? {
-        return Ok(Err((position, ExecutionError::Unauthorised)));
+        return Ok(failed(position, ExecutionError::Unauthorised));
     }
     let body = transaction.body();
     for (position, step) in body.instructions.iter().enumerate() {
@@ -177,11 +174,11 @@ fn execute_steps(
             .and_then(|()| execute_step(draft, body.actor(step), &step.instruction, transaction))
         {
             Ok(()) => {}
-            Err(Abort::Failed(error)) => return Ok(Err((position, error))),
+            Err(Abort::Failed(error)) => return Ok(failed(position, error)),
             Err(Abort::State(error)) => return Err(error),
         }
     }
-    Ok(Ok(()))
+    Ok(ReceiptStatus::Success)
 }
 
 /// Checks that no earlier instruction of the transaction has closed or frozen the acting account. Also

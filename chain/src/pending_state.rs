@@ -1,5 +1,7 @@
 //! The state changes of the block that is being executed. A transaction's changes can be rolled
 //! back until it succeeds.
+//!
+//! Numbers such as V5 are rules in `docs/internals/version-4.md`.
 
 use hashbrown::{DefaultHashBuilder, HashTable};
 use quorate_types::codec::encode;
@@ -16,23 +18,14 @@ use quorate_types::{contracts::REGISTRY, ids::Word};
 use std::hash::BuildHasher;
 
 /// The reason why an instruction ends early.
+#[derive(Debug, thiserror::Error)]
 pub(super) enum Abort {
     /// The instruction failed, and the receipt reports this error.
-    Failed(ExecutionError),
+    #[error(transparent)]
+    Failed(#[from] ExecutionError),
     /// The state could not be read, so the instruction's outcome is unknown.
-    State(StateError),
-}
-
-impl From<ExecutionError> for Abort {
-    fn from(error: ExecutionError) -> Self {
-        Self::Failed(error)
-    }
-}
-
-impl From<StateError> for Abort {
-    fn from(error: StateError) -> Self {
-        Self::State(error)
-    }
+    #[error(transparent)]
+    State(#[from] StateError),
 }
 
 /// The result of executing an instruction, or a part of one.
@@ -79,7 +72,8 @@ pub(super) struct Draft<'a> {
     /// authorisation of later transactions is checked again, because it was validated against the
     /// parent's state.
     pub(super) authority_changed: bool,
-    /// The setting `explicit_consent`, which changes only between blocks.
+    /// The chain setting `explicit_consent`: whether an account must explicitly agree to be managed by its
+    /// organisation, instead of agreeing by its first transaction. It changes only between blocks.
     pub(super) explicit_consent: bool,
     pub(super) contracts: super::engine::BlockContext<'a>,
 }
@@ -296,7 +290,8 @@ impl<'a> Draft<'a> {
         self.put(StateKey::Standing(id), value)
     }
 
-    /// Stores a number in one of the registry's slots, for which no quota is charged (V5).
+    /// Stores a number in a storage slot of the registry, the system contract for memberships and settings, for which
+    /// no quota is charged (V5).
     pub(super) fn put_registry_value(&mut self, slot: [u8; 32], number: u128) -> Result<(), StateError> {
         if self.rules.system_contracts {
             self.put_registry_word(Word(slot), number.into())?;
@@ -339,7 +334,7 @@ impl<'a> Draft<'a> {
         Limits::of_account(parameters).charge(&mut account.quota, at, work);
         let Some(key) = account.organisation else { return Ok(()) };
         let nonce = account.nonce;
-        // No organisation pays for the work of an independent account (V7).
+        // On an open chain, an organisation does not pay for an account that has not consented to it (V7).
         if self.explicit_consent && parameters.open && !member_has_consented(self, id, nonce)? {
             return Ok(());
         }
@@ -365,13 +360,7 @@ impl<'a> Draft<'a> {
             self.change_state_bytes(before, |held, _| Some(held.saturating_sub(bytes)))?;
         }
         if let Some(value) = &value {
-            let bytes = entry_bytes(&key, value);
-            let more = |held: u64, limits: Limits| {
-                held.checked_add(bytes).filter(|held| *held <= limits.state_bytes)
-            };
-            if !self.change_state_bytes(payer, more)? {
-                return Err(ExecutionError::StateQuota.into());
-            }
+            self.charge_state(payer, 0, entry_bytes(&key, value))?;
         }
         Ok(self.put(key, value)?)
     }
@@ -412,6 +401,7 @@ impl<'a> Draft<'a> {
             && let Some(mut organisation) = self.organisation_entry(key)?
         {
             let mut limits = Limits::of_organisation(self.parameters);
+            // An account that has not consented counts towards the total, but is not limited by it (V7).
             if change(organisation.quota.state_bytes, limits).is_none() && is_independent(self, id, &account)?
             {
                 limits.state_bytes = u64::MAX;

@@ -1,7 +1,8 @@
 //! Checks that mempools and honest primaries apply in addition to the consensus rules.
 //!
 //! Protocol version 3 makes the limits on governance proposals consensus rules. A block of an earlier version that
-//! violates them is still valid, because committed blocks must replay unchanged.
+//! violates them is still valid, because committed blocks must replay unchanged. The numbered rules are in
+//! `docs/internals/`: `protocol.md` (R53) and `services.md` (S5).
 
 use quorate_types::contracts::{
     BASE_GAS, ContractRejection, EthereumTransaction, INIT_CODE_BYTES_MAX, SERVICE,
@@ -64,7 +65,7 @@ fn check_intrinsic_gas<R: StateReader>(
     instruction: &Instruction,
 ) -> Result<(), InvalidTransaction> {
     let (gas, needed) = match instruction {
-        // The service charges no gas for its input (S5).
+        // The chain's service, which is native code, charges no gas for its input (S5).
         Instruction::CallContract { address: SERVICE, gas, .. } => (*gas, BASE_GAS),
         Instruction::CallContract { gas, input, .. } => (*gas, intrinsic_gas(input, false, &[])),
         Instruction::Ethereum { gas, raw } => {
@@ -80,7 +81,8 @@ fn check_intrinsic_gas<R: StateReader>(
     if gas < needed { Err(ContractRejection::IntrinsicGas { gas, needed }.into()) } else { Ok(()) }
 }
 
-/// Rejects init code of this size if it exceeds the chain's limit. It reads the state only for code that Ethereum would reject.
+/// Rejects init code of this size if it exceeds the chain's limit. That limit is twice the setting `code_bytes_max`,
+/// and never below Ethereum's, so smaller code needs no read of the state.
 fn check_init_code<R: StateReader>(state: &R, bytes: usize) -> Result<(), InvalidTransaction> {
     if bytes <= INIT_CODE_BYTES_MAX {
         return Ok(());

@@ -1,4 +1,6 @@
 //! Checks whether transactions can be included in a block, without executing them.
+//!
+//! The numbered rules are in `docs/internals/`: `protocol.md` (R6) and `version-4.md` (V7).
 
 use super::pending_state::Draft;
 use crate::instructions::wallets::with_effective_keys;
@@ -191,17 +193,39 @@ impl<'a, R: StateReader> Admission<'a, R> {
         involved: &Involved,
         work: u64,
     ) -> Result<Nonce, InvalidTransaction> {
-        let all = || involved.all().map(|at| &self.accounts[at]);
-        check_authority(transaction, all, |key| self.is_asked(transaction, key))?;
+        self.check_authority(transaction, involved)?;
         let (payer, account) = &self.accounts[involved.payer()];
         self.check_quota(*payer, account, work)?;
         Ok(self.accounts[involved.account].1.nonce)
     }
 
+    /// Checks that the signers authorise every involved account, starting with the sender. Each signer
+    /// must be a key of one of those accounts, or satisfy [`Self::may_sign_consent`].
+    fn check_authority(
+        &self,
+        transaction: &Transaction,
+        involved: &Involved,
+    ) -> Result<(), InvalidTransaction> {
+        let accounts = || involved.all().map(|at| &self.accounts[at]);
+        if let Some((id, _)) =
+            accounts().find(|(id, account)| !account.authorises(*id, transaction.signers()))
+        {
+            return Err(InvalidTransaction::Unauthorised(*id));
+        }
+        let known = |key| {
+            accounts().any(|(id, account)| account.acts(*id, key)) || self.may_sign_consent(transaction, key)
+        };
+        if transaction.signers().all(known) {
+            Ok(())
+        } else {
+            Err(InvalidTransaction::Unauthorised(transaction.body().account))
+        }
+    }
+
     /// Returns whether `key` may sign the transaction to give an account's consent to being managed by its
     /// organisation. From protocol version 2, an account that is being registered or assigned to an
     /// organisation can do so.
-    fn is_asked(&self, transaction: &Transaction, key: PublicKey) -> bool {
+    fn may_sign_consent(&self, transaction: &Transaction, key: PublicKey) -> bool {
         let Some(rules) = self.rules else { return false };
         let asked = |instruction: &Instruction| match instruction {
             Instruction::RegisterAccount { account, .. } => account.0 == key.0,
@@ -228,8 +252,9 @@ impl<'a, R: StateReader> Admission<'a, R> {
     }
 }
 
-/// Returns an account and its organisation, or fails if the account cannot send transactions. An independent account is
-/// returned without its organisation (V7).
+/// Returns an account and its organisation, or fails if the account cannot send transactions. An account that its
+/// organisation cannot restrict, because it has not consented on an open chain, is returned without that organisation
+/// (V7).
 fn active<R: StateReader>(
     state: &R,
     rules: &ProtocolVersion,
@@ -253,24 +278,6 @@ fn active<R: StateReader>(
         None => None,
     };
     Ok((with_effective_keys(rules, id, account), organisation))
-}
-
-/// Checks that the signers authorise every involved account, starting with the sender. Each signer
-/// must be a key of one of those accounts, or satisfy `is_asked`.
-fn check_authority<'a, I: Iterator<Item = &'a (AccountId, Account)>>(
-    transaction: &Transaction,
-    involved: impl Fn() -> I,
-    is_asked: impl Fn(PublicKey) -> bool,
-) -> Result<(), InvalidTransaction> {
-    if let Some((id, _)) = involved().find(|(id, account)| !account.authorises(*id, transaction.signers())) {
-        return Err(InvalidTransaction::Unauthorised(*id));
-    }
-    let known = |key| involved().any(|(id, account)| account.acts(*id, key)) || is_asked(key);
-    if transaction.signers().all(known) {
-        Ok(())
-    } else {
-        Err(InvalidTransaction::Unauthorised(transaction.body().account))
-    }
 }
 
 /// Returns whether the transaction's signatures still authorise an account at this point in the

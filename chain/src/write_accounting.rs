@@ -27,11 +27,14 @@ pub const WRITTEN_PER_BYTE: u64 = 20;
 /// for ever.
 pub const EXCESS_MAX: u64 = 4 * 1024 * 1024;
 
+// The sizes below are those of the canonical encodings, mostly written as the bytes of the key plus those of the value.
+// A property test compares the resulting estimates with the real writes.
+
 /// Maximum bytes that one instruction adds to a receipt. The largest case is creating an asset, with two
 /// events.
 const EVENT: u64 = 146;
-/// The bytes written for each transaction: its receipt without events, its index entry and its
-/// length prefix in the block.
+/// The bytes written for each transaction: its receipt without events, its index entry and its length prefix in the
+/// block.
 const TRANSACTION: u64 = 85;
 /// The size in bytes of one entry in the index of an account's transactions.
 const HISTORY: u64 = 44;
@@ -67,12 +70,13 @@ const RECORD: u64 = entry(65 + 122);
 /// The size in bytes of a data entry, excluding its name and value.
 const DATA: u64 = 37 + 77;
 
-/// Returns the bytes written for a state entry of the given size. It goes to the journal, and to
-/// the store with a hash and a checksum.
+/// Returns the bytes written for a state entry of the given size. It goes to the journal, and to the store with a hash
+/// and a checksum, which add 41 bytes.
 const fn entry(bytes: u64) -> u64 {
     2 * bytes + 41
 }
 
+/// Returns the bytes written for an account with this many keys, and for its entry in the transaction index.
 const fn account(keys: usize) -> u64 {
     entry(PLAIN_ACCOUNT + ACCOUNT_KEY * keys as u64) + HISTORY
 }
@@ -234,6 +238,7 @@ fn by_step<E: EntrySizes>(
         Instruction::SetAccountOrganisation { account, .. } => {
             entries.account(*account)? + ORGANISATION + MEMBERSHIP_FLAGS
         }
+        // The round numbers are upper bounds on the entries that a governance proposal writes.
         Instruction::SetParameters { .. } => entry(200),
         Instruction::ChangeSeat { .. } => VALIDATOR_SET_CHANGE,
         Instruction::NameAdmin { account, .. } => entries.account(*account)? + entry(300),
@@ -242,7 +247,8 @@ fn by_step<E: EntrySizes>(
             holdings + entries.payer(actor)? + entries.account(*to)?
         }
         Instruction::CreateAsset { .. } => ASSET + HOLDING + entries.payer(actor)?,
-        // A controlled asset links its receiver, and its minter may have a limit. A transfer's two holdings leave room for the link.
+        // An asset with issuer's controls also links the receiver's Ethereum address, and lowers the minter's limit in
+        // a slot. `Transfer` needs no `LINK`, because its two `HOLDING`s overestimate by more.
         Instruction::Mint { to, .. } => {
             ASSET + HOLDING + LINK + SLOT + entries.payer(actor)? + entries.account(*to)?
         }

@@ -1,4 +1,9 @@
 //! Executes the instructions that manage organisations and accounts.
+//!
+//! An organisation's admins have full power over an account only once it has *consented*, by signing or acting. A
+//! *chain admin* has no organisation and manages all accounts. A *wallet* is an account that is identified by an
+//! Ethereum address. On an *open* chain, accounts can be created without an admin. Numbers such as V7 are rules in
+//! `docs/internals/version-4.md`.
 
 use super::admins::{self, is_chain_admin};
 use super::consent::set_agreed;
@@ -61,15 +66,16 @@ pub(super) fn register(
 ) -> Outcome {
     let acting = acting(draft, actor)?;
     let account = Account::new(organisation, roles);
-    let plain = draft.parameters.open && organisation.is_none() && roles == Roles::MEMBER;
-    let plain = permitted(Action::RegisterMember, |who| who == Relationship::Member && plain);
+    let is_plain_member = draft.parameters.open && organisation.is_none() && roles == Roles::MEMBER;
+    let anyone_may = permitted(Action::RegisterMember, |who| who == Relationship::Member && is_plain_member);
     // The account does not exist yet, so its consent cannot be required.
     let membership_flags = MembershipFlags { agreed: true, frozen_by_chain: false };
     let case = PermissionQuery { actor: &acting, itself: false, account: &account, membership_flags };
     let issues = !roles.has_restricted() || permitted(Action::SetIssuer, |who| case.is(who));
     let managed = permitted(Action::Register, |who| case.is(who)) && issues;
-    ensure(plain || managed, ExecutionError::NotPermitted)?;
-    // An organisation could otherwise lock the money that a stranger's address receives (V7).
+    ensure(anyone_may || managed, ExecutionError::NotPermitted)?;
+    // Without this check, an organisation could register a stranger's address without a role that may send, and so lock
+    // the money that the address receives (V7).
     let locks = draft.explicit_consent && draft.parameters.open && !roles.transact();
     ensure(!locks || is_signed || is_chain_admin(&acting), ExecutionError::NotPermitted)?;
     check_organisation_not_closed(draft, organisation)?;
@@ -77,7 +83,8 @@ pub(super) fn register(
     match draft.account_entry(id)? {
         None => create_account(draft, actor, id, account)?,
         Some(existing) => {
-            // A payment makes a member on an open chain, so a chain admin must have removed the roles.
+            // On an open chain, a payment creates the account with the role `member`. If it has no role, a chain admin
+            // has removed it, so only a chain admin may undo that.
             let may_adopt = if draft.parameters.open { is_chain_admin(&acting) } else { managed };
             ensure(may_adopt && is_adoptable(draft, id, &existing)?, ExecutionError::AccountExists)?;
             adopt(draft, id, Account { organisation, roles, ..existing })?;
@@ -100,6 +107,7 @@ fn is_adoptable(draft: &Draft<'_>, id: AccountId, account: &Account) -> Outcome<
         && !is_contract(draft, id)?)
 }
 
+/// Registers an account that already exists, because it has received a payment. It keeps its balances.
 fn adopt(draft: &mut Draft<'_>, id: AccountId, account: Account) -> Outcome {
     check_name(draft.rules, PublicKey(id.0))?;
     let Account { organisation, roles, .. } = account;
@@ -253,7 +261,8 @@ pub(super) fn set_status(
         admins::ensure_another(draft, actor, id)?;
     }
     let rules = draft.rules;
-    // A dismissed account keeps the record of a chain admin's freeze until that ends.
+    // An account that was removed from its organisation while frozen still has the flag `frozen_by_chain`, which must
+    // be cleared when the freeze ends.
     let ends_freeze = rules.system_contracts && status != AccountStatus::Frozen;
     if rules.record_chain_admin_freezes && (account.organisation.is_some() || ends_freeze) {
         let membership_flags = draft.membership_flags(id)?;

@@ -1,7 +1,9 @@
 //! Checks and applies what an EVM transaction changed through the storage of an asset's ERC-20 contract (C21, C22, V12).
 //!
-//! The token's code enforces the asset's rules. They are checked again here, so that a bug in the EVM can neither create
-//! units nor move those of a frozen holder.
+//! The token's code enforces the asset's rules. They are checked again here, so that a bug in the EVM can neither
+//! create units nor move those of a frozen holder. An issuer can add *controls* to its asset, such as forced transfers.
+//! The *office* is the address that holds those powers, and can be handed to another account. The numbered rules are in
+//! `docs/internals/`: `contracts.md` (C21) and `version-4.md` (V12).
 
 use super::controls::{self, count_office};
 use crate::engine::AccountChange;

@@ -1,4 +1,6 @@
 //! Executes the instructions for assets. The balances of an asset always add up to its supply.
+//!
+//! Numbers such as C13 are rules in `docs/internals/contracts.md`.
 
 use super::accounts::create_account;
 use super::admins::is_chain_admin;
@@ -56,7 +58,13 @@ pub(super) fn mint(
     to: AccountId,
     amount: Amount,
 ) -> Outcome {
-    let mut asset = may_mint(draft, actor, id, amount)?;
+    // If the asset has issuer's controls (`controls.rs`), they decide who may mint. Otherwise, only the issuer may.
+    let mut asset = if let Some(controls) = controls::of(draft, id)? {
+        controls::use_mint_power(draft, &controls, actor, amount)?;
+        draft.asset(id)?.ok_or(ExecutionError::UnknownAsset)?
+    } else {
+        issued_by(draft, actor, id)?
+    };
     ensure(asset.rules.mint, ExecutionError::AgainstRules)?;
     ensure(amount.0 > 0, ExecutionError::ZeroAmount)?;
     let bound = asset.supply_max.unwrap_or(Amount(u128::MAX));
@@ -66,15 +74,6 @@ pub(super) fn mint(
     credit(draft, actor, to, id, amount)?;
     draft.emit(Event::Minted { asset: id, to, amount });
     Ok(())
-}
-
-/// Returns an asset, or fails unless the actor is its issuer or has the power to mint this amount of it.
-fn may_mint(draft: &mut Draft<'_>, actor: AccountId, id: AssetId, amount: Amount) -> Outcome<Asset> {
-    if let Some(controls) = controls::of(draft, id)? {
-        controls::use_mint_power(draft, &controls, actor, amount)?;
-        return Ok(draft.asset(id)?.ok_or(ExecutionError::UnknownAsset)?);
-    }
-    issued_by(draft, actor, id)
 }
 
 pub(super) fn burn(draft: &mut Draft<'_>, from: AccountId, id: AssetId, amount: Amount) -> Outcome {
@@ -148,7 +147,7 @@ fn take(draft: &mut Draft<'_>, from: AccountId, asset: AssetId, amount: Amount) 
 /// `payer` is charged for its storage.
 fn credit(draft: &mut Draft<'_>, payer: AccountId, to: AccountId, asset: AssetId, amount: Amount) -> Outcome {
     not_closed(draft.account(to)?.ok_or(ExecutionError::UnknownAccount)?)?;
-    // A `Transfer` log with the zero address means a burn (C34).
+    // ERC-20 tools read a transfer to the zero address as a burn, so that address must not receive tokens (C34).
     ensure(asset == AssetId::NATIVE || !is_zero_address(draft.rules, to), ExecutionError::NotPermitted)?;
     ensure(!is_system(draft.rules, to), ExecutionError::NotPermitted)?;
     if let Some(controls) = controls::of(draft, asset)? {

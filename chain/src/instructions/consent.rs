@@ -1,4 +1,8 @@
-//! Records an account's consent to its organisation, or that it has acted without consent (V7).
+//! Records an account's consent to its organisation, or that it has acted without consent (rule V7 in
+//! `docs/internals/version-4.md`).
+//!
+//! An account with a nonce above 0 counts as having consented to being managed by its organisation. If its transactions
+//! were not meant as consent, the account is *marked* in a slot of the registry, the system contract for memberships.
 
 use crate::engine::call_of;
 use crate::pending_state::{Draft, Outcome};
@@ -28,8 +32,8 @@ pub(crate) fn mark(draft: &mut Draft<'_>, id: AccountId) -> Result<(), StateErro
     }
 }
 
-/// Returns whether an account that has sent no transaction consents by acting in this one. Asking to move is never consent,
-/// because the account could otherwise not leave a stranger's organisation.
+/// Returns whether an account that has sent no transaction consents by acting in this one. Asking to move to another
+/// organisation is never consent, because the account could otherwise not leave a stranger's organisation.
 pub(crate) fn is_implied(draft: &Draft<'_>, id: AccountId, transaction: &Transaction) -> bool {
     !draft.rules.system_contracts || (!draft.explicit_consent && !moves(transaction, id))
 }

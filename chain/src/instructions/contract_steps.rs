@@ -1,4 +1,8 @@
 //! Executes the instructions that enable contracts and call them.
+//!
+//! Calls to two addresses run native code instead of the EVM: the *registry* (memberships and chain settings) and the
+//! *service* (an application that is compiled into the node). The numbered rules are in `docs/internals/`:
+//! `contracts.md` (C18) and `services.md` (S2).
 
 use super::links::put_link;
 use super::write_back::write_back;
@@ -41,6 +45,7 @@ pub(crate) fn begin_block(draft: &mut Draft<'_>, header: &Header) -> Result<(), 
     let environment = Environment::new(&entry, draft.parameters, height, timestamp_ms, parent_result);
     draft.contracts.environment = Some(environment.under(header.version, &*draft)?);
     let number = entry.number(height.previous());
+    // The low byte of the number is the key, so the state keeps the 256 hashes that `BLOCKHASH` can return.
     draft.put(StateKey::RecentBlock(number.to_le_bytes()[0]), Some(StateValue::RecentBlock(number, parent)))
 }
 
@@ -175,8 +180,8 @@ pub fn check_effects<R: StateReader>(
     actor: AccountId,
     effects: &Effects,
 ) -> Result<Option<ExecutionError>, StateError> {
-    let mut draft =
-        Draft::new(state, ProtocolVersion::after(state)?, parameters, Height::ZERO, TimestampMs::ZERO, 1)?;
+    let rules = ProtocolVersion::after(state)?;
+    let mut draft = Draft::new(state, rules, parameters, Height::ZERO, TimestampMs::ZERO, 1)?;
     match write_back(&mut draft, actor, &effects.accounts) {
         Ok(_) => Ok(None),
         Err(Abort::Failed(error)) => Ok(Some(error)),

@@ -1,4 +1,9 @@
-//! Applies an issuer's controls to the native instructions, as `ControlledToken.sol` applies them to calls (V10, V11).
+//! Applies an issuer's controls to the native instructions, as `ControlledToken.sol` applies them to calls (rules V10,
+//! V11 in `docs/internals/version-4.md`).
+//!
+//! An issuer can give itself powers over its asset, such as pausing it or approving holders. The *office* is the
+//! address that holds those powers, and it can grant them to *delegates*. An account or asset is *linked* once the
+//! state records it as the owner of the Ethereum address that is derived from its id.
 
 use super::admins::is_chain_admin;
 use super::links::put_link;
@@ -26,7 +31,7 @@ fn load(draft: &mut Draft<'_>, asset: AssetId) -> Result<Option<Controls>, State
         draft.contracts.uncontrolled = Some(asset);
         return Ok(None);
     }
-    // Two assets can share an address, and only the linked one has opted in.
+    // The address has only part of the id, so two assets can share it. The controls belong to the linked one.
     draft.load(StateKey::Link(token))?;
     if draft.linked_asset(token)? == Some(asset) { Controls::read(draft, token) } else { Ok(None) }
 }
@@ -90,7 +95,7 @@ fn check_power(draft: &Draft<'_>, controls: &Controls, actor: AccountId, power: 
     ensure(owns_address && controls.grant(draft, address)?.powers.has(power), NotPermitted)
 }
 
-/// Returns the account that holds the office, or fails if the office is suspended.
+/// Returns the account that holds the office, or fails if that account lacks the role `issuer` or cannot transact.
 fn active_office(draft: &Draft<'_>, controls: &Controls) -> Outcome<AccountId> {
     ensure(!controls.is_suspended(draft)?, NotPermitted)?;
     Ok(draft.address_owner(controls.office)?.ok_or(NotPermitted)?)
@@ -103,7 +108,8 @@ pub(super) fn count_office(draft: &mut Draft<'_>, holder: Address, change: i128)
     Ok(draft.put_registry_value(slot, count)?)
 }
 
-/// Fails if an account cannot be closed, because it holds an office or is a party to a hold (V11, V14).
+/// Fails if an account cannot be closed, because it holds an office or is a party to a hold (an amount in escrow) (V11,
+/// V14).
 pub(super) fn check_closable(draft: &Draft<'_>, id: AccountId) -> Outcome {
     let is_free = !holds_office(draft, id)? && Hold::count(draft, account_address(id))? == 0;
     ensure(is_free, HoldsAssets)

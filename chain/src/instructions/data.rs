@@ -1,5 +1,7 @@
 //! Executes the instructions for accounts' key-value data entries, and for recording (anchoring) document
 //! hashes.
+//!
+//! Numbers such as S4 are rules in `docs/internals/services.md`.
 
 use super::permission::{
     Action, PermissionQuery, Relationship, acting, membership_flags_for, open_account, permitted,
@@ -7,9 +9,11 @@ use super::permission::{
 use super::wallets::is_system;
 use crate::pending_state::{Draft, Outcome, ensure};
 use quorate_types::codec::Bytes;
+use quorate_types::contracts::SERVICE;
 use quorate_types::ids::{AccountId, Digest};
 use quorate_types::instruction::{DATA_KEY_BYTES_MAX, DATA_VALUE_BYTES_MAX, METADATA_BYTES_MAX};
 use quorate_types::receipt::{Event, ExecutionError};
+use quorate_types::service::invocation::Writes;
 use quorate_types::state::{AccountStatus, DataEntry, DataHead, Document, StateKey, StateReader, StateValue};
 
 type Key = Bytes<DATA_KEY_BYTES_MAX>;
@@ -52,7 +56,7 @@ fn entry(draft: &Draft<'_>, namespace: AccountId, key: &Key) -> Outcome<Option<S
 
 /// Fails unless the actor may perform this operation on a data entry with the given owner.
 fn may(draft: &Draft<'_>, act: Action, actor: AccountId, namespace: AccountId, owner: AccountId) -> Outcome {
-    // Only the service changes its entries (S4).
+    // Only the chain's service (an application that is compiled into the node) changes its own entries (S4).
     ensure(!is_system(draft.rules, namespace), ExecutionError::NotDataOwner)?;
     if actor == owner {
         return Ok(());
@@ -94,14 +98,10 @@ pub(super) fn put(
     Ok(())
 }
 
-/// Stores the writes of an operation, at the expense of its caller's storage quota. Deletions come first, so that their refunds
-/// count (S4).
-pub(super) fn put_for_service(
-    draft: &mut Draft<'_>,
-    payer: AccountId,
-    writes: quorate_types::service::invocation::Writes,
-) -> Outcome {
-    let owner = quorate_types::contracts::SERVICE.account();
+/// Stores the writes of a call to the chain's service, at the expense of its caller's storage quota. Deletions come
+/// first, so that their refunds count (S4).
+pub(super) fn put_for_service(draft: &mut Draft<'_>, payer: AccountId, writes: Writes) -> Outcome {
+    let owner = SERVICE.account();
     let (deletions, values): (Vec<_>, Vec<_>) = writes.into_iter().partition(|(_, value)| value.is_none());
     for (key, value) in deletions.into_iter().chain(values) {
         let before = entry(draft, owner, &key)?;

@@ -1,4 +1,8 @@
-//! Validates governance proposals (R51, R52, R53), and applies validator set changes.
+//! Validates governance proposals (rules R51, R52, R53 in `docs/internals/protocol.md`), and applies validator set
+//! changes.
+//!
+//! In stored names, a *seat* is a validator's place in the set, and a *card* is its signed descriptor. `Seated` records
+//! that a consensus key has been used, and `presence` is the new consensus key's signature on the change.
 
 use crate::pending_state::{Draft, Outcome};
 use quorate_types::decision::{GovernanceProposal, ProposalError};
@@ -70,11 +74,13 @@ fn check_set_change<R: StateReader>(
     }
     let Some(identity) = change.leaves else { return Ok(TimestampMs::default()) };
     let Some(entry) = state.validator_entry(identity)? else { return Ok(TimestampMs::default()) };
+    // Tests inject these bugs to show that the suite detects them.
     let bug =
         if change.keeps_identity() { InjectedBug::OlderRenewalCounts } else { InjectedBug::OldRemovalCounts };
     if bug.is_injected() {
         return Ok(TimestampMs::default());
     }
+    // A key rotation must be approved at least `KEYS_KEPT_MS` after the last one, and a removal after the admission.
     let keys_until = entry.changed_ms.0.saturating_add(KEYS_KEPT_MS).saturating_sub(1);
     Ok(if change.keeps_identity() { TimestampMs(keys_until) } else { entry.taken_ms })
 }

@@ -1,4 +1,7 @@
-//! Links accounts and assets to their reserved Ethereum addresses (C11).
+//! Links accounts and assets to their reserved Ethereum addresses (rule C11 in `docs/internals/contracts.md`).
+//!
+//! Contracts know only 20-byte addresses. Each native account and asset has one that is derived from its id, and can
+//! use it once a permanent *link* entry maps that address back to the id.
 
 use crate::pending_state::{Draft, Outcome, ensure};
 use quorate_types::contracts::{LinkKind, account_address, asset_address};

@@ -1,4 +1,5 @@
-//! Runs a call of the registry or the service outside a block. Both are native code, which the EVM cannot reach.
+//! Simulates a call of the registry (memberships and chain settings) or of the service (an application that is compiled
+//! into the node) outside a block. Both are native code, which the EVM cannot reach.
 
 use super::{registry_calls, service_calls};
 use crate::engine::{Call, ContractEngine, Environment, Run};
@@ -24,6 +25,7 @@ pub fn simulate_native_call(
         return Ok(None);
     }
     let parameters = state.parameters()?;
+    // The environment has only whole seconds, so the time is rounded up.
     let time = TimestampMs(environment.timestamp.saturating_add(1).saturating_mul(1_000));
     let mut draft = Draft::new(state, ProtocolVersion::after(state)?, &parameters, Height::ZERO, time, 1)?;
     let actor = state.address_owner(call.sender)?.unwrap_or_else(|| call.sender.account());

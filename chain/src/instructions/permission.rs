@@ -1,8 +1,8 @@
 //! The permissions that determine which accounts may perform which operations.
 //!
-//! From protocol version 2, execution consults the table [`RIGHTS`], which `quorate genesis rights`
-//! and docs/reference/instructions.md also show. `permitted_in_version_1` implements the coarser
-//! permissions of version 1.
+//! From protocol version 2, execution consults the table [`RIGHTS`], which `quorate genesis rights` and
+//! docs/reference/instructions.md also show. `permitted_in_version_1` implements the coarser permissions of version 1.
+//! Numbers such as V7 are rules in `docs/internals/version-4.md`.
 
 use super::admins::{self, is_chain_admin};
 use super::wallets::{is_contract, is_system, is_wallet};
@@ -102,66 +102,37 @@ const fn right(act: Action, what: &'static str, who: &'static [Relationship]) ->
 
 /// The permissions from protocol version 2 on, as `quorate genesis rights` prints them. An account may
 /// perform one of these operations only if the table lists it.
-pub static RIGHTS: [Right; 18] = [
-    right(
-        Action::Organisations,
-        "create, freeze, close or reopen an organisation",
-        &[Relationship::ChainAdmin],
-    ),
-    right(
-        Action::Register,
-        "create an account",
-        &[Relationship::OrganisationAdmin, Relationship::ChainAdmin],
-    ),
-    right(
-        Action::RegisterMember,
-        "create a member without an organisation",
-        &[Relationship::Member, Relationship::ChainAdmin],
-    ),
-    right(
-        Action::SetOrganisation,
-        "assign an account without an organisation to one",
-        &[Relationship::ChainAdmin],
-    ),
-    right(
-        Action::SetKeys,
-        "replace an account's keys",
-        &[Relationship::Itself, Relationship::OrganisationAdminAbove, Relationship::ChainAdmin],
-    ),
-    right(
-        Action::SetRoles,
-        "change an account's roles, except for issuer",
-        &[Relationship::OrganisationAdmin, Relationship::ChainAdmin],
-    ),
-    right(Action::SetIssuer, "grant or revoke the issuer role", &[Relationship::ChainAdmin]),
-    right(Action::Freeze, "freeze an account", &[Relationship::OrganisationAdmin, Relationship::ChainAdmin]),
-    right(
-        Action::Thaw,
-        "unfreeze an account",
-        &[Relationship::OrganisationAdminWhoFroze, Relationship::ChainAdmin],
-    ),
-    right(
-        Action::Close,
-        "close an account that holds no assets",
-        &[Relationship::Itself, Relationship::OrganisationAdmin, Relationship::ChainAdmin],
-    ),
-    right(Action::Spend, "transfer or burn an account's assets", &[Relationship::Itself]),
-    right(Action::CreateAsset, "create an asset", &[Relationship::Issuer]),
-    right(Action::Mint, "mint an asset", &[Relationship::AssetIssuer]),
-    right(Action::FreezeHolder, "freeze a holder of an asset", &[Relationship::AssetIssuer]),
-    right(
-        Action::ThawHolder,
-        "unfreeze a holder of an asset",
-        &[Relationship::AssetIssuer, Relationship::ChainAdmin],
-    ),
-    right(Action::PutData, "write a data entry", &[Relationship::Owner, Relationship::NamespaceOfClosed]),
-    right(
-        Action::DeleteData,
-        "delete a data entry",
-        &[Relationship::Owner, Relationship::NamespaceOfClosed, Relationship::AdminOfClosed],
-    ),
-    right(Action::TransferData, "transfer a data entry to another account", &[Relationship::Owner]),
-];
+pub static RIGHTS: [Right; 18] = {
+    use Relationship::*;
+    [
+        right(Action::Organisations, "create, freeze, close or reopen an organisation", &[ChainAdmin]),
+        right(Action::Register, "create an account", &[OrganisationAdmin, ChainAdmin]),
+        right(Action::RegisterMember, "create a member without an organisation", &[Member, ChainAdmin]),
+        right(Action::SetOrganisation, "assign an account without an organisation to one", &[ChainAdmin]),
+        right(Action::SetKeys, "replace an account's keys", &[Itself, OrganisationAdminAbove, ChainAdmin]),
+        right(
+            Action::SetRoles,
+            "change an account's roles, except for issuer",
+            &[OrganisationAdmin, ChainAdmin],
+        ),
+        right(Action::SetIssuer, "grant or revoke the issuer role", &[ChainAdmin]),
+        right(Action::Freeze, "freeze an account", &[OrganisationAdmin, ChainAdmin]),
+        right(Action::Thaw, "unfreeze an account", &[OrganisationAdminWhoFroze, ChainAdmin]),
+        right(
+            Action::Close,
+            "close an account that holds no assets",
+            &[Itself, OrganisationAdmin, ChainAdmin],
+        ),
+        right(Action::Spend, "transfer or burn an account's assets", &[Itself]),
+        right(Action::CreateAsset, "create an asset", &[Issuer]),
+        right(Action::Mint, "mint an asset", &[AssetIssuer]),
+        right(Action::FreezeHolder, "freeze a holder of an asset", &[AssetIssuer]),
+        right(Action::ThawHolder, "unfreeze a holder of an asset", &[AssetIssuer, ChainAdmin]),
+        right(Action::PutData, "write a data entry", &[Owner, NamespaceOfClosed]),
+        right(Action::DeleteData, "delete a data entry", &[Owner, NamespaceOfClosed, AdminOfClosed]),
+        right(Action::TransferData, "transfer a data entry to another account", &[Owner]),
+    ]
+};
 
 impl Relationship {
     /// Returns a description of the accounts that this value stands for, for display.
@@ -193,8 +164,9 @@ pub(super) fn permitted(act: Action, is: impl Fn(Relationship) -> bool) -> bool 
     RIGHTS.iter().any(|right| right.act == act && right.who.iter().any(|who| is(*who)))
 }
 
-/// Returns the account for which an instruction acts. It always exists, because validation rejects unknown
-/// actors. An independent account can act while its organisation is not active, but lacks the role `admin` then (V7).
+/// Returns the account for which an instruction acts. It always exists, because validation rejects unknown actors. An
+/// account that has not consented to its organisation may be able to act while that organisation is not active, but
+/// lacks the role `admin` then (V7).
 pub(super) fn acting(draft: &Draft<'_>, actor: AccountId) -> Outcome<Account> {
     let mut account = draft.account_entry(actor)?.ok_or(ExecutionError::UnknownAccount)?;
     if draft.explicit_consent
@@ -206,7 +178,8 @@ pub(super) fn acting(draft: &Draft<'_>, actor: AccountId) -> Outcome<Account> {
     Ok(account)
 }
 
-/// Returns an account's standing, in which `agreed` tells whether its organisation may perform an operation on it (V7, V8).
+/// Returns an account's flags for a permission check. Their field `agreed` tells whether the account has consented as
+/// far as its organisation's admins need for this operation (V7, V8).
 pub(super) fn membership_flags_for(
     draft: &Draft<'_>,
     act: Action,
@@ -215,10 +188,12 @@ pub(super) fn membership_flags_for(
 ) -> Outcome<MembershipFlags> {
     let has_consented = has_consented(draft, id, account)?;
     let agreed = match act {
-        // A suspended office may lack the role `issuer`, which otherwise protects its keys (V11).
+        // The role `issuer` protects an account's keys from its organisation. An account that holds the powers over a
+        // controlled asset (the *office*) keeps that protection without the role (V11).
         Action::SetKeys => has_consented && !holds_office(draft, id)?,
         _ if has_consented || draft.parameters.open => has_consented,
         Action::Freeze | Action::Thaw if draft.explicit_consent => true,
+        // A marked account has acted without consenting. On a permissioned chain, acting is enough.
         _ => account.nonce.0 > 0 || is_marked(draft, id)?,
     };
     Ok(MembershipFlags { agreed, ..draft.membership_flags(id)? })
@@ -270,17 +245,14 @@ pub(super) fn may(
 ) -> Outcome {
     let acting = acting(draft, actor)?;
     if !draft.rules.rights_table {
-        return ensure(
-            permitted_in_version_1(act, &acting, actor == id, account.organisation),
-            ExecutionError::NotPermitted,
-        );
+        let is_permitted = permitted_in_version_1(act, &acting, actor == id, account.organisation);
+        return ensure(is_permitted, ExecutionError::NotPermitted);
     }
     if is_wallet(draft.rules, id) {
+        // A wallet's key cannot be replaced, and a contract can only be frozen and thawed.
         let is_freeze = matches!(act, Action::Freeze | Action::Thaw) && !is_system(draft.rules, id);
-        ensure(
-            is_freeze || (act != Action::SetKeys && !is_contract(draft, id)?),
-            ExecutionError::NotPermitted,
-        )?;
+        let is_allowed = is_freeze || (act != Action::SetKeys && !is_contract(draft, id)?);
+        ensure(is_allowed, ExecutionError::NotPermitted)?;
     }
     let case = PermissionQuery {
         actor: &acting,

@@ -1,5 +1,8 @@
-//! Executes the instructions for private data (P1 to P13). Each function makes its checks in the order of the
-//! error table in rule P13 of the private data specification.
+//! Executes the instructions for private data (rules P1 to P13 in `docs/internals/private-data.md`). Each function
+//! makes its checks in the order of the error table in P13.
+//!
+//! Organisations share a *collection* of records under signed *terms*. The contents stay in their *vaults* (off-chain
+//! stores), and the chain has only a salted hash of each record, its *commitment*.
 
 use crate::pending_state::{Draft, Outcome, ensure};
 use quorate_types::crypto::check_registrable;
@@ -18,16 +21,6 @@ pub(super) fn terms_of(draft: &Draft<'_>, collection: CollectionId) -> Outcome<T
     Ok(draft.collection_entry(collection)?.ok_or(Failure::UnknownCollection)?.terms)
 }
 
-fn current_record(
-    draft: &Draft<'_>,
-    collection: CollectionId,
-    commitment: Commitment,
-) -> Outcome<RecordEntry> {
-    let record = draft.record_entry(collection, commitment)?.ok_or(Failure::UnknownRecord)?;
-    ensure(record.is_current(draft.timestamp_ms), Failure::RecordNotCurrent)?;
-    Ok(record)
-}
-
 fn record_value(record: RecordEntry) -> Option<StateValue> {
     Some(StateValue::PrivateRecord(Box::new(record)))
 }
@@ -35,7 +28,8 @@ fn record_value(record: RecordEntry) -> Option<StateValue> {
 pub(super) fn require(draft: &Draft<'_>, collection: CollectionId, commitment: Commitment) -> Outcome {
     match draft.record_entry(collection, commitment)? {
         Some(record) => ensure(record.is_current(draft.timestamp_ms), Failure::RecordNotCurrent),
-        // The head exists exactly if the collection does. This second read ends the transaction, so it happens only once.
+        // A collection's head (the end of its record list) exists exactly if the collection does. Both outcomes of this
+        // second read fail the transaction, so a transaction makes it at most once.
         None if draft.get(&StateKey::CollectionHead(collection))?.is_some() => {
             Err(Failure::UnknownRecord.into())
         }
@@ -165,7 +159,9 @@ pub(super) fn append(
     let StorageClaim { collection, commitment, actor, replaces, .. } = *claim;
     ensure(draft.record_entry(collection, commitment)?.is_none(), Failure::RecordExists)?;
     if let Some(replaced) = replaces {
-        let record = RecordEntry { replaced_by: commitment, ..current_record(draft, collection, replaced)? };
+        let record = draft.record_entry(collection, replaced)?.ok_or(Failure::UnknownRecord)?;
+        ensure(record.is_current(draft.timestamp_ms), Failure::RecordNotCurrent)?;
+        let record = RecordEntry { replaced_by: commitment, ..record };
         draft.put(StateKey::PrivateRecord(collection, replaced), record_value(record))?;
     }
     let head = draft.collection_head(collection)?;

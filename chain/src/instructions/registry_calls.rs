@@ -1,4 +1,8 @@
-//! Executes the calls of the registry, which is native code (V5 to V10).
+//! Executes the calls of the registry (V5 to V10). The registry looks like a contract, but is native code. It changes
+//! chain settings and accounts' organisations, and gives an issuer powers over its asset. The address that holds those
+//! powers is the asset's *office*.
+//!
+//! The numbered rules are in `docs/internals/`: `version-4.md` (V5) and `services.md` (S1).
 
 use super::accounts::{register, set_membership};
 use super::admins::is_chain_admin;
@@ -29,7 +33,7 @@ use quorate_types::state::{
 
 /// The reason why a call of the registry fails.
 enum Failure {
-    /// A released error code fits, or the state cannot be read.
+    /// The call fails with an ordinary receipt error, or the state cannot be read.
     Stopped(Abort),
     /// The call reverts with the error of `Registry.sol` that has this signature.
     Reverted(&'static str),
@@ -112,7 +116,8 @@ fn set_setting(draft: &mut Draft<'_>, setting: Setting, approvals: &Approvals) -
 /// Stores the setting that the block has changed, if any.
 pub(crate) fn end_block(draft: &mut Draft<'_>) -> Result<(), StateError> {
     let Some(setting) = draft.contracts.setting else { return Ok(()) };
-    // If a later step has failed the call's transaction, the time of the decision was rolled back.
+    // `set_setting` has set `decided` to the block's time. If a later step failed that transaction, this was rolled
+    // back, and the setting must not be stored.
     if draft.rules_entry()?.decided != draft.timestamp_ms {
         return Ok(());
     }
@@ -130,7 +135,7 @@ fn admit(draft: &mut Draft<'_>, actor: AccountId, wallet: Address) -> Logged {
     log("Admitted(address,bytes32)", &[wallet.into(), organisation_word(organisation)], &[])
 }
 
-/// Fails unless an organisation is active. An account would lock its money by submitting to any other.
+/// Fails unless an organisation is active. An account would lock its money by joining a frozen or closed one.
 fn require_active(draft: &Draft<'_>, id: OrganisationId) -> Result<(), Failure> {
     let organisation = draft.organisation_entry(id)?.ok_or(ExecutionError::UnknownOrganisation)?;
     require(organisation.status == AccountStatus::Active, "WrongOrganisation()")
@@ -169,7 +174,8 @@ fn dismiss(draft: &mut Draft<'_>, actor: AccountId, id: AccountId) -> Logged {
     require(account.organisation.is_some(), "WrongOrganisation()")?;
     require(!has_consented(draft, id, &account)?, "AgreementMissing()")?;
     let admin = acting(draft, actor)?;
-    // The organisation has no other way to remove an account that can act without ever consenting.
+    // With `explicit_consent`, or once it is marked as having acted without consent, an account can act without ever
+    // consenting. Its organisation has no other way to remove it.
     let is_unmanaged = draft.parameters.open && (draft.explicit_consent || is_marked(draft, id)?);
     let may = is_chain_admin(&admin) || (is_unmanaged && is_admin_of(&admin, account.organisation));
     ensure(may, ExecutionError::NotPermitted)?;

@@ -1,4 +1,8 @@
-//! Executes the operations of the chain's service, and checks them for mempools (S3 to S7).
+//! Executes the operations of the chain's service, and checks them for mempools (rules S3 to S7 in
+//! `docs/internals/services.md`).
+//!
+//! A *service* is a deterministic application that is compiled into the node. An *operation* is a contract call to the
+//! address [`SERVICE`], which runs that application instead of the EVM.
 
 use super::data::put_for_service;
 use crate::engine::{Call, Effects, Run, RunResult, call_of};
@@ -87,7 +91,8 @@ pub fn check_operations<R: StateReader>(
         let call = call_of(Address::default(), &step.instruction);
         let Some(call) = call.filter(|call| call.to == Some(SERVICE)) else { continue };
         if !rules.system_contracts {
-            // Nodes of earlier releases must accept the same calls, or they would suspect each other as primaries.
+            // Nodes of earlier releases must accept the same calls, or a node would suspect a primary of censoring a
+            // call that only it has accepted.
             let needed = intrinsic_gas(call.input, false, &call.access_list);
             if call.gas < needed {
                 return Err(ContractRejection::IntrinsicGas { gas: call.gas, needed }.into());

@@ -1,10 +1,11 @@
-//! Writes the storage slots of contracts (C23).
+//! Writes the storage slots of contracts (rule C23 in `docs/internals/contracts.md`).
 
 use crate::pending_state::{Draft, Outcome, entry_bytes};
 use quorate_types::ids::{AccountId, Word};
 use quorate_types::state::{StateKey, StateValue};
 
-/// Writes or clears a storage slot. Returns its size in bytes if it is new, and otherwise 0.
+/// Writes or clears a storage slot. Returns its size in bytes if it is new, and otherwise 0. The caller must charge
+/// those bytes to `actor`. A slot keeps its first payer, who is refunded when it is cleared.
 pub(super) fn write_slot(
     draft: &mut Draft<'_>,
     actor: AccountId,

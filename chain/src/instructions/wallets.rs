@@ -1,5 +1,7 @@
 //! The rules that protocol version 3 adds for the identifiers of ECDSA keys and passkeys (key names), for
 //! accounts with an Ethereum address (wallet accounts) and for contracts (C4, C12, C13).
+//!
+//! The numbered rules are in `docs/internals/`: `contracts.md` (C4) and `version-4.md` (V5).
 
 use crate::pending_state::{Draft, Outcome};
 use quorate_types::codec::List;
@@ -20,7 +22,7 @@ pub(super) fn is_zero_address(rules: &ProtocolVersion, id: AccountId) -> bool {
     is_wallet(rules, id) && id.0.ends_with(&[0; 20])
 }
 
-/// Returns whether the account is that of the registry, the escrow or the service (V5).
+/// Returns whether the account is that of a built-in system contract: the registry, the escrow or the service (V5).
 #[inline]
 pub(super) fn is_system(rules: &ProtocolVersion, id: AccountId) -> bool {
     rules.system_contracts && matches!(id.wallet_address(), Some(REGISTRY | ESCROW | SERVICE))

@@ -1,4 +1,5 @@
-//! Applies the changes of a successful EVM transaction to the ledger (C13, C21, C22, C23).
+//! Applies the changes of a successful EVM transaction to the ledger (rules C13, C21, C22, C23 in
+//! `docs/internals/contracts.md`).
 //!
 //! The result does not depend on the order of the changes. Only the calling account's storage quota or a
 //! fault of the EVM can fail this stage, so a callee cannot fail its caller here.
@@ -56,8 +57,12 @@ pub(super) fn write_back(
     holdings.sort_unstable_by_key(|HoldingChange { balance, frozen }| {
         (balance.after > balance.before, *frozen, balance.account, balance.asset)
     });
-    for change in &holdings {
-        write_holding(draft, actor, change)?;
+    for &HoldingChange { balance, frozen } in &holdings {
+        if draft.account(balance.account)?.is_none() {
+            let account = StateValue::Account(new_account(draft));
+            draft.put_paid(StateKey::Account(balance.account), Some(account), actor, None)?;
+        }
+        put_holding(draft, actor, balance.account, balance.asset, Holding { amount: balance.after, frozen })?;
     }
     if new_bytes > 0 {
         draft.charge_state(actor, 0, new_bytes)?;
@@ -65,19 +70,6 @@ pub(super) fn write_back(
     balances.extend(holdings.iter().map(|holding| holding.balance));
     balances.sort_unstable_by_key(|change| (change.account, change.asset));
     Ok(balances)
-}
-
-/// Writes the balance of an asset, and gives its holder an account if it has none.
-fn write_holding(
-    draft: &mut Draft<'_>,
-    actor: AccountId,
-    &HoldingChange { balance: change, frozen }: &HoldingChange,
-) -> Outcome {
-    if draft.account(change.account)?.is_none() {
-        let account = StateValue::Account(new_account(draft));
-        draft.put_paid(StateKey::Account(change.account), Some(account), actor, None)?;
-    }
-    put_holding(draft, actor, change.account, change.asset, Holding { amount: change.after, frozen })
 }
 
 /// Returns the new account to create when an EVM transaction changes an address that has none.
