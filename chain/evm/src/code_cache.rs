@@ -1,4 +1,6 @@
 //! A bounded cache of analysed contract code.
+//!
+//! Numbers such as C8 are rules in `docs/internals/contracts.md`.
 
 use hashlink::LruCache;
 use parking_lot::Mutex;

@@ -1,7 +1,7 @@
-//! Charges gas for the code that a call loads beyond its allowance (V17).
+//! Charges gas for the code that a call loads beyond its allowance (rule V17 in `docs/internals/version-4.md`).
 //!
-//! Within the allowance, the instructions are Ethereum's own, so that every call of protocol version 3 that succeeds has the same
-//! result in version 4.
+//! The allowance is one byte for each unit of the call's gas limit, plus 24,576 bytes. Within it, the instructions are
+//! Ethereum's own, so that every call of protocol version 3 that succeeds has the same result in version 4.
 
 use crate::database::{Context, ReadFailed};
 use quorate_types::contracts::CODE_BYTES_MAX;
@@ -39,12 +39,14 @@ fn charge<'a, 'b>(running: Running<'a, 'b>, depth: usize) -> Result<Running<'a, 
     let address = Address::from_word(running.interpreter.stack.peek(depth)?.into());
     let gas = &mut running.interpreter.gas;
     if gas.remaining() < running.host.gas_params().cold_account_additional_cost() {
-        // This fails for a cold account, before the read that the frame cannot pay for.
+        // The flags mean: load no code, and fail if the account is cold (EIP-2929). The frame cannot pay for a cold
+        // read, so it must fail before one is made.
         running.host.load_account_info_skip_cold_load(address, false, true)?;
     }
     let database = &mut running.host.journaled_state.database;
     let fatal = |ReadFailed| InstructionResult::FatalExternalError;
     let Some(hash) = database.unloaded_code(address).map_err(fatal)? else { return Ok(running) };
+    // Each byte beyond the free ones costs one gas. The size is checked first, so that unpaid code is never loaded.
     let affordable = free.saturating_add(gas.remaining());
     if affordable < CODE_BYTES_MAX as u64 || !database.can_load(address, affordable).map_err(fatal)? {
         return Err(InstructionResult::OutOfGas);

@@ -1,4 +1,6 @@
 //! Presents the ledger's state to revm.
+//!
+//! The numbered rules are in `docs/internals/`: `contracts.md` (C26) and `version-4.md` (V17).
 
 use crate::code_cache::CodeCache;
 use crate::conversions::{native_address, word};
@@ -85,7 +87,7 @@ impl<'a> Database<'a> {
         }
     }
 
-    /// Returns the bytes of the next load for which no frame pays (V17).
+    /// Returns how many bytes of the next contract's code can be loaded without paying gas for them (V17).
     pub(crate) fn free_code_bytes(&self) -> u64 {
         self.code_allowance.map_or(0, |left| left.max(CODE_BYTES_MAX as u64))
     }
@@ -95,7 +97,8 @@ impl<'a> Database<'a> {
     }
 
     /// Checks that an address has at most `bytes` of unloaded code, without loading it. `bytes` must be at least
-    /// [`CODE_BYTES_MAX`]. Longer code ends the allowance, so that a call cannot repeat this read for free.
+    /// [`CODE_BYTES_MAX`]. If the code is longer, `code_allowance` is used up, so that a call cannot repeat this read
+    /// for free.
     pub(crate) fn can_load(&mut self, address: evm::Address, bytes: u64) -> Result<bool, ReadFailed> {
         if bytes < self.largest_code_bytes
             && let Some(hash) = self.unloaded_code(address)?

@@ -1,4 +1,4 @@
-//! Applies Quorate's rules for permissions to every call frame (C14, C19, C20).
+//! Applies Quorate's rules for permissions to every call frame (rules C14, C19, C20 in `docs/internals/contracts.md`).
 
 use crate::conversions::native_address;
 use crate::database::Context;
@@ -34,6 +34,7 @@ impl PermissionedEvm<'_> {
         let is_unknown =
             || target.status.is_none() && self.inner.ctx.journal_ref().state[&call.target_address].is_empty();
         let cannot_receive = || target.rejects_value() || (!self.open && is_unknown());
+        // Calling the CREATE2 factory creates a contract, so it needs the same permission.
         (!self.may_deploy && native_address(call.bytecode_address) == CREATE2_FACTORY)
             || (call.transfers_value() && cannot_receive())
     }

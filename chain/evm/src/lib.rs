@@ -18,6 +18,8 @@
 //!     LedgerOptions::default().with_executor(Arc::new(EvmExecutor::default())).open(data, genesis)
 //! }
 //! ```
+//!
+//! Numbers such as C29 are rules in `docs/internals/contracts.md`.
 
 // Any change to a result is a change of consensus, and so is an update of revm that causes one (C29).
 
@@ -67,8 +69,8 @@ pub fn engine_faults() -> u64 {
 
 static SERVICES: OnceLock<Services> = OnceLock::new();
 
-/// Gives every [`EvmExecutor`] of this process these services. They belong to the program, so that no node, tool or trace can
-/// run without them.
+/// Gives every [`EvmExecutor`] of this process these services (deterministic applications in Rust, which transactions
+/// can call). They belong to the program, so that no node, tool or trace can run without them.
 ///
 /// # Panics
 /// Panics if it is called twice, or if the program is built with `panic = "abort"`. One operation could then stop all nodes.
@@ -188,7 +190,8 @@ impl ContractEngine for EvmExecutor {
         environment: &Environment,
         call: &Call<'_>,
     ) -> Result<Run, StateError> {
-        // In a block, a call of the registry or the service never reaches the engine.
+        // In a block, a call of native code (the registry of memberships and settings, or a service) never reaches the
+        // engine. Outside a block, it is simulated here.
         if let Some(run) = simulate_native_call(self, state, environment, call)? {
             return Ok(run);
         }

@@ -1,4 +1,6 @@
-//! Recognises the panics that this machine causes, which other nodes do not have with the same call (C29).
+//! Recognises the panics that this machine causes, such as by a lack of memory (rule C29 in
+//! `docs/internals/contracts.md`). Other nodes do not have them with the same call, so they must never become a call's
+//! result.
 
 use std::any::Any;
 

@@ -1,4 +1,5 @@
-//! Logs each opcode that the EVM executes, in the format of geth's default tracer (C33).
+//! Logs each opcode that the EVM executes, in the format of geth's default tracer (rule C33 in
+//! `docs/internals/contracts.md`).
 //!
 //! Entries are written as JSON at once, because that form is compact and because the limits count its bytes.
 

@@ -1,4 +1,5 @@
-//! Ethereum's precompiled contracts, protected from this machine's shortages (C29).
+//! Ethereum's precompiled contracts, set up so that a lack of memory or random numbers on this machine cannot change
+//! their results (rule C29 in `docs/internals/contracts.md`).
 
 use p256::EncodedPoint;
 use p256::ecdsa::signature::hazmat::PrehashVerifier;
@@ -36,6 +37,7 @@ fn confirm_rejection(input: &[u8], mut output: PrecompileOutput) -> PrecompileOu
     let lacked_memory = io::Error::last_os_error().kind() == io::ErrorKind::OutOfMemory;
     let is_rejected = output.is_success() && output.bytes.is_empty();
     if is_rejected && lacked_memory && verify_without_allocating(input).is_some() {
+        // The precompile returns the word 1 for a valid signature.
         output.bytes = B256::with_last_byte(1).into();
     }
     output

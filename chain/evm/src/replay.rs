@@ -1,4 +1,5 @@
-//! Executes a call or a committed block again, and returns the EVM call frames and opcodes that ran (C33).
+//! Executes a call or a committed block again, and returns the EVM call frames and opcodes that ran (rule C33 in
+//! `docs/internals/contracts.md`).
 
 use crate::EvmExecutor;
 use crate::opcodes::{OPCODE_LOG_BYTES_MAX, OpcodeLog, OpcodeLogger, OpcodeOptions};
@@ -41,6 +42,7 @@ pub struct Trace {
 }
 
 /// Records the calls of one request, which share the size limits.
+#[derive(Default)]
 struct Recording {
     recorder: Recorder,
     opcodes: Option<OpcodeOptions>,
@@ -49,10 +51,6 @@ struct Recording {
 }
 
 impl Recording {
-    fn new(opcodes: Option<OpcodeOptions>) -> Self {
-        Self { recorder: Recorder::default(), opcodes, logged: 0 }
-    }
-
     /// Runs a call and returns its frames. If the request asks for opcodes, it appends them to `log`.
     fn run(
         &mut self,
@@ -62,20 +60,24 @@ impl Recording {
         call: &Call<'_>,
         log: &mut OpcodeLog,
     ) -> Result<(Run, Vec<Frame>), StateError> {
-        let Some(options) = self.opcodes else {
-            return evm.record(state, environment, call, &mut self.recorder);
-        };
         let before = log.entries.len();
-        let room = OPCODE_LOG_BYTES_MAX.saturating_sub(self.logged);
-        self.recorder.opcodes = Some(Box::new(OpcodeLogger::new(std::mem::take(log), options, room)));
-        let traced = evm.record(state, environment, call, &mut self.recorder)?;
+        if let Some(options) = self.opcodes {
+            let room = OPCODE_LOG_BYTES_MAX.saturating_sub(self.logged);
+            self.recorder.opcodes = Some(Box::new(OpcodeLogger::new(std::mem::take(log), options, room)));
+        }
+        let request = Request { recorder: Some(&mut self.recorder), ..Request::new(environment, call) };
+        let run = match simulate_native_call(evm, state, environment, call)? {
+            Some(run) => run,
+            None => evm.guarded(state, request, |_| ())?.0,
+        };
+        let frames = self.recorder.finish(call, &run);
         match self.recorder.opcodes.take() {
             Some(logger) => *log = logger.log,
-            // A crash of the EVM has dropped the logger.
-            None => log.is_truncated = true,
+            // If there was a logger, a crash of the EVM has dropped it.
+            None => log.is_truncated |= self.opcodes.is_some(),
         }
         self.logged += log.entries.len().saturating_sub(before);
-        Ok(traced)
+        Ok((run, frames))
     }
 
     fn check_size(&self) -> Result<(), TraceError> {
@@ -144,7 +146,7 @@ impl EvmExecutor {
         call: &Call<'_>,
         opcodes: Option<OpcodeOptions>,
     ) -> Result<(Run, Vec<Frame>, OpcodeLog), TraceError> {
-        let mut recording = Recording::new(opcodes);
+        let mut recording = Recording { opcodes, ..Recording::default() };
         let mut log = OpcodeLog::default();
         let (run, frames) = recording.run(self, state, environment, call, &mut log)?;
         recording.check_size()?;
@@ -167,7 +169,7 @@ impl EvmExecutor {
         let wanted = transactions.iter().skip(positions.start).map(|one| (one.id(), Recorded::default()));
         let engine = Tracing {
             evm: self,
-            recording: RefCell::new(Recording::new(opcodes)),
+            recording: RefCell::new(Recording { opcodes, ..Recording::default() }),
             wanted: RefCell::new(wanted.collect()),
         };
         let transactions = List::new(transactions).map_err(|error| StateError::Store(error.0))?;
@@ -180,21 +182,5 @@ impl EvmExecutor {
             Trace { receipt, steps, opcodes }
         };
         Ok(executed.receipts.into_iter().skip(positions.start).map(trace).collect())
-    }
-
-    fn record(
-        &self,
-        state: &dyn StateReader,
-        environment: &Environment,
-        call: &Call<'_>,
-        recorder: &mut Recorder,
-    ) -> Result<(Run, Vec<Frame>), StateError> {
-        let request = Request { recorder: Some(recorder), ..Request::new(environment, call) };
-        let run = match simulate_native_call(self, state, environment, call)? {
-            Some(run) => run,
-            None => self.guarded(state, request, |_| ())?.0,
-        };
-        let frames = recorder.finish(call, &run);
-        Ok((run, frames))
     }
 }

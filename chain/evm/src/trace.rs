@@ -1,4 +1,4 @@
-//! Records the calls that an EVM transaction makes (C33).
+//! Records the calls that an EVM transaction makes (rule C33 in `docs/internals/contracts.md`).
 
 use crate::conversions::{self, native_address, word};
 use crate::database::Context;
@@ -112,7 +112,8 @@ impl Recorder {
         if self.frames.is_empty() {
             let kind = if call.to.is_some() { FrameKind::Call } else { FrameKind::Create };
             let mut frame = Frame::new(kind, call.sender, call.to, call.value, call.gas);
-            // Only the registry and the service have such results without running the EVM.
+            // Only the two native pseudo-contracts (the registry and the service) succeed or revert without running the
+            // EVM.
             match &run.result {
                 RunResult::Success(effects) => {
                     frame.logs = effects.logs.iter().map(|log| (0, log.clone())).collect();

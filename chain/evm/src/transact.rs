@@ -1,4 +1,6 @@
 //! Configures revm for one transaction and runs it (C15, C16).
+//!
+//! The numbered rules are in `docs/internals/`: `contracts.md` (C15) and `version-4.md` (V17).
 
 use crate::database::{Database, ReadFailed, Reads};
 use crate::frames::PermissionedEvm;
@@ -101,6 +103,7 @@ pub(crate) fn transact<'a>(reads: &'a Reads<'a>, request: Request<'_>) -> Result
     if transaction.value > U256::from(sender.balance.0) {
         return Err(AbortReason::Refused(RunResult::InsufficientBalance));
     }
+    // The target's own code must fit into the bytes that the call may load without paying for them.
     let free = database.free_code_bytes();
     if let TxKind::Call(target) = transaction.kind
         && !database.can_load(target, free).map_err(|ReadFailed| AbortReason::Fault)?

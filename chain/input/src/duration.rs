@@ -5,7 +5,7 @@ use std::time::Duration;
 /// Parses a duration such as `90d`, `6months` or `30min`.
 ///
 /// The units `m` and `M` are refused, because people write both for minutes and for months, and the wrong reading can
-/// delete data or keep a credential valid. Next to hours or seconds, as in `1h30m`, `m` is clear.
+/// delete data or keep a credential valid. `m` is accepted as minutes next to hours or seconds, as in `1h30m`.
 ///
 /// # Errors
 /// Returns the cause and the next step, without the text itself.

@@ -23,9 +23,11 @@ const LARGE_VALUES_MAX: usize = 2_000_000;
 /// A kind of file that users provide, with its limits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct FileKind {
-    name: &'static str,
+    /// The name in messages, with its article.
+    pub(crate) name: &'static str,
     bytes_max: usize,
-    values_max: usize,
+    /// The maximum number of JSON values.
+    pub(crate) values_max: usize,
 }
 
 impl FileKind {
@@ -87,14 +89,6 @@ impl FileKind {
     #[must_use]
     pub const fn bytes_max(self) -> usize {
         self.bytes_max
-    }
-
-    pub(crate) const fn values_max(self) -> usize {
-        self.values_max
-    }
-
-    pub(crate) const fn name(self) -> &'static str {
-        self.name
     }
 
     /// Returns the message for a file that exceeds the size limit.

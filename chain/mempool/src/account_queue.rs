@@ -13,7 +13,8 @@ use std::collections::BTreeMap;
 pub(super) struct Waiting {
     pub(super) transaction: Transaction,
     pub(super) arrival: u64,
-    /// The claim is boxed, because even a queue of one transaction allocates room for eleven.
+    /// The transaction's payer and cost. It is boxed, because a `BTreeMap` node has room for eleven values even if the
+    /// queue has only one.
     pub(super) claim: Option<Box<Claim>>,
 }
 
@@ -37,7 +38,8 @@ pub(super) struct Queue {
     /// The account's position in the round robin that selects transactions for blocks, or `None` if no
     /// transaction has its next nonce.
     pub(super) place: Option<Place>,
-    /// The position and the claim with which the account is in the order by shares.
+    /// The account's position in the [`FairOrder`], which divides blocks among payers, and the claim that it joined
+    /// with.
     position: Option<(Position, Claim)>,
 }
 

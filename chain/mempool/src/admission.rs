@@ -97,8 +97,8 @@ impl Mempool {
     /// `next` is the account's next nonce in the last committed state. A transaction for which
     /// [`Self::is_replacement`] holds takes the place of the pending one with its nonce.
     ///
-    /// `claim` is its claim on its payer's share of blocks and of the mempool. Transactions without one take turns
-    /// in the space that the others leave.
+    /// `claim` names the transaction's payer and cost, by which blocks and the mempool are shared fairly. Transactions
+    /// without one take turns in the space that the others leave.
     ///
     /// # Errors
     /// Returns the reason for the rejection. The account's transactions with nonces below `next` may have
@@ -128,7 +128,7 @@ impl Mempool {
         let mut displaced = Vec::new();
         if let Some(victims) = victims {
             displaced = self.make_room(account, growth, gapped, victims);
-            // If the rival itself was evicted, its bytes are no longer there to take over.
+            // If the transaction to be replaced was itself evicted, its bytes are no longer there to take over.
             if growth < bytes && self.with_nonce(account, nonce).is_none() {
                 displaced.extend(self.make_room(account, bytes, gapped, victims));
             }
@@ -180,7 +180,8 @@ impl Mempool {
         self.find_place(transaction, claim.as_ref(), next).map(drop)
     }
 
-    /// Checks that the nonce is free or the transaction replaces its rival, and that there is room.
+    /// Checks that the nonce is free or the transaction replaces its rival (the pending one with the same nonce), and
+    /// that there is room.
     fn find_place(
         &self,
         transaction: &Transaction,

@@ -21,8 +21,8 @@ struct Arrival {
 #[derive(Debug, Default)]
 pub(super) struct Arrivals {
     all: BTreeMap<u64, Arrival>,
-    /// The numbers of transactions behind a nonce gap and of ready ones, for each non-empty group of `SPAN`
-    /// consecutive arrivals. Its size is bounded by the arrivals since the oldest pending transaction.
+    /// The numbers of transactions behind a nonce gap and of ready ones, at the indices 0 and 1, for each non-empty
+    /// group of `SPAN` consecutive arrivals. Its size is bounded by the arrivals since the oldest pending transaction.
     counts: BTreeMap<u64, [usize; 2]>,
     next: u64,
 }
@@ -92,22 +92,22 @@ impl<'a> Iterator for Oldest<'a> {
         self.nth(0)
     }
 
-    fn nth(&mut self, mut passed: usize) -> Option<Self::Item> {
+    fn nth(&mut self, mut skip: usize) -> Option<Self::Item> {
         loop {
             for (_, Arrival { at, transaction, ready }) in self.span.by_ref() {
-                let counts = *ready == self.ready;
-                if counts && passed == 0 {
+                let is_wanted = *ready == self.ready;
+                if is_wanted && skip == 0 {
                     return Some((*at, transaction));
                 }
-                passed -= usize::from(counts);
+                skip -= usize::from(is_wanted);
             }
             let span = loop {
                 let (span, counts) = self.spans.next()?;
                 let count = counts[usize::from(self.ready)];
-                if passed < count {
+                if skip < count {
                     break *span;
                 }
-                passed -= count;
+                skip -= count;
             };
             self.span = self.all.range(span * SPAN..(span + 1) * SPAN);
         }

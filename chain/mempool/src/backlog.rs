@@ -1,4 +1,7 @@
 //! Estimates how many transactions would be selected before a new one.
+//!
+//! Blocks are shared equally among *groups*. A group is an organisation, or all accounts without one. A transaction is
+//! *cheap* if it takes at most 1/128 of a block, and otherwise *costly*.
 
 use super::Mempool;
 use super::claim::{Claim, Group};
@@ -20,20 +23,21 @@ impl Backlog {
     /// Returns the number of includable transactions.
     #[must_use]
     pub fn total(&self) -> usize {
-        self.0.iter().map(|line| line.transactions).sum()
+        self.0.iter().map(|backlog| backlog.transactions).sum()
     }
 
     /// Estimates how many transactions would be selected before a new one that follows `earlier` pending ones of its
-    /// account. The organisations take turns, and so do the accounts of each. Cheap transactions have a lane of their own.
+    /// account. The organisations take turns, and so do the accounts of each. A cheap transaction does not wait for its
+    /// group's costly ones.
     #[must_use]
     pub fn ahead_of(&self, claim: &Claim, earlier: usize) -> usize {
-        let own = self.0.iter().find(|line| line.group == claim.group);
-        let in_group = |line: &GroupBacklog| {
-            let accounts = line.cheap_accounts + if claim.is_cheap() { 0 } else { line.costly_accounts };
-            line.transactions.min(accounts.saturating_mul(earlier.saturating_add(1)))
+        let own = self.0.iter().find(|backlog| backlog.group == claim.group);
+        let in_group = |own: &GroupBacklog| {
+            let accounts = own.cheap_accounts + if claim.is_cheap() { 0 } else { own.costly_accounts };
+            own.transactions.min(accounts.saturating_mul(earlier.saturating_add(1)))
         };
-        let round_robin = own.map_or(0, in_group);
-        self.0.iter().map(|line| line.transactions.min(round_robin)).sum()
+        let turns = own.map_or(0, in_group);
+        self.0.iter().map(|backlog| backlog.transactions.min(turns)).sum()
     }
 }
 
@@ -41,12 +45,12 @@ impl Mempool {
     /// Counts the includable transactions. The cost grows with the number of organisations that have any.
     #[must_use]
     pub fn backlog(&self) -> Backlog {
-        let lines = self.shares.groups.iter().map(|(group, held)| {
+        let groups = self.shares.groups.iter().map(|(group, held)| {
             let order = self.fair.groups.get(group);
             let (cheap_accounts, costly_accounts) =
                 order.map_or((0, 0), |order| (order.cheap.len(), order.costly.len()));
             GroupBacklog { group: *group, transactions: held.transactions, cheap_accounts, costly_accounts }
         });
-        Backlog(lines.collect())
+        Backlog(groups.collect())
     }
 }

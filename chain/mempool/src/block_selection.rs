@@ -1,4 +1,8 @@
 //! Selects the transactions for the next block, and finds the oldest transaction that it could include.
+//!
+//! Selection first gives each *group* (an organisation, or all accounts without one) an equal share of the block, and
+//! then serves the accounts in a round robin. An account is *deferred* while its next transaction cannot be included.
+//! Numbers such as R38 are rules in `docs/internals/protocol.md`.
 
 use super::Mempool;
 use super::account_queue::Queue;

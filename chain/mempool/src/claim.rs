@@ -1,4 +1,5 @@
-//! What a transaction takes of a block, and whose share pays for it.
+//! A transaction's [`Claim`]: the fraction of a block that it takes, and the payer and organisation that are charged
+//! for it when blocks are shared fairly.
 
 use quorate_types::ids::{AccountId, OrganisationId};
 use quorate_types::instruction::Instruction;
@@ -8,7 +9,8 @@ use quorate_types::transaction::Transaction;
 
 /// The cost of a whole block. All costs are fractions of it.
 pub(super) const BLOCK: u64 = 1 << 28;
-/// The highest cost of a cheap transaction. With the default parameters, that is 15 KB or 160,000 gas.
+/// The highest cost of a *cheap* transaction, which may overtake the costlier ones of its organisation. With the
+/// default parameters, that is 15 KB or 160,000 gas.
 const CHEAP: u64 = BLOCK / 128;
 
 /// An organisation, or `None` for all accounts that have none.
@@ -21,6 +23,8 @@ pub struct Claim {
     pub(super) payer: AccountId,
     /// The largest fraction that the transaction takes of a block's work, bytes or number of transactions.
     pub(super) cost: u64,
+    /// Whether an admin pays for the transaction, and it only freezes or closes something. Such a transaction has
+    /// priority.
     pub(super) is_freeze: bool,
 }
 

@@ -1,4 +1,5 @@
-//! The rules for Ethereum transactions: they are found by their Keccak-256 hash, and replaced by a higher fee (C32).
+//! The rules for Ethereum transactions: they are found by their Keccak-256 hash, and replaced by a higher fee (rule C32
+//! in `docs/internals/contracts.md`).
 
 use crate::Mempool;
 use quorate_types::contracts::EthereumTransaction;

@@ -1,4 +1,8 @@
 //! Makes room in a full mempool. `eviction_order.rs` decides whose transactions are evicted first.
+//!
+//! An account's *next* transaction is the one with its next nonce, and a *gapped* one waits behind a missing nonce. A
+//! *group* is an organisation, or all accounts without one. A *cheap* transaction takes at most 1/128 of a block, and
+//! any other is *costly*.
 
 use super::account_queue::Queue;
 use super::claim::{Claim, Group};
@@ -11,7 +15,7 @@ use quorate_types::transaction::Transaction;
 /// The includable transactions that may be evicted for a new one. Those that cannot be included go before them.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Victims {
-    /// The group that loses the transactions that follow its accounts' next ones.
+    /// The group whose transactions are evicted, starting with those that are queued behind an account's next one.
     group: Group,
     /// Whether the group then loses costly next transactions.
     costly: bool,
@@ -45,6 +49,7 @@ impl Mempool {
         if (own + bytes).saturating_sub(own_max) > behind_it {
             return None;
         }
+        // Within a group, a cheap next transaction may evict costly ones, and an admin's freeze may evict any.
         let own_group = match claim.filter(|_| rank.is_none()) {
             Some(next) => Victims { group: next.group, costly: next.is_cheap(), cheap: next.is_freeze },
             None => Victims { group: share.group, costly: false, cheap: false },
@@ -71,7 +76,7 @@ impl Mempool {
         let fits = |used: usize, limit: usize| growth <= limit.saturating_sub(used);
         fits(self.bytes, self.limits.bytes_max)
             && fits(self.accounts.get(&account).map_or(0, Queue::bytes), self.limits.account_bytes_max())
-            && (!gapped || fits(self.shares.total().gapped.bytes, self.limits.gapped_bytes_max()))
+            && (!gapped || fits(self.shares.total().gapped.bytes, self.limits.account_bytes_max()))
     }
 
     /// Evicts transactions until one that has passed [`Self::find_room`] fits, and returns them.
@@ -132,7 +137,7 @@ impl Mempool {
         if !gapped {
             return of_all;
         }
-        of_all.max(over(self.shares.total().gapped, limits.gapped_max, limits.gapped_bytes_max()))
+        of_all.max(over(self.shares.total().gapped, limits.gapped_max, limits.account_bytes_max()))
     }
 
     /// Checks whether a new transaction may evict from the mempool the transaction that has another account's

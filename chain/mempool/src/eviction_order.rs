@@ -1,6 +1,6 @@
-//! Tracks how much each group and each account holds in the mempool. A full mempool first evicts the
-//! transactions that cannot be included, and then those of the group that holds the most. Among these, the
-//! account that holds the most loses its last transaction.
+//! Tracks how much each group (an organisation, or all accounts without one) and each account holds in the mempool. A
+//! full mempool first evicts the transactions that cannot be included, and then those of the group that holds the most.
+//! Among these, the account that holds the most loses its last transaction.
 
 use super::claim::Group;
 use quorate_types::ids::AccountId;
@@ -51,6 +51,8 @@ pub(super) enum Rank {
     Gapped,
 }
 
+const RANKS: [Rank; 3] = [Rank::Behind, Rank::Deferred, Rank::Gapped];
+
 /// The number and size of an account's transactions in each eviction rank, which is a class by how far a
 /// transaction is from inclusion in a block.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -65,10 +67,6 @@ pub(super) struct Share {
 }
 
 impl Share {
-    const fn ranks(&self) -> [(Rank, Amount); 3] {
-        [(Rank::Behind, self.behind), (Rank::Deferred, self.deferred), (Rank::Gapped, self.gapped)]
-    }
-
     pub(super) const fn of(&self, rank: Rank) -> Amount {
         match rank {
             Rank::Behind => self.behind,
@@ -81,15 +79,6 @@ impl Share {
     /// included only occupy unused space, so they are not divided into groups.
     fn group_in(&self, rank: Rank) -> Group {
         self.group.filter(|_| rank == Rank::Behind)
-    }
-
-    fn exchange(&self, before: &Self, after: &Self) -> Self {
-        Self {
-            behind: self.behind + after.behind - before.behind,
-            deferred: self.deferred + after.deferred - before.deferred,
-            gapped: self.gapped + after.gapped - before.gapped,
-            ..Self::default()
-        }
     }
 }
 
@@ -113,8 +102,10 @@ impl Shares {
         if before == after {
             return;
         }
-        self.total = self.total.exchange(before, after);
-        for (rank, _) in before.ranks() {
+        self.total.behind = self.total.behind + after.behind - before.behind;
+        self.total.deferred = self.total.deferred + after.deferred - before.deferred;
+        self.total.gapped = self.total.gapped + after.gapped - before.gapped;
+        for rank in RANKS {
             let [old, new] =
                 [before, after].map(|share| (rank, share.group_in(rank), share.of(rank).bytes, account));
             if old != new {
@@ -167,6 +158,7 @@ impl Shares {
     pub(super) fn fuller_than(&self, group: Group, bytes: usize) -> Option<Group> {
         let own = self.groups.get(&group).map_or(0, |held| held.weight());
         let (most, fullest) = self.groups.iter().map(|(group, held)| (held.weight(), *group)).max()?;
+        // The size counts twice, because one group gains it and the other loses it.
         (most > own + 2 * Amount { transactions: 1, bytes }.weight()).then_some(fullest)
     }
 
@@ -176,8 +168,8 @@ impl Shares {
     /// Transactions of a higher rank may always be evicted. Those of the same rank and group may be evicted
     /// only if their account would still hold more than the sender.
     pub(super) fn yield_to(&self, rank: Rank, own: &Share, bytes: usize, excess: usize) -> bool {
-        let further = self.total.ranks().into_iter().filter(|(other, _)| *other > rank);
-        if further.map(|(_, amount)| amount.bytes).sum::<usize>() >= excess {
+        let further = RANKS.into_iter().filter(|other| *other > rank);
+        if further.map(|other| self.total.of(other).bytes).sum::<usize>() >= excess {
             return true;
         }
         let fullest = self.fullest_accounts(rank, own.group_in(rank)).next();

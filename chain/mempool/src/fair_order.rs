@@ -1,4 +1,6 @@
-//! Orders the accounts' next transactions so that groups share blocks equally, and so do the payers in a group.
+//! Orders the accounts' next transactions so that groups share blocks equally, and so do the payers in a group. A group
+//! is an organisation, or all accounts without one. A *cheap* transaction takes at most 1/128 of a block, and any other
+//! is *costly*.
 //!
 //! A transaction gets a *tag* when it becomes its account's next one. The tag is the block space that its
 //! payer will have received with it, and a group's lowest tag goes first. Only commits are charged, so a
@@ -9,8 +11,9 @@ use super::usage::Usage;
 use quorate_types::ids::AccountId;
 use std::collections::BTreeMap;
 
-/// A group's cheap transactions may overtake its costly ones by the space of those, divided by this number.
-/// Thousands of accounts with costly transactions therefore cannot reduce a payer to a few payments per block.
+/// For each costly transaction, a group earns a credit of its cost divided by this number. The group's cheap
+/// transactions go first while that credit lasts. Thousands of accounts with costly transactions therefore cannot
+/// reduce a payer to a few payments per block.
 const CHEAP_DIVISOR: i64 = 8;
 
 /// A transaction's position in its group.
@@ -33,8 +36,8 @@ pub(super) struct GroupOrder {
 }
 
 impl GroupOrder {
-    /// Returns the tag of a transaction whose payer must receive `more` block space for it, in addition to
-    /// that for the transactions that already have a tag.
+    /// Returns the tag of a transaction that needs `more` block space beyond its payer's transactions that already have
+    /// a tag. An admin's freeze of an account gets the tag 0, so that it goes first.
     pub(super) fn tag(&self, claim: &Claim, more: u64) -> u64 {
         if claim.is_freeze { 0 } else { self.payers.promised(claim.payer) + more }
     }

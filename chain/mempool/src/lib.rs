@@ -26,10 +26,10 @@
 //!   paid for. A cheap transaction of that group still evicts a costly one, and an admin's freeze evicts any.
 //!   Long transactions cannot keep short ones out of the last quarter of the mempool.
 //!
-//! Of a group's next transactions, those that would be selected last are evicted first. Mempools differ, so a
-//! primary may have had no room for a transaction that another node holds. Such a primary is not suspected of
-//! censorship (R38): its mempool is full of includable transactions, so its blocks are full, and a full block
-//! never raises suspicion. Once its blocks have room, so has its mempool, and the nodes that still hold the
+//! Of a group's next transactions, those that would be selected last are evicted first. Mempools differ, so a primary
+//! may have had no room for a transaction that another node holds. Such a primary is not suspected of censorship (rule
+//! R38 in `docs/internals/protocol.md`): its mempool is full of includable transactions, so its blocks are full, and a
+//! full block never raises suspicion. Once its blocks have room, so has its mempool, and the nodes that still hold the
 //! transaction send it again.
 //!
 //! | file | content |
@@ -308,9 +308,9 @@ impl Mempool {
         }
     }
 
-    /// Returns the pending transactions that were last relayed at least `age_ms` ago, oldest first, and marks
-    /// them as relayed at `now`. The result stays within `transactions_max` and `bytes_max`, where each
-    /// transaction counts 4 extra bytes.
+    /// Returns the pending transactions that were last relayed at least `age_ms` ago, oldest first, and marks them as
+    /// relayed at `now`. The result stays within `transactions_max` and `bytes_max`, where each transaction counts 4
+    /// extra bytes for its length prefix.
     pub fn send_again(
         &mut self,
         now: TimestampMs,
@@ -323,8 +323,7 @@ impl Mempool {
         while let Some((at, id)) = self.sent.front().copied()
             && again.len() < transactions_max
         {
-            let waiting = self.get(id).cloned();
-            if let Some(transaction) = waiting {
+            if let Some(transaction) = self.get(id).cloned() {
                 bytes += transaction.bytes().len() + 4;
                 if now.0.saturating_sub(at.0) < age_ms || bytes > bytes_max {
                     break;
@@ -340,8 +339,9 @@ impl Mempool {
     /// Removes the transactions of the block committed at `height`, other transactions with the same nonces,
     /// and transactions that have expired.
     ///
-    /// While any transaction is pending, `claim_of` gives the claims of those that are not. Otherwise a sender could escape
-    /// the charge for a proposed transaction, by replacing it with one that is cheap or expires at once.
+    /// While any transaction is pending, `claim_of` provides the payer and cost of each committed transaction that is
+    /// not in the mempool. Otherwise a sender could escape the charge for a proposed transaction, by replacing it with
+    /// one that is cheap or expires at once.
     pub fn committed(
         &mut self,
         height: Height,

@@ -19,19 +19,12 @@ pub struct Limits {
 }
 
 impl Limits {
-    /// Returns the maximum bytes per account: an eighth of `bytes_max`, but at least the largest valid
-    /// transaction.
+    /// Returns the maximum bytes per account: an eighth of `bytes_max`, but at least the largest valid transaction. The
+    /// transactions of all accounts that wait behind a missing nonce share a limit of the same size.
     #[must_use]
     pub const fn account_bytes_max(&self) -> usize {
         let eighth = self.bytes_max / 8;
         if eighth < TRANSACTION_BYTES_MAX { TRANSACTION_BYTES_MAX } else { eighth }
-    }
-
-    /// Returns the maximum total bytes of transactions behind a missing nonce, which equals the limit per
-    /// account.
-    #[must_use]
-    pub const fn gapped_bytes_max(&self) -> usize {
-        self.account_bytes_max()
     }
 }
 

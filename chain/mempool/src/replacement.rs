@@ -8,8 +8,9 @@ use quorate_types::transaction::Transaction;
 
 /// Checks whether `new` replaces `pending`.
 ///
-/// A native transaction with a replacement marker replaces any transaction that has none, or an earlier one. An Ethereum
-/// transaction replaces only another Ethereum transaction, by a higher fee.
+/// A native transaction with a replacement marker (a step without effect that holds the sender's clock) replaces any
+/// transaction that has none, or an earlier one. An Ethereum transaction replaces only another Ethereum transaction, by
+/// a higher fee.
 pub(super) fn outranks(new: &Transaction, pending: &Transaction) -> bool {
     crate::ethereum::outbids(new, pending)
         || new.body().replacement_time() > pending.body().replacement_time()

@@ -1,7 +1,11 @@
-//! Fills a block by shares. The next transaction always comes from the group that will have received the
-//! least with it, and is the first in that group's order (`fair_order.rs`).
+//! Fills a block so that each *group* (an organisation, or all accounts without one) gets an equal share of it.
 //!
-//! Selection changes no counts. It adds the transactions of uncommitted blocks to them as it meets their accounts.
+//! Each group *bids* the block space that it would have received with its first transaction (see `fair_order.rs`), and
+//! the lowest bid is served next. Within a group, *cheap* transactions (at most 1/128 of a block) and *costly* ones
+//! wait in separate lanes.
+//!
+//! The mempool counts only committed blocks, and selection does not change those counts. When selection reaches an
+//! account, it adds that account's transactions in uncommitted blocks to its own copy.
 
 use super::Mempool;
 use super::account_queue::Queue;
@@ -86,9 +90,10 @@ struct Bidder<'a> {
     /// The highest cost of a transaction that the block did not take. It counts as received, because the
     /// group's smaller transactions would otherwise use up the share that this one needs in the next block.
     missed: u64,
-    /// The cost of each payer's transactions that followed their accounts' next ones.
+    /// For each payer, the cost of the selected or candidate transactions that were not first in their account's queue.
     following: HashMap<AccountId, u64>,
-    /// Whether a freeze may still overtake the other groups. Only one does, so that no admin can fill blocks.
+    /// Whether an admin's transaction that freezes an account may still overtake the other groups. Only one does, so
+    /// that no admin can fill blocks.
     may_overtake: bool,
 }
 

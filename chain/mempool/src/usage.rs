@@ -1,9 +1,9 @@
 //! Counts the block space that each of several users has received, for weighted fair queueing (Demers, Keshav
 //! and Shenker, SIGCOMM 1989).
 //!
-//! The *virtual time* is the space that each user would have received if all had shared every block equally.
-//! A new user starts there, so that nobody saves up a share while idle. A user who has received more is
-//! remembered until the virtual time has caught up.
+//! The *virtual time* is the space that each user would have received if all had shared every block equally. A *user*
+//! is an organisation or a paying account. A new user starts at the virtual time, so that nobody saves up a share while
+//! idle. A user who has received more is in *debt*, and is remembered until the virtual time has caught up.
 
 use super::claim::BLOCK;
 use hashbrown::HashMap;

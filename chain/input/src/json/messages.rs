@@ -1,4 +1,4 @@
-//! Words the errors of `serde_json` for people who edit JSON by hand.
+//! Rewrites the errors of `serde_json` for people who edit JSON by hand.
 
 use crate::Invalid;
 use serde_json::Error;

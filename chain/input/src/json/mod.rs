@@ -34,6 +34,7 @@ pub fn count_values(json: &[u8]) -> usize {
             b'"' => is_quoted = !is_quoted,
             _ if is_quoted => {}
             b',' | b'[' | b'{' => values += 1,
+            // An opening bracket was counted for its first item, which an empty list or object lacks.
             b']' | b'}' if matches!(previous, b'[' | b'{') => values -= 1,
             _ => {}
         }
@@ -94,8 +95,7 @@ pub fn parse_secret<T: DeserializeOwned>(text: &str, kind: FileKind) -> Result<T
 }
 
 fn check_size(text: &str, kind: FileKind) -> Result<(), Invalid> {
-    let name = kind.name();
-    let values_max = kind.values_max();
+    let FileKind { name, values_max, .. } = kind;
     // A file in UTF-16 grows by at most half when it is decoded.
     let cause = if text.len() > kind.bytes_max() + kind.bytes_max() / 2 {
         kind.too_long()

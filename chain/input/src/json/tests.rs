@@ -62,8 +62,8 @@ fn values_and_fields_are_limited() {
     assert_eq!(count_values(br#"{"a": [ ], "b": [{}, "[,\"{", null]}"#), 6);
     let zeros = |values: usize| format!("[{}0]", "0,".repeat(values - 2));
     for kind in [FileKind::APPROVAL, FileKind::PROOF] {
-        assert!(parse_value(&zeros(kind.values_max()), kind).is_ok());
-        assert!(parse_value(&zeros(kind.values_max() + 1), kind).unwrap_err().to_string().contains("values"));
+        assert!(parse_value(&zeros(kind.values_max), kind).is_ok());
+        assert!(parse_value(&zeros(kind.values_max + 1), kind).unwrap_err().to_string().contains("values"));
     }
     let object =
         |fields: usize| (0..fields).map(|field| (field.to_string(), 0)).collect::<Value>().to_string();

@@ -68,7 +68,7 @@ fn put(mempool: &mut Mempool, from: u32, nonce: u64, bytes: usize) -> Result<Vec
 #[test]
 fn bytes_behind_a_gap_are_bounded_and_who_has_most_of_them_gives_way() {
     let limits = Limits { bytes_max: 8 * 64 * 1024, ..Limits::default() };
-    assert_eq!((limits.gapped_bytes_max(), limits.account_bytes_max()), (65_536, 65_536));
+    assert_eq!(limits.account_bytes_max(), 65_536);
     let mut mempool = Mempool::new(limits);
     for nonce in [1, 2, 3] {
         put(&mut mempool, 1, nonce, 20_000).unwrap();
