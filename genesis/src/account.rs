@@ -67,6 +67,7 @@ impl GenesisAccount {
         }
     }
 
+    /// Checks the account's address, keys and roles for a chain that starts with protocol version `rules`.
     pub(crate) fn check(&self, rules: u16) -> Result<(), GenesisError> {
         let address = self.address;
         let check_name: fn(_) -> _ = if rules >= 3 { check_key_name } else { check_registrable };

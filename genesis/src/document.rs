@@ -1,7 +1,8 @@
 //! The genesis document, which defines the members, the initial accounts and the chain's parameters.
 //!
-//! The JSON form is meant for people. The chain id is the hash of the borsh encoding of the parsed content.
-//! White space and the order of fields therefore do not affect the id, and every other difference does.
+//! The JSON form is meant for people. The chain id is the hash of the borsh encoding of the parsed content. White space
+//! and the order of fields therefore do not affect the id, and every other difference does. Numbers such as R49 are
+//! rules in `docs/internals/protocol.md`.
 
 use crate::account::GenesisAccount;
 use crate::error::GenesisError;
@@ -28,7 +29,8 @@ pub const VERSION: u32 = 1;
 const IMPLIED: [(u32, u16); 3] = [(VERSION, 1), (3, 2), (WITH_CONTRACTS, 3)];
 /// The first document version that has settings for smart contracts.
 const WITH_CONTRACTS: u32 = 5;
-/// The document version that names its protocol version, which is 4 or later. Its chain starts with explicit consent.
+/// The document version that names its protocol version, which is 4 or later. Its chain starts with the setting
+/// `explicit_consent`, under which an organisation can manage only the accounts that have agreed to that.
 const WITH_PROTOCOL_VERSION: u32 = 6;
 /// The genesis document version for the new chain that disaster recovery creates, which keeps the old chain's
 /// protocol version.
@@ -69,8 +71,8 @@ fn serialize_without_tag<T: BorshSerialize, W: borsh::io::Write>(
 }
 
 impl Document {
-    /// Creates the parts that a new chain and a successor have in common. Rejects names that have invisible
-    /// characters or look alike.
+    /// Creates the parts that a new chain and a successor (a chain that continues another's state) have in common.
+    /// Rejects names that have invisible characters or look alike.
     fn new(
         members: Vec<Card>,
         parameters: Parameters,
@@ -106,7 +108,8 @@ impl Document {
         }
         let document =
             Self { version: WITH_PROTOCOL_VERSION, protocol_version: Some(rules), contracts: None, ..self };
-        // Controlled assets and holds need the EVM. Nobody can create a contract without the role `deployer`.
+        // Issuer's controls and the escrow are contracts, so they need the EVM. Nobody can create a contract without
+        // the role `deployer`.
         let contracts = ContractSettings::new(ContractMode::Deployers, evm_chain_id_for(document.id()));
         Self { contracts: Some(contracts), ..document }
     }
@@ -240,8 +243,8 @@ impl Genesis {
         self.document.contracts
     }
 
-    /// Returns the protocol version with which the chain starts. Only the state has the real version of some older
-    /// successors, as [`Predecessor::matches_protocol_version`] describes.
+    /// Returns the protocol version with which the chain starts. For a chain that release 0.6.0 recovered from a
+    /// disaster, it may be 3 although the state has 4, as [`Predecessor::matches_protocol_version`] describes.
     #[must_use]
     pub fn rules(&self) -> u16 {
         self.document.rules().unwrap_or(RULES_LATEST)

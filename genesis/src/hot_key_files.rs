@@ -1,5 +1,6 @@
 //! The files of a member's hot keys, which are the consensus key with its vote log, and the network key. They are
-//! created together, and erased together after a key rotation has replaced them (R46, R47).
+//! created together, and erased together after a key rotation has replaced them (rules R46, R47 in
+//! `docs/internals/protocol.md`).
 //!
 //! | | a node's first keys | later keys |
 //! | --- | --- | --- |
@@ -49,7 +50,8 @@ impl HotKeyFiles {
     /// # Errors
     /// Fails if a file cannot be written, or if the directory already has this consensus key.
     pub fn create(home: &Path, consensus: StoredKey) -> Result<Self, GenesisError> {
-        // Only an external key can be named twice. A second, empty vote log would let it sign twice.
+        // Only a key outside its file (in a token or behind a command) can already be in use here. A second, empty vote
+        // log would let it sign twice.
         if consensus.reference().is_some() {
             let mut known = Self::found(home)?.into_iter().chain(Self::retired(home)?);
             if let Some(same) = known.find(|keys| keys.consensus.public() == consensus.public()) {
@@ -184,8 +186,8 @@ impl HotKeyFiles {
         Ok(retired)
     }
 
-    /// Erases the consensus key's file, its vote log and its network key, but no key in a token. The network key is kept if
-    /// it is the node's only one, because the node still needs it as an observer (a non-voting node).
+    /// Erases the consensus key's file, its vote log and its network key, but no key in a token. The network key is
+    /// kept if it is the node's only one, because the node still needs it as an observer (a non-voting node).
     ///
     /// # Errors
     /// Fails if a file cannot be overwritten or removed. The consensus key is erased first.

@@ -1,5 +1,7 @@
-//! A member's hot keys with their secrets, as a node without a remote signer holds them. `hot_key_files.rs` describes
-//! their files.
+//! A member's hot keys (the consensus and network keys, which a running node needs) with their secrets, as a node
+//! without a remote signer holds them. `hot_key_files.rs` describes their files.
+//!
+//! Numbers such as R47 are rules in `docs/internals/protocol.md`.
 
 use crate::error::GenesisError;
 use crate::hot_key_files::{ERASED, HotKeyFiles, KEY, RETIRED, finish_erasing, ids, load, path};

@@ -1,4 +1,6 @@
 //! The errors of key files and vote logs (double-sign protection).
+//!
+//! Numbers such as R47 are rules in `docs/internals/protocol.md`.
 
 use crate::KeyKind;
 use quorate_types::PublicKey;

@@ -6,7 +6,7 @@
 //! | `key_file.rs` `key_kind.rs` | secret key files, each with mode 0600 and one purpose |
 //! | `stored_key.rs` | key files that may only name a key in a PKCS#11 token or behind a command |
 //! | `hot_key_files.rs` `hot_keys.rs` | a node's consensus and network keys, and their replacements |
-//! | `vote_record.rs` `record_id.rs` | the marker that ties a consensus key to its vote log (R47) |
+//! | `vote_record.rs` `record_id.rs` | the marker that ties a consensus key to its vote log (double-sign protection) |
 //! | `member.rs` | creates a member's three keys, vote log and signed validator descriptor |
 //! | `document.rs` `account.rs` | the genesis document, its accounts, its validation and its hash (the chain id) |
 //! | `state.rs` | the state at height 0 |
@@ -61,21 +61,16 @@ pub mod vote_record;
 
 pub use account::GenesisAccount;
 pub use document::{ACCOUNTS_MAX, DOCUMENT_BYTES_MAX, Genesis, VERSION, evm_chain_id_for, is_host_port};
-#[cfg(feature = "files")]
-pub use erasure::SecretFile;
 pub use error::GenesisError;
-#[cfg(feature = "files")]
-pub use hot_key_files::HotKeyFiles;
-#[cfg(feature = "files")]
-pub use hot_keys::{HotKeys, OwnKeys};
-#[cfg(feature = "files")]
-pub use inheritance::Inheritance;
-#[cfg(feature = "files")]
-pub use key_error::KeyFileError;
-#[cfg(feature = "files")]
-pub use key_file::KeyFile;
-#[cfg(feature = "files")]
-pub use key_kind::KeyKind;
 pub use predecessor::Predecessor;
 #[cfg(feature = "files")]
-pub use stored_key::{KeyReference, StoredKey, TokenKey};
+pub use {
+    erasure::SecretFile,
+    hot_key_files::HotKeyFiles,
+    hot_keys::{HotKeys, OwnKeys},
+    inheritance::Inheritance,
+    key_error::KeyFileError,
+    key_file::KeyFile,
+    key_kind::KeyKind,
+    stored_key::{KeyReference, StoredKey, TokenKey},
+};

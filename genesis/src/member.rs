@@ -67,9 +67,12 @@ impl<'a> NewMember<'a> {
         let name = Text::new(name).map_err(|source| GenesisError::Text { what: "the name", source })?;
         let address = dialled(&name, address)?;
         let kinds = [KeyKind::Identity, KeyKind::Consensus, KeyKind::Network];
-        refuse_existing(
-            kinds.iter().map(|kind| kind.path(home)).chain([card_path(home), vote_record::path(home)]),
-        )?;
+        for path in kinds.iter().map(|kind| kind.path(home)).chain([card_path(home), vote_record::path(home)])
+        {
+            if path.try_exists().map_err(GenesisError::file("check for", &path))? {
+                return Err(GenesisError::Key(KeyFileError::Exists { path }));
+            }
+        }
         Ok(Self { home, name, address, organisation })
     }
 
@@ -144,15 +147,6 @@ pub fn create_observer(home: &Path) -> Result<PublicKey, GenesisError> {
     let key = KeyFile::generate(KeyKind::Network);
     key.write_new(&KeyKind::Network.path(home))?;
     Ok(key.public())
-}
-
-fn refuse_existing(paths: impl Iterator<Item = PathBuf>) -> Result<(), GenesisError> {
-    for path in paths {
-        if path.try_exists().map_err(GenesisError::file("check for", &path))? {
-            return Err(GenesisError::Key(KeyFileError::Exists { path }));
-        }
-    }
-    Ok(())
 }
 
 /// Reads a validator descriptor and verifies its signatures.

@@ -1,5 +1,7 @@
 //! The description of the previous chain in the genesis document of a successor chain, which disaster
 //! recovery (R49) or the import of an Ethereum chain (V16) creates.
+//!
+//! The numbered rules are in `docs/internals/`: `protocol.md` (R49) and `version-4.md` (V16).
 
 use borsh::BorshSerialize;
 use quorate_types::codec::{List, Text};
@@ -26,9 +28,9 @@ pub struct Predecessor {
     /// The protocol version after the old chain's last block, with which the new chain starts after disaster
     /// recovery. See also [`Self::matches_protocol_version`].
     pub rules: u16,
-    /// The names of the old chain's validators that signed a statement of their last block for disaster
-    /// recovery. If the last block changed the validator set, these are from whichever of the two sets is
-    /// worse covered by statements.
+    /// The names of the old chain's validators that signed a statement of their last block for disaster recovery. If
+    /// the last block changed the validator set, these are from the outgoing or the incoming set, whichever has fewer
+    /// statements to spare.
     pub sealed_by: List<Text<NAME_BYTES_MAX>, 0, VALIDATORS_MAX>,
     /// The number of validators' signed statements of their last block that disaster recovery needs in order
     /// to lose no committed block. It is the number that R49 requires from the old validator set, plus
@@ -47,7 +49,8 @@ impl Predecessor {
         self.rules == version || matches!((self.rules, version), (3, 4))
     }
 
-    /// Returns whether the old chain is an Ethereum chain whose state was imported. Disaster recovery always needs a statement.
+    /// Returns whether the old chain is an Ethereum chain whose state was imported. An import has a `seals_needed` of
+    /// 0, which disaster recovery never has.
     ///
     /// For an import, `chain` is Ethereum's state root, `height` and `block` are the source block's number and hash, and `result`
     /// has only the root of the converted state.

@@ -5,7 +5,7 @@ use std::fmt;
 
 /// The random id that a consensus key shares with its vote log (double-sign protection). Its text form is 32
 /// hex digits.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct VoteRecordId([u8; 16]);
 
 impl VoteRecordId {
@@ -27,12 +27,6 @@ impl VoteRecordId {
 impl fmt::Display for VoteRecordId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&hex::encode(self.0))
-    }
-}
-
-impl fmt::Debug for VoteRecordId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "VoteRecordId({self})")
     }
 }
 

@@ -1,4 +1,6 @@
 //! The state that a ledger starts with.
+//!
+//! The numbered rules are in `docs/internals/`: `private-data.md` (P14), `contracts.md` (C17) and `protocol.md` (R46b).
 
 use crate::inheritance::{Inheritance, invalid_state};
 use crate::{Genesis, GenesisAccount, GenesisError};
@@ -68,8 +70,10 @@ impl Genesis {
         {
             return Err(invalid_state("it has another state root or another protocol version"));
         }
+        // `Seat` entries describe the old validators. `Seated` entries list every consensus key that was ever used.
         entries.retain(|key, _| !matches!(key, StateKey::Seat(_)));
-        // Vault descriptors are signed for the old chain id, and their keys may be what was lost (P14).
+        // The descriptors of vaults (members' stores of private data) are signed for the old chain id, and their keys
+        // may be what was lost (P14).
         entries.retain(|key, _| !matches!(key, StateKey::Vaults(_)));
         entries.values_mut().for_each(|value| self.carry_over(value));
         for seat in self.validator_set().validators() {

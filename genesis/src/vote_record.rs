@@ -1,5 +1,5 @@
-//! Ties a consensus key to its vote log, so that the key votes only where its earlier votes are recorded
-//! (R47).
+//! Ties a consensus key to its vote log, so that the key votes only where its earlier votes are recorded (rule R47 in
+//! `docs/internals/protocol.md`).
 //!
 //! `keys/consensus.json` and the marker file `data/journal/votes/RECORD` hold the same random id. The empty
 //! journal is created together with them, so a missing journal always means a loss. Each journal file names
@@ -71,12 +71,9 @@ pub fn check(home: &Path, key: &KeyFile) -> Result<(), GenesisError> {
 /// Checks that `directory` holds the vote log (double-sign protection) with the id that a key file states.
 pub(crate) fn check_in(directory: &Path, id: Option<VoteRecordId>) -> Result<(), GenesisError> {
     let path = mark(directory);
-    match read(directory)? {
-        None => return Err(GenesisError::Key(KeyFileError::VoteRecordMissing { path })),
-        found if found != id => {
-            return Err(GenesisError::Key(KeyFileError::VoteRecordOther { path }));
-        }
-        Some(_) => {}
+    let Some(found) = read(directory)? else { return Err(KeyFileError::VoteRecordMissing { path }.into()) };
+    if Some(found) != id {
+        return Err(KeyFileError::VoteRecordOther { path }.into());
     }
     if has_journal(directory).map_err(GenesisError::file("read the directory", directory))? {
         Ok(())

@@ -12,8 +12,8 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::fs::File;
 use std::path::Path;
 
-/// The names that stand for all accounts with one kind of misfit. Any member of the source chain can create more of these accounts
-/// than a file can list, even in its last block.
+/// The names that stand for all accounts with one kind of misfit (a property that prevents the import). Any member of
+/// the source chain can create more of these accounts than a file can list, even in its last block.
 const GROUPS: [(&str, Kind); 3] = [
     ("reserved_address", Kind::ReservedAddress),
     ("code_size", Kind::CodeSize),
@@ -31,7 +31,7 @@ pub(crate) struct Replacement {
 /// The accounts that the operator replaces, and the keys that may send transactions.
 #[derive(Clone, Debug, Default)]
 pub struct Choices {
-    /// An account without a replacement is dropped.
+    /// The accounts to change. An account that maps to `None` is dropped.
     pub(crate) replacements: BTreeMap<Address, Option<Replacement>>,
     groups: BTreeMap<Kind, Option<Replacement>>,
     pub(crate) allowlist: Option<BTreeSet<Address>>,
@@ -95,7 +95,7 @@ impl Choices {
         Ok(Self { allowlist, ..replaced.unwrap_or_default() })
     }
 
-    /// Names the wallets that get roles, so that the survey can point out a mistyped one.
+    /// Names the wallets that get roles, so that the report before the import can point out a mistyped one.
     #[must_use]
     pub fn with_roles(self, wallets: impl IntoIterator<Item = Address>) -> Self {
         Self { with_roles: wallets.into_iter().collect(), ..self }

@@ -1,4 +1,5 @@
-//! Converts the source chain's accounts, code and slots to state entries, and writes them as `genesis.state` (V16).
+//! Converts the source chain's accounts, code and slots to state entries, and writes them as `genesis.state` (rule V16
+//! in `docs/internals/version-4.md`).
 
 use crate::choices::Choices;
 use crate::error::{ImportError, Result, invalid};
@@ -89,7 +90,8 @@ fn is_preinstalled(address: Address) -> bool {
 /// Returns the entries of a new chain as they would be with these settings and this native supply.
 fn first_entries(plain: &Genesis, settings: &[Setting], supply: Amount) -> BTreeMap<StateKey, StateValue> {
     let mut entries = plain.to_state().entries;
-    // A successor adds these for its validators, and rejects keys that already have one.
+    // `Seated` entries record used consensus keys. The new chain adds them for its validators when it loads this state,
+    // and rejects a key that already has one.
     entries.retain(|key, _| !matches!(key, StateKey::Seated(_)));
     entries.extend(system_entries(settings));
     if let Some(StateValue::Asset(native)) = entries.get_mut(&StateKey::Asset(AssetId::NATIVE)) {
@@ -105,7 +107,8 @@ impl Snapshot {
     /// result of [`Self::survey`] for these choices. `show` receives lines that report the progress.
     ///
     /// # Errors
-    /// Fails if the survey has misfits, if `plain` gives a role to a contract, or if a file cannot be written.
+    /// Fails if the survey has misfits (findings that prevent the import), if `plain` gives a role to a contract, or if
+    /// a file cannot be written.
     pub fn write(
         self,
         (choices, survey): (&Choices, &Survey),
@@ -124,7 +127,7 @@ impl Snapshot {
             .execute("CREATE TEMP TABLE entries (key_hash BLOB, value_hash BLOB, entry BLOB)", [])?;
         let first = first_entries(plain, settings, survey.supply);
         let mut entries = Entries { work, progress, count: 0, first, stored_code: HashSet::new() };
-        // An account at an address that Quorate uses is empty, or it would be a misfit.
+        // An account at an address that Quorate uses is empty, or the survey would have prevented the import.
         work.accounts(|account| {
             match choices.apply(account).filter(|account| !is_used_by_quorate(account.address)) {
                 Some(account) => entries.add_account(&account, choices),
@@ -138,7 +141,8 @@ impl Snapshot {
         }
         work.slots(|slot| match choices.drops(slot.address) {
             true => Ok(()),
-            // No quota pays for an imported slot, as for the registry's own.
+            // No account's storage quota pays for an imported slot, so it names the registry (a system contract) as its
+            // payer.
             false => entries.add(
                 &StateKey::Slot(slot.address, slot.key),
                 &StateValue::Slot(slot.value, REGISTRY.account()),
@@ -168,7 +172,7 @@ impl Snapshot {
             entries: entries.count,
             rules: plain.rules(),
             sealed_by: List::default(),
-            // This marks an import.
+            // Disaster recovery always needs signed statements (seals), so 0 marks an import.
             seals_needed: 0,
             liars: 0,
         })

@@ -1,4 +1,5 @@
-//! The kinds of findings about a source chain, and the accounts and code that have them (V16).
+//! The kinds of findings about a source chain, and the accounts and code that have them (rule V16 in
+//! `docs/internals/version-4.md`).
 
 use crate::opcodes::{
     self, BASEFEE, BLOCKHASH, COINBASE, GASPRICE, NUMBER, PREVRANDAO, SELFDESTRUCT, TIMESTAMP,
@@ -13,7 +14,8 @@ use std::collections::BTreeSet;
 /// The highest nonce that is imported.
 pub(crate) const HIGHEST_NONCE: u64 = 1 << 63;
 
-/// A kind of finding. Its name is in `--json` output.
+/// A kind of finding. Its name is in `--json` output, and [`Self::text`] explains each. The variants up to `Nonce` are
+/// *misfits*, which prevent the import. The others are only notices.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum Kind {
@@ -130,6 +132,7 @@ pub(crate) fn kinds_of_account(account: &Account) -> impl Iterator<Item = Kind> 
     let is_contract = account.code_hash.is_some();
     let is_empty =
         account.nonce == 0 && account.balance.is_zero() && !is_contract && account.storage_root.is_none();
+    // The addresses of the precompiled contracts of Ethereum's Osaka fork.
     let is_precompile = matches!(Word::from(account.address).to_u128(), Some(0x01..=0x11 | 0x100));
     let checks = [
         (Kind::Balance, account.balance > U256::from(u128::MAX)),
@@ -142,6 +145,7 @@ pub(crate) fn kinds_of_account(account: &Account) -> impl Iterator<Item = Kind> 
 
 pub(crate) fn misfit_of_code(code: &[u8]) -> Option<Kind> {
     match code {
+        // An EIP-7702 delegation is this prefix and an address.
         [0xef, 0x01, 0x00, target @ ..] if target.len() == size_of::<Address>() => Some(Kind::Delegation),
         _ => (code.len() > CODE_SETTING_BYTES_MAX).then_some(Kind::CodeSize),
     }

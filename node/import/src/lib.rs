@@ -1,4 +1,5 @@
-//! Turns the state of an Ethereum chain, such as a Besu or GoQuorum network, into the first state of a Quorate chain (V16).
+//! Turns the state of an Ethereum chain, such as a Besu or GoQuorum network, into the first state of a Quorate chain
+//! (rule V16 in `docs/internals/version-4.md`).
 //!
 //! This crate is internal to Quorate and has no stable API.
 //!

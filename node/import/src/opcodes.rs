@@ -18,7 +18,8 @@ const RETURN: u8 = 0xf3;
 const REVERT: u8 = 0xfd;
 const INVALID: u8 = 0xfe;
 
-/// Removes the CBOR map that compilers append, whose length is in the last two bytes.
+/// Removes the CBOR map that compilers append, whose length is in the last two bytes. A map of 1 to 5 entries starts
+/// with a byte from 0xa1 to 0xa5.
 fn without_metadata(code: &[u8]) -> &[u8] {
     let Some((rest, length)) = code.split_last_chunk() else { return code };
     let start = rest.len().checked_sub(u16::from_be_bytes(*length).into());

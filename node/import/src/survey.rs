@@ -1,4 +1,5 @@
-//! Finds the parts of a state that do not fit into Quorate, and those that will behave differently (V16).
+//! Finds the parts of a state that do not fit into Quorate, and those that will behave differently (rule V16 in
+//! `docs/internals/version-4.md`).
 
 use crate::choices::Choices;
 use crate::error::{Result, invalid};

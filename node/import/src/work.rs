@@ -84,7 +84,7 @@ impl Work {
         database.pragma_update(None, "application_id", APPLICATION_ID)?;
         database.pragma_update(None, "journal_mode", journal_mode)?;
         database.pragma_update(None, "synchronous", "NORMAL")?;
-        // In KiB. SQLite sorts with as much memory again.
+        // A negative size is in KiB, so this is 128 MiB. SQLite uses the same amount again for sorting.
         database.pragma_update(None, "cache_size", -128 * 1024)?;
         database.execute_batch(SCHEMA)?;
         database.execute_batch("BEGIN")?;
@@ -102,7 +102,8 @@ impl Work {
         Ok(self.database.execute_batch("COMMIT; BEGIN")?)
     }
 
-    /// Forgets the state, unless it was read under this label. The traced keys stay, because they are valid for every block.
+    /// Deletes the stored state, unless an earlier run read it under this `label`, which names the block and the
+    /// method. The keys that tracing has found stay, because they are valid for every block.
     pub(crate) fn keep_only(&self, label: &str) -> Result<()> {
         if self.position("label")?.as_deref() != Some(label) {
             self.database.execute_batch(

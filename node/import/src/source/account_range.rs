@@ -45,12 +45,13 @@ fn position_of(text: &str) -> Option<Word> {
 
 fn page(node: &Node, block: &Block, start: Word, work: &Work, progress: &Progress<'_>) -> Result<Document> {
     let read = |start: String| {
-        // The flags include the code, the storage, and the accounts whose addresses the node does not know.
+        // The three flags are geth's `nocode`, `nostorage` and `incompletes`. They request the code, the storage, and
+        // also the accounts whose addresses the node does not know.
         let response =
             node.stream(METHOD, &json!([block.tag(), start, PAGE_ACCOUNTS, false, false, true]))?;
         formats::read(response, work, progress).map_err(|error| {
             let message = shown(&error.to_string()).into_owned();
-            // A position in a response helps nobody.
+            // The user cannot see the response, so the line and column are removed.
             let cause = message.rsplit_once(" at line ").map_or(&*message, |(cause, _)| cause).to_owned();
             if error.is_data() { ImportError::Invalid(cause) } else { ImportError::Node(cause) }
         })

@@ -1,4 +1,5 @@
-//! Limits the input that is parsed in one piece. A whole state can be larger than the memory, so it is streamed to disk.
+//! Limits the size of each *piece* of input that is held in memory, such as one account or one response. A whole state
+//! can be larger than the memory, so it is streamed to disk.
 
 use std::cell::Cell;
 use std::io::{self, Read};

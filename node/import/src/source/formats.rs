@@ -1,4 +1,4 @@
-//! Streams the accounts of a genesis file or a state dump into the work file.
+//! Streams the accounts of a genesis file or a state dump into the work file, the import's SQLite database.
 //!
 //! All formats describe an account with the same fields, and differ in where the accounts are:
 //!
@@ -81,7 +81,8 @@ pub(super) fn read_file(path: &Path, work: &Work, progress: &Progress<'_>) -> Re
     let mut input = BufReader::new(file);
     progress.show(&format!("reading {}", path.display()));
     let document = match input.fill_buf().map_err(unreadable)? {
-        // Windows tools add a byte order mark or write UTF-16, which is decoded in memory.
+        // A byte order mark starts with one of the first three values, and UTF-16 has zero bytes. Windows tools write
+        // such files, which are decoded in memory.
         [0xef | 0xfe | 0xff | 0, ..] | [_, 0, ..] => {
             let text = quorate_types::text::read_from(input, FileKind::GENESIS.bytes_max());
             let text =

@@ -74,19 +74,21 @@ impl Source {
         }
         let source_chain_id = chain_id.or_else(|| document.chain_id());
         let has_later_blocks = latest > node.map(|(_, number)| number);
-        // A rehearsal checks the id that the cut-over will use, although it gets another one.
+        // A trial import from a chain that is still running gets a derived id below. The id that the final import (the
+        // cut-over) will use is checked anyway, so that a problem shows early.
         let Some(cut_over_id) = self.evm_chain_id.or(source_chain_id) else {
             return invalid("the source does not state its EVM chain id. Add --evm-chain-id");
         };
         if let Err(error) = ContractSettings::new(ContractMode::Open, cut_over_id).check() {
             return invalid(format!("{error}. Choose another id with --evm-chain-id"));
         }
-        // A source that has gone on would accept the new chain's transactions under its own id.
+        // If the source is still running and both chains had one id, the new chain's transactions could be replayed
+        // there.
         let running = block.as_ref().filter(|_| has_later_blocks && self.evm_chain_id.is_none());
         let evm_chain_id = running.map_or(cut_over_id, |block| evm_chain_id_for(ChainId(block.hash.0.0)));
         let verified = state_root::verify(&work, block.as_ref().map(|block| block.state_root.0), progress);
         if matches!(verified, Err(ImportError::Invalid(_))) {
-            // The next run must read the state again.
+            // No state has the empty label, so this discards it, and the next run reads it again.
             work.keep_only("")?;
         }
         let is_quorum = version.is_some_and(|version| version.to_lowercase().contains("quorum"));

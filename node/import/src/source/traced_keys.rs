@@ -1,7 +1,7 @@
 //! Finds a chain's addresses and storage keys in its genesis file and in the traces of all its blocks.
 //!
-//! Ethereum's trie has only the hashes of the keys, and Besu does not store the keys themselves. A key too many is harmless,
-//! because its value is read afterwards. A missing one shows in the state root.
+//! Ethereum's trie has only the hashes of the keys, and Besu does not store the keys themselves. An unnecessary key is
+//! harmless, because its value is read afterwards. A missing one makes the state root differ.
 
 use super::block::Block;
 use super::formats::{self, Document};
