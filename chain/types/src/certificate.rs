@@ -33,7 +33,7 @@
 //! assert_eq!(short.verify(&validators, chain), Err(error));
 //! ```
 
-// Protocol rules R1, R2.
+// Protocol rules R1, R2 in `docs/internals/protocol.md`.
 
 use crate::block::{BlockResult, Header};
 use crate::codec::List;

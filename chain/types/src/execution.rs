@@ -1,6 +1,7 @@
 //! The inputs and outcomes of validating and executing a block.
 //!
-//! The crate `quorate-chain` does that work, and a program's own block executor uses the same types.
+//! The crate `quorate-chain` does that work, and a program's own block executor uses the same types. Numbers such as
+//! R45 are rules in `docs/internals/protocol.md`.
 
 pub use crate::invalid_transaction::InvalidTransaction;
 

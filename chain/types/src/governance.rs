@@ -1,8 +1,9 @@
 //! Governance proposals and their approvals.
 //!
-//! This module is public as `decision`.
+//! This module is public as `decision`, whose documentation has the rules. In names, a *seat* is a validator's place in
+//! the validator set.
 
-// Protocol rules R52, R53.
+// Protocol rules R52, R53 in `docs/internals/protocol.md`.
 
 use crate::codec::List;
 use crate::contracts::ContractSettings;

@@ -195,7 +195,8 @@ macro_rules! map_key {
 }
 pub(crate) use map_key;
 
-/// WebAssembly cannot swap bytes in one instruction, so integers would only make its modules larger.
+/// Returns a value that sorts like the bytes. Elsewhere, that is two big-endian integers. WebAssembly cannot swap bytes
+/// in one instruction, so there the integers would only make the module larger.
 #[cfg(target_family = "wasm")]
 pub(crate) const fn halves(bytes: &[u8; 32]) -> &[u8; 32] {
     bytes

@@ -1,6 +1,7 @@
 //! Bugs that tests inject outside the consensus core, to show that the test suite detects them.
 //!
-//! A bug can be injected only in a build with debug assertions. This module is not part of the public API.
+//! A bug can be injected only in a build with debug assertions. This module is not part of the public API. Numbers such
+//! as R45 are rules in `docs/internals/protocol.md`.
 
 /// A bug that a test can inject. Each one breaks a numbered protocol rule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -39,13 +40,13 @@ pub enum InjectedBug {
 
 #[cfg(debug_assertions)]
 thread_local! {
-    static MADE: std::cell::Cell<Option<InjectedBug>> = const { std::cell::Cell::new(None) };
+    static INJECTED: std::cell::Cell<Option<InjectedBug>> = const { std::cell::Cell::new(None) };
 }
 
 /// Injects a bug on the current thread, or removes the injected bug if `bug` is `None`.
 #[cfg(debug_assertions)]
 pub fn inject(bug: Option<InjectedBug>) {
-    MADE.set(bug);
+    INJECTED.set(bug);
 }
 
 impl InjectedBug {
@@ -54,9 +55,9 @@ impl InjectedBug {
     #[must_use]
     pub fn is_injected(self) -> bool {
         #[cfg(debug_assertions)]
-        let made = MADE.get();
+        let injected = INJECTED.get();
         #[cfg(not(debug_assertions))]
-        let made = None;
-        made == Some(self)
+        let injected = None;
+        injected == Some(self)
     }
 }

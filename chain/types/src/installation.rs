@@ -1,4 +1,6 @@
 //! The state entries that install a contract. A genesis document and execution both write them.
+//!
+//! Numbers such as C3 are rules in `docs/internals/contracts.md`.
 
 use crate::contracts::system::{CONTROLLED_CODE, CONTROLLED_CODE_HASH, SERVICE_CODE, SYSTEM_CODE};
 use crate::contracts::{PREINSTALLED, REGISTRY};
@@ -48,7 +50,8 @@ pub fn system_entries(settings: &[Setting]) -> Vec<(StateKey, StateValue)> {
     entries.into_iter().collect()
 }
 
-/// Returns the entries of the registry, of the escrow and of the code of controlled assets.
+/// Returns the entries of the system contracts: the registry (memberships and settings), the escrow, and the ERC-20
+/// code of assets with issuer's controls.
 ///
 /// # Errors
 /// Returns the first error of `existing`.
@@ -60,7 +63,8 @@ pub fn system_contract_entries<E>(
     Ok(entries)
 }
 
-/// Returns the entries that take over the service's address.
+/// Returns the entries that put reverting code at the address of the chain's [service](crate::service), so that
+/// contracts cannot call it.
 ///
 /// # Errors
 /// Returns the first error of `existing`.

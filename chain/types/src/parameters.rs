@@ -1,7 +1,7 @@
 //! The chain parameters and their allowed ranges.
 //!
-//! The genesis document sets the initial values, and a governance proposal can change them. They are part of
-//! the state, so they are the same on all nodes.
+//! The genesis document sets the initial values, and a governance proposal can change them. They are part of the state,
+//! so they are the same on all nodes. Numbers such as R6 are rules in `docs/internals/protocol.md`.
 
 use borsh::{BorshDeserialize, BorshSerialize};
 use serde::{Deserialize, Serialize};

@@ -1,8 +1,10 @@
-//! Calls of the registry, which handles membership and settings from protocol version 4.
+//! Calls of the registry, a built-in system contract that handles accounts' organisations and the chain's settings from
+//! protocol version 4. Transactions call it like any other contract, with Solidity's ABI encoding.
 //!
 //! A call to the registry's address succeeds without any effect in version 3, so check the chain's version first.
 
-// Protocol rules V5 to V10 and V15. `contracts/Registry.sol` has the same interface for Ethereum tools.
+// Protocol rules V5 to V10 and V15 in `docs/internals/version-4.md`. `contracts/Registry.sol` has the same interface
+// for Ethereum tools.
 
 use crate::codec::{Bytes, decode, encode};
 use crate::contracts::{
@@ -26,7 +28,8 @@ pub const CALL_GAS: u64 = 30_000;
 const APPROVAL_GAS: u64 = 5_000;
 /// The highest intrinsic gas of one byte of input (EIP-7623).
 const INPUT_BYTE_GAS: u64 = 40;
-/// The signing tag of a setting's approvals. It is no `Domain`, because that enum is closed (V1).
+/// The signing tag of a setting's approvals. It works like the tag of a `Domain`, but protocol version 4 adds no
+/// variant to that enum (V1).
 const SETTING_TAG: &[u8] = b"quorate/setting/1\0";
 
 const SET_SETTING: &str = "setSetting(bytes32,uint256,bytes)";
@@ -160,7 +163,8 @@ impl RegistryCall {
     /// Returns the instruction that makes this call, with enough gas.
     #[must_use]
     pub fn instruction(&self) -> Instruction {
-        // The approvals of the largest validator set take a sixth of the bound.
+        // This cannot fail: even the approvals of the largest validator set take only a sixth of the input's size
+        // limit.
         let input = Bytes::new(self.encode()).unwrap_or_default();
         let gas = BASE_GAS + INPUT_BYTE_GAS * input.len() as u64 + self.gas();
         Instruction::CallContract { address: REGISTRY, value: Amount(0), gas, input }

@@ -101,7 +101,7 @@ pub fn shown_lines(text: &str) -> Cow<'_, str> {
 
 fn shown_except(text: &str, stays: fn(char) -> bool) -> Cow<'_, str> {
     let mut shown = String::new();
-    // The end of the part that is in `shown`, and the end of the last flag.
+    // Byte offsets in `text`: the end of the part that was copied to `shown`, and the end of the last flag emoji.
     let mut copied = 0;
     let mut flag_end = 0;
     // The previous character, unless it was escaped.
@@ -153,7 +153,8 @@ const fn is_joining(character: char) -> bool {
     }
 }
 
-/// Checks whether a character is an Indic virama. A joiner after it selects a letter's form, even at the end of a word.
+/// Checks whether a character is an Indic virama, the mark that removes a consonant's vowel. It is at offset 0x4d of
+/// each script's block, except in Sinhala. A joiner after it selects a letter's form, even at the end of a word.
 const fn is_virama(character: char) -> bool {
     matches!((character, character as u32 % 0x80), ('\u{900}'..='\u{d7f}', 0x4d) | ('\u{dca}', _))
 }

@@ -215,8 +215,9 @@ impl Transaction {
     /// Returns an upper estimate of the memory that the transaction occupies, in bytes.
     #[must_use]
     pub fn footprint(&self) -> usize {
-        const SURROUNDING: usize = 512;
-        SURROUNDING + 2 * self.bytes().len() + size_of_val(&*self.body().instructions)
+        // The bytes count twice, because the transaction keeps both its encoding and the decoded values.
+        const FIXED_BYTES: usize = 512;
+        FIXED_BYTES + 2 * self.bytes().len() + size_of_val(&*self.body().instructions)
     }
 
     /// Returns the encoded transaction, as it is submitted to a node.

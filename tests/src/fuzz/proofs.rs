@@ -194,7 +194,9 @@ struct State {
 }
 
 static TRUE_STATE: LazyLock<State> = LazyLock::new(|| {
-    let pair = |i: u16| (KeyHash::of(&i.to_le_bytes()), ValueHash::of(&[i.to_le_bytes(); 2].concat()));
+    let pair = |i: u16| {
+        (KeyHash::of(&i.to_le_bytes()), ValueHash(blake3::hash(&[i.to_le_bytes(); 2].concat()).into()))
+    };
     let pairs: BTreeMap<_, _> = (0..KEYS).map(pair).collect();
     let tree = Tree::build(pairs.iter().map(|(key, value)| (*key, *value))).expect("ascending keys");
     State { pairs, tree }

@@ -1,4 +1,5 @@
-//! The Ethereum addresses of native (non-Ethereum) accounts, assets and preinstalled contracts (C3, C10).
+//! The Ethereum addresses of native (non-Ethereum) accounts, assets and preinstalled contracts (rules C3, C10 in
+//! `docs/internals/contracts.md`).
 
 use crate::crypto::{Domain, hash};
 use crate::ids::{AccountId, Address, AssetId};
@@ -20,6 +21,7 @@ const FACTORY_CODE: [u8; 69] = literal(
 pub static PREINSTALLED: [(Address, &[u8]); 2] =
     [(CREATE2_FACTORY, &FACTORY_CODE), (MULTICALL3, include_bytes!("multicall3.bin"))];
 
+/// Decodes hex digits at compile time.
 #[allow(clippy::panic)]
 pub(super) const fn literal<const N: usize>(digits: &[u8]) -> [u8; N] {
     match hex::const_decode_to_array(digits) {
@@ -43,7 +45,8 @@ pub enum LinkKind {
 /// until it is linked to the account, for example by `link_address`.
 #[must_use]
 pub fn account_address(account: AccountId) -> Address {
-    // Before version 3, anybody could create an account with the name of another account's reserved address.
+    // Before version 3, anybody could create an account whose id wraps a reserved address. Such an account must not get
+    // that address, which belongs to another one.
     account
         .wallet_address()
         .filter(|address| !address.is_reserved())
@@ -56,6 +59,7 @@ pub fn asset_address(asset: AssetId) -> Address {
     reserved(0xff, &asset.0)
 }
 
+/// Returns `0xffffff`, then the byte `range` (0xfe for accounts and 0xff for assets), then the first 16 of `bytes`.
 fn reserved(range: u8, bytes: &[u8; 32]) -> Address {
     let mut address = Address([0xff; 20]);
     address.0[3] = range;

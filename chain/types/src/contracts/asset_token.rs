@@ -1,5 +1,5 @@
-//! The code and the storage layout that make a ledger asset an ERC-20 token, once it is linked to its
-//! Ethereum address (C21).
+//! The code and the storage layout that make a ledger asset an ERC-20 token, once it is linked to its Ethereum address
+//! (rule C21 in `docs/internals/contracts.md`).
 
 use super::addresses::literal;
 use crate::ids::{Address, Word};
@@ -14,6 +14,7 @@ pub const ASSET_CODE_HASH: Word =
 pub const TRANSFER_TOPIC: Word =
     Word(literal(b"ddf252ad1be2c89b69c2b068fc378daa952ba7f163c4a11628f55a4df523b3ef"));
 
+// The first 12 bytes of each kind of special slot. An address or a field's number follows.
 const BALANCE: &[u8; 12] = b"quorate/bal/";
 const STATUS: &[u8; 12] = b"quorate/sts/";
 const ROLES: &[u8; 12] = b"quorate/rol/";
@@ -27,7 +28,7 @@ pub enum AssetSlot {
     Balance(Address),
     /// The flags that determine whether a holder may send and receive the asset.
     Status(Address),
-    /// The asset's supply, which only the code of a controlled asset writes.
+    /// The asset's supply, which only the code of an asset with issuer's controls writes.
     Supply,
     /// The asset's symbol, which starts at the slot's first byte. The last byte holds the symbol's length.
     Symbol,

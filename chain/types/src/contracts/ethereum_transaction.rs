@@ -1,4 +1,4 @@
-//! Raw Ethereum transactions of the types 0, 1 and 2 (C8).
+//! Raw Ethereum transactions of the types 0, 1 and 2 (rule C8 in `docs/internals/contracts.md`).
 
 use crate::codec::DecodeError;
 use crate::crypto::ecdsa::{Secp256k1Key, recover};
@@ -71,6 +71,7 @@ impl<'a> EthereumTransaction<'a> {
         let input = Header::decode_bytes(fields, false)?;
         let access_list = if kind > 0 { access_list(fields)? } else { Vec::new() };
         let unsigned = &all[..all.len() - fields.len()];
+        // A legacy `v` is 27 + parity, or 35 + 2 × chain id + parity (EIP-155). The other types store only the parity.
         let parity = match (kind, u64::decode(fields)?) {
             (1.., v @ (0 | 1)) => v == 1,
             (0, v @ (27 | 28)) => v == 28,

@@ -1,5 +1,5 @@
-//! The logs and balance changes that a receipt's `contract_ran` event reports for a successful contract call
-//! (C24).
+//! The logs and balance changes that a receipt's `contract_ran` event reports for a successful contract call (rule C24
+//! in `docs/internals/contracts.md`).
 
 use super::OUTPUT_BOUND;
 use crate::codec::{Bytes, List};

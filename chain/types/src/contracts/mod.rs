@@ -4,7 +4,7 @@
 //! [Ethereum transactions](EthereumTransaction), but does not link an EVM. The crate `quorate-evm` provides one
 //! through `quorate_chain::ContractEngine`.
 
-// Protocol rules C1 to C29.
+// Protocol rules C1 to C29 in `docs/internals/contracts.md`.
 
 mod addresses;
 mod asset_token;

@@ -1,4 +1,4 @@
-//! The settings that enable contracts on a chain (C2, C9, C17).
+//! The settings that enable contracts on a chain (rules C2, C9, C17 in `docs/internals/contracts.md`).
 
 use crate::ids::Height;
 use crate::parameters::ParameterError;

@@ -1,4 +1,5 @@
-//! The system addresses and the code that protocol version 4 installs (V5).
+//! The addresses and the code of the system contracts that protocol version 4 installs (rule V5 in
+//! `docs/internals/version-4.md`).
 
 use super::addresses::literal;
 use crate::ids::{Address, Word};
@@ -6,21 +7,24 @@ use crate::ids::{Address, Word};
 /// The address of the registry, which handles membership and settings from protocol version 4. `Registry.sol` has its
 /// interface.
 pub const REGISTRY: Address = Address(literal(b"51756f7261746500000000000000000000000001"));
-/// The address of the escrow, which keeps holds from protocol version 4. Its source is `Escrow.sol`.
+/// The address of the escrow, which keeps holds (amounts that wait for a secret, an arbiter or a deadline) from
+/// protocol version 4. Its source is `Escrow.sol`.
 pub const ESCROW: Address = Address(literal(b"51756f7261746500000000000000000000000002"));
-/// The address that receives the operations of the chain's [service](crate::service), and whose namespace has its data. The vote
-/// for a service gives it code that only reverts.
+/// The address that receives the operations of the chain's [service](crate::service), and whose namespace has its data.
+/// When the validators enable a service, the address gets code that only reverts.
 pub const SERVICE: Address = Address(literal(b"51756f7261746500000000000000000000000003"));
 
-/// The code of the registry and of the service, which only reverts, because contracts cannot use them.
+/// The code of the registry and of the service, which only reverts (`PUSH0 PUSH0 REVERT`). Both are native code, which
+/// contracts cannot call.
 const REVERTING_CODE: &[u8] = &[0x5f, 0x5f, 0xfd];
 /// The code that the first block of protocol version 4 installs.
 pub(crate) static SYSTEM_CODE: [(Address, &[u8]); 2] =
     [(REGISTRY, REVERTING_CODE), (ESCROW, include_bytes!("escrow.bin"))];
-/// The code that the vote for a service installs.
+/// The code that is installed when the validators enable a service.
 pub(crate) const SERVICE_CODE: [(Address, &[u8]); 1] = [(SERVICE, REVERTING_CODE)];
 
-/// The bytecode of every controlled asset. Its source is `ControlledToken.sol`.
+/// The bytecode of every controlled asset, which is one whose issuer has powers such as pausing it. Its source is
+/// `ControlledToken.sol`.
 pub(crate) static CONTROLLED_CODE: &[u8] = include_bytes!("controlled_token.bin");
 pub(crate) const CONTROLLED_CODE_HASH: Word =
     Word(literal(b"a39e265b6a916f3602097ab714bddb188b1b02282e7a8e82f71045fff5c67076"));

@@ -67,7 +67,7 @@ domains! {
     Status => b"quorate/status/1\0",
     /// A signature on a Recall message, in which a restarted validator requests the latest messages that its
     /// peers have seen it sign.
-    // Protocol rule R47.
+    // Protocol rule R47 in `docs/internals/protocol.md`.
     Recall => b"quorate/recall/1\0",
     /// A signature on the reply to a restarted validator's request for the latest messages that it has signed
     /// (`Recall`).

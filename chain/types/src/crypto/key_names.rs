@@ -1,4 +1,4 @@
-//! The 32-byte names by which accounts refer to keys of every kind (C4).
+//! The 32-byte names by which accounts refer to keys of every kind (rule C4 in `docs/internals/contracts.md`).
 
 use super::keys::{KeyError, check_registrable};
 use crate::ids::ethereum::WALLET_PREFIX;

@@ -1,9 +1,11 @@
-//! Verifies signatures with a table of multiples of their key, which takes less than half the time (R74).
+//! Verifies signatures with a table of multiples of their key, which takes less than half the time (rule R74 in
+//! `docs/internals/protocol.md`).
 //!
 //! A signature (R, s) by the key A is valid if s·B − k·A is encoded as R. With a table for B and one for A, that needs 86
 //! additions of points and no doubling. All inputs are public, so the time may depend on them.
 //!
-//! The engine and the SDKs' module each decide which keys get a table. This module is not part of the public API.
+//! The node and the SDKs' WebAssembly module each decide which keys get a table. This module is not part of the public
+//! API.
 
 use crate::ids::{PublicKey, Signature};
 use curve25519_dalek::constants::ED25519_BASEPOINT_POINT;
@@ -41,6 +43,7 @@ impl Table {
         let byte = move |at: usize| usize::from(scalar.as_bytes().get(at).copied().unwrap_or(0));
         let mut carry = 0;
         self.0.iter().zip((0..).step_by(DIGIT_BITS)).filter_map(move |(row, bit)| {
+            // A digit can span two bytes. It is counted as `digit - RADIX` if it is large, which carries 1 into the next.
             let digit = ((byte(bit / 8) | byte(bit / 8 + 1) << 8) >> (bit % 8)) % RADIX + carry;
             carry = usize::from(digit > RADIX / 2);
             match digit {

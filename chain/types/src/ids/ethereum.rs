@@ -44,6 +44,7 @@ impl Word {
     /// Formats the word as an unsigned decimal number.
     #[must_use]
     pub fn to_decimal(mut self) -> String {
+        // Each round divides the word by 10 in place, and the remainder is the next digit.
         let mut reversed = Vec::new();
         loop {
             let mut remainder = 0;
@@ -118,6 +119,7 @@ impl Address {
     pub fn checksummed(self) -> String {
         let digits = hex::encode(self.0);
         let hash = Word::keccak(digits.as_bytes()).0;
+        // A digit is upper case if the top bit of the hash's nibble at the same position is set.
         let is_upper = |at: usize| hash[at / 2] & (0x80 >> (4 * (at % 2))) != 0;
         let cased =
             |(at, digit): (usize, char)| if is_upper(at) { digit.to_ascii_uppercase() } else { digit };

@@ -1,5 +1,5 @@
-//! A private record's contents, the hashes that commit to them, and proofs that disclose (open) chosen fields
-//! (P4, P26).
+//! A private record's contents, the hashes that commit to them, and proofs that disclose (open) chosen fields (rules
+//! P4, P26 in `docs/internals/private-data.md`).
 //!
 //! No type in this file shows a field's name or value in `Debug` output or in an error.
 
@@ -105,6 +105,7 @@ impl Contents {
     /// Returns the size of the canonical encoding, in bytes.
     #[must_use]
     pub fn encoded_len(&self) -> usize {
+        // The seed has 32 bytes, and the list, each name and each value have a 4-byte length.
         36 + self.fields.iter().map(|field| 8 + field.name.len() + field.value.len()).sum::<usize>()
     }
 

@@ -1,5 +1,5 @@
-//! The values of the state entries for private data: organisations' vaults (stores), shared collections and
-//! their records (P13).
+//! The values of the state entries for private data: organisations' vaults (stores), shared collections and their
+//! records (rule P13 in `docs/internals/private-data.md`).
 
 use super::terms::{Terms, TermsSignatures};
 use super::vaults::VaultDescriptor;

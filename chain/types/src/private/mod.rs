@@ -22,7 +22,7 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
-// Protocol rules P1 to P14.
+// Protocol rules P1 to P14 in `docs/internals/private-data.md`.
 
 mod contents;
 mod entries;

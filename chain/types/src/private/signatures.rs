@@ -1,5 +1,5 @@
-//! The statements that private data vaults sign: receipts for storing a record, and consent to erasing one
-//! (P5, P6, P10).
+//! The statements that private data vaults sign: receipts for storing a record, and consent to erasing one (rules P5,
+//! P6, P10 in `docs/internals/private-data.md`).
 
 use super::MEMBERS_MAX;
 use super::vaults::VaultDescriptor;

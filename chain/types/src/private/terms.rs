@@ -1,4 +1,5 @@
-//! The terms (members and rules) of a private data collection, and the members' signatures on them (P2, P3).
+//! The terms (members and rules) of a private data collection, and the members' signatures on them (rules P2, P3 in
+//! `docs/internals/private-data.md`).
 
 use super::{MEMBERS_MAX, PRIVATE_NAME_BYTES_MAX};
 use crate::codec::{List, Text};

@@ -1,5 +1,5 @@
-//! The vault descriptor, in which an organisation names the keys and addresses of its vaults (private data
-//! stores) (P1).
+//! The vault descriptor, in which an organisation names the keys and addresses of its vaults (private data stores)
+//! (rule P1 in `docs/internals/private-data.md`).
 
 use super::{VAULT_ADDRESS_BYTES_MAX, VAULT_KEYS_MAX};
 use crate::codec::{List, Text};

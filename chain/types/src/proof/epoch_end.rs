@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 /// A proof of a validator set change. It consists of an epoch's last block and the next validator set, whose
 /// hash is in that block's execution result.
-// Protocol rule R45.
+// Protocol rule R45 in `docs/internals/protocol.md`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]

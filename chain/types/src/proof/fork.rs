@@ -65,10 +65,11 @@ impl Forked {
     }
 }
 
-// Evidence files store these texts, and verifying a file compares them. They must never change.
+// Describes how `low` conflicts with `high`, assuming that `low` is not the later block. Evidence files store these
+// texts, and verifying a file compares them. They must never change.
 fn conflict(low: &CertifiedHeader, high: &CertifiedHeader, set: &ValidatorSet) -> Option<String> {
-    if let Some((height, ..)) =
-        bound(low).find(|one| bound(high).any(|other| one.0 == other.0 && *one != other))
+    if let Some((height, ..)) = committed_blocks(low)
+        .find(|one| committed_blocks(high).any(|other| one.0 == other.0 && *one != other))
     {
         return Some(format!("two different blocks or results at height {height}"));
     }
@@ -86,7 +87,7 @@ fn conflict(low: &CertifiedHeader, high: &CertifiedHeader, set: &ValidatorSet) -
 
 /// Returns the height, block hash and result hash of every block that a certified header commits
 /// to, from its parent up to the certified block.
-fn bound(block: &CertifiedHeader) -> impl Iterator<Item = (Height, BlockHash, ResultHash)> {
+fn committed_blocks(block: &CertifiedHeader) -> impl Iterator<Item = (Height, BlockHash, ResultHash)> {
     let headers = std::iter::once(&block.header).chain(block.path.iter());
     let parents = headers.map(|header| (header.height.previous(), header.parent, header.parent_result));
     parents.chain([(block.commit.height, block.commit.block_hash, block.commit.result_hash)])

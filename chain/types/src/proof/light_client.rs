@@ -16,9 +16,9 @@ use serde::{Deserialize, Serialize};
 /// It stores the validator set and the last block of each epoch that it has verified. It rejects later blocks
 /// that are signed with the keys of an epoch that has ended.
 ///
-/// An attacker with a quorum's keys from a past epoch can deceive a client that does not know how that epoch
-/// ended (a long-range attack). To prevent this, save the client between runs, or give it a trusted
-/// checkpoint with [`Self::pinned`].
+/// An attacker with a quorum's keys from a past epoch can deceive a client that does not know how that epoch ended (a
+/// long-range attack). To prevent this, save the client between runs, or give it a trusted checkpoint with
+/// [`Self::pinned`]. Names in this API call that checkpoint a *pin*.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct LightClient {
@@ -109,6 +109,7 @@ impl LightClient {
         self.skips_to().map_or(self.epoch(), Epoch::previous)
     }
 
+    /// Returns the trusted checkpoint's epoch if the client knows only the genesis validators, and so can jump to it.
     fn skips_to(&self) -> Option<Epoch> {
         self.pin_ahead().filter(|_| is_genesis(&self.epoch())).map(|pin| pin.epoch)
     }

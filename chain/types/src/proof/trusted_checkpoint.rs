@@ -1,4 +1,5 @@
-//! Trusted checkpoints, which name an epoch and the hash of its validator set (R50).
+//! Trusted checkpoints, which name an epoch and the hash of its validator set (rule R50 in
+//! `docs/internals/protocol.md`).
 
 use crate::ids::{Epoch, ValidatorSetHash};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};

@@ -24,70 +24,6 @@ pub const REFILL_SECONDS_MAX: u64 = 86_400;
 const DEFAULT_RATE: u64 = 1_000_000;
 const _: () = assert!(2 * AHEAD_MS_MAX as u64 <= PRESENCE_MS, "half of the tolerance is left for clock skew");
 
-/// One safety bound on the chain parameters, with the parameters that it depends on.
-struct Bound {
-    check: fn(&Parameters, &Parameters) -> Result<(), ParameterError>,
-    inputs: fn(&Parameters) -> [u64; 2],
-}
-
-const TIMING: [Bound; 4] = [
-    Bound {
-        check: |new, _| {
-            let allowed = "30000 or more, so that a slow network can still commit the next change";
-            require(
-                new.timeout_max_ms >= TIMEOUT_CAP_MS_MIN,
-                "timeout_max_ms",
-                new.timeout_max_ms.into(),
-                allowed,
-            )
-        },
-        inputs: |of| [of.timeout_max_ms.into(), 0],
-    },
-    Bound {
-        check: |new, _| {
-            let allowed = "50 or more, so that retransmissions cannot saturate the validators";
-            require(new.status_ms >= STATUS_MS_MIN, "status_ms", new.status_ms.into(), allowed)
-        },
-        inputs: |of| [of.status_ms.into(), 0],
-    },
-    Bound {
-        check: |new, _| {
-            let allowed = "30000 or less, so that a Byzantine primary cannot make new approvals expire by advancing \
-                 the block time";
-            require(new.max_ahead_ms <= AHEAD_MS_MAX, "max_ahead_ms", new.max_ahead_ms.into(), allowed)
-        },
-        inputs: |of| [of.max_ahead_ms.into(), 0],
-    },
-    // Protocol version 1 has no rule that a full block fits into the longest time-out.
-    Bound {
-        check: |new, _| check_parameters(2, new),
-        inputs: |of| [of.block_work_max, of.timeout_max_ms.into()],
-    },
-];
-
-const QUOTAS: [Bound; 2] = [
-    Bound {
-        check: |new, old| {
-            let rate = new.account_work_per_second;
-            let capacity = new.account_work_max.max(old.account_work_max);
-            let allowed = "rates that refill the old and the new account_work_max within a day, so that an \
-                account can still send the next change";
-            require(refills(rate, capacity), "account_work_per_second", rate, allowed)
-        },
-        inputs: |of| [of.account_work_per_second, of.account_work_max],
-    },
-    Bound {
-        check: |new, old| {
-            let rate = new.organisation_work_per_second;
-            let capacity = new.organisation_work_max.max(old.organisation_work_max);
-            let allowed = "rates that refill the old and the new organisation_work_max within a day, so that an \
-                account can still send the next change";
-            require(refills(rate, capacity), "organisation_work_per_second", rate, allowed)
-        },
-        inputs: |of| [of.organisation_work_per_second, of.organisation_work_max],
-    },
-];
-
 /// Returns whether an exhausted work quota of `capacity` units refills completely within one day at `rate`
 /// units per second. The limit ensures that an account can still send the next parameter change.
 ///
@@ -98,22 +34,38 @@ const fn refills(rate: u64, capacity: u64) -> bool {
     rate >= DEFAULT_RATE || rate.saturating_mul(REFILL_SECONDS_MAX) >= capacity
 }
 
-const fn require(
-    holds: bool,
-    name: &'static str,
-    value: u64,
-    allowed: &'static str,
-) -> Result<(), ParameterError> {
-    if holds { Ok(()) } else { Err(ParameterError { name, value, allowed }) }
-}
-
 impl Parameters {
     /// Checks that the timeouts and clock tolerances leave a real network able to commit blocks.
     ///
     /// # Errors
     /// Names the first unsafe parameter.
     pub fn check_timing(&self) -> Result<(), ParameterError> {
-        TIMING.iter().try_for_each(|bound| (bound.check)(self, self))
+        self.check_new_timing(None)
+    }
+
+    /// Checks the timing parameters that differ from the `current` ones, or all of them if there are none.
+    fn check_new_timing(&self, current: Option<&Self>) -> Result<(), ParameterError> {
+        let is_new = |value: fn(&Self) -> u64| current.is_none_or(|current| value(current) != value(self));
+        let has_new_timeout = is_new(|of| of.timeout_max_ms.into());
+        if has_new_timeout && self.timeout_max_ms < TIMEOUT_CAP_MS_MIN {
+            let allowed = "30000 or more, so that a slow network can still commit the next change";
+            return Err(ParameterError {
+                name: "timeout_max_ms",
+                value: self.timeout_max_ms.into(),
+                allowed,
+            });
+        }
+        if is_new(|of| of.status_ms.into()) && self.status_ms < STATUS_MS_MIN {
+            let allowed = "50 or more, so that retransmissions cannot saturate the validators";
+            return Err(ParameterError { name: "status_ms", value: self.status_ms.into(), allowed });
+        }
+        if is_new(|of| of.max_ahead_ms.into()) && self.max_ahead_ms > AHEAD_MS_MAX {
+            let allowed = "30000 or less, so that a Byzantine primary cannot make new approvals expire by advancing \
+                           the block time";
+            return Err(ParameterError { name: "max_ahead_ms", value: self.max_ahead_ms.into(), allowed });
+        }
+        // A full block must execute within the longest timeout. This applies version 2's rule, because version 1 lacks it.
+        if has_new_timeout || is_new(|of| of.block_work_max) { check_parameters(2, self) } else { Ok(()) }
     }
 
     /// Checks that quotas which were spent under the `previous` parameters refill in reasonable time. For a new chain, pass
@@ -122,7 +74,28 @@ impl Parameters {
     /// # Errors
     /// Names the first unsafe parameter.
     pub fn check_refill(&self, previous: &Self) -> Result<(), ParameterError> {
-        QUOTAS.iter().try_for_each(|bound| (bound.check)(self, previous))
+        self.check_account_refill(previous)?;
+        self.check_organisation_refill(previous)
+    }
+
+    fn check_account_refill(&self, previous: &Self) -> Result<(), ParameterError> {
+        let value = self.account_work_per_second;
+        if refills(value, self.account_work_max.max(previous.account_work_max)) {
+            return Ok(());
+        }
+        let allowed = "rates that refill the old and the new account_work_max within a day, so that an \
+                       account can still send the next change";
+        Err(ParameterError { name: "account_work_per_second", value, allowed })
+    }
+
+    fn check_organisation_refill(&self, previous: &Self) -> Result<(), ParameterError> {
+        let value = self.organisation_work_per_second;
+        if refills(value, self.organisation_work_max.max(previous.organisation_work_max)) {
+            return Ok(());
+        }
+        let allowed = "rates that refill the old and the new organisation_work_max within a day, so that an \
+                       account can still send the next change";
+        Err(ParameterError { name: "organisation_work_per_second", value, allowed })
     }
 
     /// Checks that a chain with the `current` parameters can change to these and later back.
@@ -132,9 +105,15 @@ impl Parameters {
     /// # Errors
     /// Names the first unsafe parameter.
     pub fn check_change(&self, current: &Self) -> Result<(), ParameterError> {
-        let mut changed =
-            TIMING.iter().chain(&QUOTAS).filter(|bound| (bound.inputs)(self) != (bound.inputs)(current));
-        changed.try_for_each(|bound| (bound.check)(self, current))
+        self.check_new_timing(Some(current))?;
+        let is_new = |value: fn(&Self) -> u64| value(current) != value(self);
+        if is_new(|of| of.account_work_per_second) || is_new(|of| of.account_work_max) {
+            self.check_account_refill(current)?;
+        }
+        if is_new(|of| of.organisation_work_per_second) || is_new(|of| of.organisation_work_max) {
+            self.check_organisation_refill(current)?;
+        }
+        Ok(())
     }
 }
 

@@ -4,9 +4,10 @@
 //! (R51). A version therefore never changes once a chain has used it, and blocks of old versions
 //! stay executable.
 //!
-//! Each difference in execution is a named switch in [`ProtocolVersion`]. Execution code tests a switch and never compares version
-//! numbers. To change behaviour in a new version, add a switch that is off in every earlier one. The consensus core has the
-//! lower bound on a block's time (R6).
+//! Each difference in execution is a named switch in [`ProtocolVersion`]. Execution code tests a switch and never
+//! compares version numbers. To change behaviour in a new version, add a switch that is off in every earlier one. The
+//! consensus core has the lower bound on a block's time (R6). The numbered rules are in `docs/internals/`:
+//! `protocol.md` (R51), `contracts.md` (C4), `version-4.md` (V5) and `services.md` (S1).
 
 use super::quota::{JOINING_SIGNATURES, decision_work, second_instruction_work};
 use crate::instruction::{INSTRUCTIONS_MAX, Instruction};
@@ -73,7 +74,8 @@ pub struct ProtocolVersion {
     pub key_names: bool,
     /// The state may hold contracts. Each block records its parent's hash while they are enabled (C13, C18).
     pub contracts: bool,
-    /// The state counts the transactions that debit an account and that another account sent (ADR 31).
+    /// The state counts the transactions that debit an account and that another account sent, so that an account
+    /// statement can be proven complete.
     pub count_debits_by_others: bool,
     /// A governance proposal must not set chain parameters so extreme that they could not be changed back
     /// ([`Parameters::check_change`](crate::parameters::Parameters)). When off, only mempools and honest
@@ -82,11 +84,13 @@ pub struct ProtocolVersion {
     /// A block cannot apply a governance proposal whose validator approvals are dated after it, so that no
     /// approval is applied twice. When off, only honest primaries wait for that time.
     pub approvals_apply_once: bool,
-    /// The chain has the registry, the escrow and controlled assets (V5 to V14), and can run a service (S1 to S9).
+    /// The chain has the built-in contracts for memberships and settings (the registry), for escrow, and for an
+    /// issuer's control of its asset (V5 to V14). It can also run a [service](crate::service) (S1 to S9).
     pub system_contracts: bool,
-    /// An admin's registration adopts a wallet account that has only received payments (V8).
+    /// An admin can register a wallet account that already exists, if it has only received payments (V8).
     pub adopt_wallets: bool,
-    /// Code beyond a step's allowance costs gas. When off, it fails the step (V17).
+    /// A step that loads more contract code than its gas limit covers pays gas for the excess. When off, the step fails
+    /// (V17).
     pub charge_for_code: bool,
 }
 
@@ -185,7 +189,8 @@ const FOURTH: ProtocolVersion = ProtocolVersion {
 // The costliest transactions must fit within the limit on work. From version 2 on, a transaction costs 5, a witness 15, each KiB 1,
 // and a step for another account 7 more.
 //
-// The costliest steps (38 to delete data), each for another account, and a key (5 for 34 bytes) in all remaining bytes.
+// Version 2: every step is the costliest one (38, to delete data) and acts for another account. All bytes also count as
+// account keys, which have 34 bytes and cost 5 each.
 const _: () = assert!(
     5 + 15 * WITNESSES_MAX as u64
         + TRANSACTION_BYTES_BEFORE_V3 as u64 / 1024

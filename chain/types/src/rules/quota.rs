@@ -6,6 +6,7 @@
 
 pub use crate::limits::TRANSACTION_WORK_MAX;
 
+use super::gas::gas_work;
 use crate::ids::TimestampMs;
 use crate::instruction::{INSTRUCTIONS_MAX, Instruction};
 use crate::parameters::Parameters;
@@ -86,9 +87,7 @@ pub(super) fn second_instruction_work(instruction: &Instruction) -> u64 {
         | Instruction::SetCollection { .. }
         | Instruction::PutPrivate { .. }
         | Instruction::ErasePrivate { .. } => 40 + APPROVAL_WORK * instruction.private_signatures() as u64,
-        Instruction::Ethereum { gas, .. } | Instruction::CallContract { gas, .. } => {
-            super::gas::gas_work(*gas)
-        }
+        Instruction::Ethereum { gas, .. } | Instruction::CallContract { gas, .. } => gas_work(*gas),
     }
 }
 
@@ -101,7 +100,8 @@ pub(super) const fn decision_work(approvals: usize) -> u64 {
     12 + APPROVAL_WORK * approvals as u64
 }
 
-// An overestimate of any transaction: every step is the most expensive one, and all bytes are also keys.
+// An overestimate of any transaction: every step is the most expensive one, and all bytes also count as account keys of
+// 34 bytes each.
 const _: () = assert!(
     TRANSACTION_WORK
         + WITNESS_WORK * WITNESSES_MAX as u64

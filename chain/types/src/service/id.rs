@@ -1,4 +1,5 @@
-//! The name and version of a service, and the registry's setting that holds them (S1).
+//! The name and version of a replicated service, and the chain setting that selects one (rule S1 in
+//! `docs/internals/services.md`). Settings are storage slots of the registry, a system contract.
 
 use crate::contracts::REGISTRY;
 use crate::ids::Word;

@@ -1,4 +1,5 @@
-//! Calls a service's methods, and turns their errors and panics into results that are the same on every node (S6, S7).
+//! Calls the methods of a service (an application that every node runs), and turns their errors and panics into results
+//! that are the same on every node (rules S6, S7 in `docs/internals/services.md`).
 
 use super::error::Error;
 use super::interface::{Operation, Service};
@@ -82,6 +83,7 @@ fn invoke(
     let reply = guarded(|| method(&mut store)).unwrap_or(Err(Error::Panicked));
     store.check_reads()?;
     let reply_gas = GAS_PER_BYTE * reply.as_ref().map_or(0, Vec::len) as u64;
+    // This also fails if the service has ignored an earlier lack of gas.
     let reply = store.charge(reply_gas).and(reply);
     let gas_left = match reply {
         Ok(_) | Err(Error::Refused(_)) => store.gas_left.get().unwrap_or_default(),

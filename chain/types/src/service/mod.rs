@@ -4,7 +4,7 @@
 //! of them by its [`ServiceId`]. An *operation* is the input of a call to [`SERVICE`](crate::contracts::SERVICE), and the
 //! reply is that call's log. The service's [`Store`] consists of the data entries in the namespace of the same address.
 
-// Protocol rules S1 to S9.
+// Protocol rules S1 to S9 in `docs/internals/services.md`.
 
 mod determinism;
 mod error;

@@ -1,4 +1,4 @@
-//! The services that one program can run, and the choice among them (S2).
+//! The services that one program can run, and the choice among them (rule S2 in `docs/internals/services.md`).
 
 use super::id::ServiceId;
 use super::interface::Service;

@@ -1,4 +1,5 @@
-//! A service's view of the ledger's state during one operation or query, and the gas that it costs (S4, S5).
+//! A service's view of the ledger's state during one operation or query, and the gas that it costs (rules S4, S5 in
+//! `docs/internals/services.md`).
 
 use super::error::Error;
 use crate::codec::Bytes;

@@ -40,7 +40,7 @@ impl Roles {
     /// The roles that this build can decode.
     pub(crate) const KNOWN: Self = Self(31);
     /// The roles that only a chain admin can grant or revoke.
-    const RESTRICTED: Self = Self(2 | 16);
+    const RESTRICTED: Self = Self(Self::ISSUER.0 | Self::DEPLOYER.0);
 
     const NAMES: &'static [(Self, &'static str)] = &[
         (Self::ADMIN, "admin"),

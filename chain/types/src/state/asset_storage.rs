@@ -1,4 +1,5 @@
-//! Presents an asset's balances and definition on the ledger as the storage of its ERC-20 contract (C21).
+//! Presents an asset's balances and definition on the ledger as the storage of its ERC-20 contract (rule C21 in
+//! `docs/internals/contracts.md`).
 
 use super::account::{Account, AccountStatus, Roles};
 use super::entry::{StateKey, StateValue};
@@ -15,6 +16,7 @@ const CANNOT_RECEIVE: u128 = 4;
 /// only if the current call has made it non-empty, for example by creating a contract there.
 const UNKNOWN: u128 = 8;
 
+/// Returns the id of the native account or asset that is recorded as the owner of a reserved Ethereum address.
 pub(super) fn link<R: StateReader + ?Sized>(
     state: &R,
     address: Address,
@@ -59,6 +61,7 @@ pub(super) fn read<R: StateReader + ?Sized>(
             let account = owner(state, address)?.map(|id| state.account_entry(id)).transpose()?.flatten();
             let Account { roles, organisation, .. } = account.unwrap_or_default();
             let is_chain_admin = roles.has(Roles::ADMIN) && organisation.is_none();
+            // `ControlledToken.sol` reads bit 0 as the role `issuer`, and bit 1 as a chain admin.
             (u128::from(roles.has(Roles::ISSUER)) | u128::from(is_chain_admin) << 1).into()
         }
         AssetSlot::Supply => asset()?.supply.0.into(),
@@ -66,6 +69,7 @@ pub(super) fn read<R: StateReader + ?Sized>(
         AssetSlot::Symbol => {
             let symbol = asset()?.symbol;
             let text = symbol.as_bytes();
+            // The symbol starts at the first byte, and the last byte is its length.
             let mut word = Word::from(symbol.len() as u128);
             word.0[..text.len()].copy_from_slice(text);
             word

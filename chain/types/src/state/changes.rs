@@ -115,13 +115,8 @@ pub(super) struct Indexed {
 }
 
 impl Indexed {
-    pub(super) fn new(changes: Changes) -> Self {
-        let hashes: Vec<_> = changes.iter().map(|entry| entry.key.hash()).collect();
-        Self::with_hashes(changes, hashes)
-    }
-
-    /// Indexes changes whose key hashes are already known. `hashes` must be in the order of the entries.
-    pub(super) fn with_hashes(changes: Changes, hashes: impl IntoIterator<Item = KeyHash>) -> Self {
+    /// Indexes changes. `hashes` are the hashes of their keys, in the order of the entries.
+    pub(super) fn new(changes: Changes, hashes: impl IntoIterator<Item = KeyHash>) -> Self {
         let hasher = DefaultHashBuilder::default();
         let mut places = HashTable::with_capacity(changes.0.len());
         for (entry, place) in changes.0.iter().zip(0u32..) {
@@ -175,7 +170,7 @@ mod tests {
             set.set(key, value);
         }
         assert_eq!(set, changes);
-        let indexed = Indexed::new(changes.clone());
+        let indexed = Indexed::new(changes.clone(), changes.iter().map(|entry| entry.key.hash()));
         for (key, value) in map {
             assert_eq!(indexed.get(&key).unwrap().value, value);
             assert_eq!(changes.entry(&key).unwrap().value, value);

@@ -1,4 +1,5 @@
-//! Stores contract code in state entries, and splits code that does not fit into one (V15).
+//! Stores contract code in state entries, and splits code that does not fit into one (rule V15 in
+//! `docs/internals/version-4.md`).
 //!
 //! Split code has no entry under its own hash, so a lookup of that entry never returns only a part of it. The keys of
 //! the parts are BLAKE3 hashes. With Keccak-256, anybody could deploy a key's preimage as code, and take that key.

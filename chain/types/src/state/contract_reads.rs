@@ -19,9 +19,9 @@ pub trait ContractReader: StateReader {
         }
     }
 
-    /// Returns the hash of a contract's code, or `None` if the address is not a contract. A ledger asset's
-    /// ERC-20 address has [`ASSET_CODE`], as released clients expect in a proof. For the code that a controlled asset
-    /// runs, use [`evm_account`](crate::state::evm_account).
+    /// Returns the hash of a contract's code, or `None` if the address is not a contract. A ledger asset's ERC-20
+    /// address has [`ASSET_CODE`], because the clients of earlier releases expect that hash in a proof. An asset with
+    /// issuer's controls really runs other code. To get that, use [`evm_account`](crate::state::evm_account).
     fn code_hash(&self, address: Address) -> Result<Option<Word>, StateError> {
         if address.is_asset() {
             return Ok(self.link(address)?.map(|_| ASSET_CODE_HASH));

@@ -1,4 +1,8 @@
-//! Reads an issuer's controls from the storage of `ControlledToken.sol` (V10, V11).
+//! Reads an issuer's controls from the storage of `ControlledToken.sol` (rules V10, V11 in
+//! `docs/internals/version-4.md`).
+//!
+//! An issuer can give itself [`Power`]s over its asset, which is then a *controlled asset*. The *office* is the address
+//! that holds those powers. It can grant them to *delegates*, renounce them, or offer them to a *successor*.
 
 use super::account::{AccountStatus, Roles};
 use super::contract_reads::ContractReader;
@@ -9,14 +13,15 @@ use crate::ids::{Address, Amount, Word};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
-/// The slot of the asset's office, powers and flags.
+/// The slot of the asset's office, powers and flags. From the lowest byte, Solidity packs the office's address (bytes 0
+/// to 19), the powers (20), `paused` (21) and `burnable` (22).
 pub const CONTROLS_SLOT: u128 = 1;
 /// The slot of the asset's supply cap.
 pub const CAP_SLOT: u128 = 2;
 const SUCCESSOR_SLOT: u128 = 3;
 /// The slot of the mapping of approved holders.
 pub const APPROVED_SLOT: u128 = 4;
-/// The slot of the mapping of delegated powers.
+/// The slot of the mapping of delegated powers. Each value packs the mint limit (bytes 0 to 15) and the powers (16).
 pub const GRANTS_SLOT: u128 = 5;
 const DELEGATES_SLOT: u128 = 6;
 
@@ -156,6 +161,7 @@ impl Controls {
     /// Returns the value of [`CONTROLS_SLOT`] for an asset that has just opted in.
     pub fn initial_word(office: Address, powers: Powers, is_burnable: bool) -> Word {
         let mut word = Word::from(office);
+        // The array is big-endian, so these are the packed bytes 22, 21 and 20.
         word.0[9..12].copy_from_slice(&[is_burnable.into(), 0, powers.0]);
         word
     }

@@ -1,5 +1,7 @@
 //! The keys and values of state entries. The state root covers their encodings, so these never
 //! change meaning.
+//!
+//! Numbers such as R46b are rules in `docs/internals/protocol.md`.
 
 use super::account::{Account, Organisation};
 use super::asset::{Asset, Holding};

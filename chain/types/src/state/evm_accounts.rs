@@ -1,4 +1,6 @@
 //! Presents the ledger's accounts to the EVM (C10, C11, C19, C20).
+//!
+//! The numbered rules are in `docs/internals/`: `contracts.md` (C10) and `version-4.md` (V8).
 
 use super::account::{Account, AccountStatus, Roles};
 use super::contract_reads::ContractReader;
@@ -64,7 +66,8 @@ pub fn evm_account<R: StateReader + ?Sized>(state: &R, address: Address) -> Resu
             ..EvmAccount::default()
         });
     };
-    // Creating a contract would remove the account from its organisation. Only the nonce 0 permits that.
+    // The EVM creates a contract only at an address with the nonce 0. Creation would reset the account's status and
+    // organisation, so a restricted account shows a nonce of at least 1.
     let is_blocked = address.is_reserved()
         || (account.status != AccountStatus::Active && !is_frozen_without_consent(state, id, &account)?)
         || (account.nonce.0 == 0 && is_stopped_by_organisation(state, id, &account)?);
@@ -80,15 +83,15 @@ pub fn evm_account<R: StateReader + ?Sized>(state: &R, address: Address) -> Resu
     })
 }
 
-/// Returns whether an organisation has frozen an unused account that never consented. It can do that to the address of anybody's
-/// future contract, so the freeze must not block the creation (V8).
+/// Returns whether an organisation has frozen an unused account that never consented to being managed by it. It can do
+/// that to the address of anybody's future contract, so the freeze must not block the creation (V8).
 fn is_frozen_without_consent<R: StateReader + ?Sized>(
     state: &R,
     id: AccountId,
     account: &Account,
 ) -> Result<bool, StateError> {
     let is_unused = account.nonce.0 == 0 && account.organisation.is_some();
-    // A standing would record either the consent or a chain admin's freeze.
+    // A `Standing` entry exists only if the account has consented to its organisation, or a chain admin has frozen it.
     Ok(is_unused
         && account.status == AccountStatus::Frozen
         && explicit_consent(state)?

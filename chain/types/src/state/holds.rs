@@ -1,4 +1,7 @@
-//! Reads holds from the storage of `Escrow.sol` (V13, V14).
+//! Reads holds from the storage of `Escrow.sol` (rules V13, V14 in `docs/internals/version-4.md`).
+//!
+//! A *hold* is an amount that a payer has locked for a beneficiary, until a hash preimage, an arbiter or a deadline
+//! decides who gets it.
 
 use super::contract_reads::ContractReader;
 use super::version::{StateError, StateReader};
@@ -54,7 +57,7 @@ pub struct Hold {
     pub token: Option<Address>,
     /// The amount with which the hold was created.
     pub amount: Amount,
-    /// The part of the amount that forced transfers have taken.
+    /// The part of the amount that the asset's issuer has taken by forced transfers.
     pub seized: Amount,
     /// The block time from which the hold can only be refunded, in Unix seconds.
     pub deadline: u64,
@@ -74,9 +77,11 @@ impl Hold {
         let first = mapped(HOLDS_SLOT, id);
         let field = |index| state.storage(ESCROW, offset(first, index));
         let optional = |index| field(index).map(|word| Some(word).filter(|word| *word != Word::ZERO));
+        // These positions are the storage layout of the contract's `struct Hold`. `packed` takes a byte offset and a size.
         let head = field(0)?;
         let Some(decision) = HoldState::from_number(packed(head, 28, 1)) else { return Ok(None) };
         let amounts = field(4)?;
+        // This slot has the digest, until a claim replaces it with the preimage.
         let lock = optional(5)?;
         let preimage = (decision == HoldState::Claimed).then(|| lock.unwrap_or_default());
         Ok(Some(Self {

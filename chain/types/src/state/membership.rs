@@ -1,11 +1,16 @@
-//! Reads an account's consent to its organisation, and the registry's other slots (V5, V7).
+//! Reads an account's consent to its organisation, and the registry's other slots (rules V5, V7 in
+//! `docs/internals/version-4.md`).
 //!
-//! The registry has no slots before protocol version 4, so these functions need no version.
+//! The registry is the system contract that stores memberships and chain settings. An account *consents* to being
+//! managed by its organisation explicitly, or by its first transaction. If that transaction is not meant as consent,
+//! the registry *marks* the account. The registry has no slots before protocol version 4, so these functions need no
+//! version.
 
 use super::account::{Account, AccountStatus};
 use super::entry::{StateKey, StateValue};
 use super::version::{StateError, StateReader};
-use crate::ids::{AccountId, Nonce};
+use crate::contracts::REGISTRY;
+use crate::ids::{AccountId, Nonce, Word};
 
 /// The name of the setting that ends consent by a first transaction, which is also its slot.
 pub(crate) const EXPLICIT_CONSENT: [u8; 32] = *b"explicit_consent\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0";
@@ -15,7 +20,7 @@ pub fn mark_slot(account: AccountId) -> [u8; 32] {
     account_slot(b"quorate/unconsented/1\0", account)
 }
 
-/// Returns the slot that counts the controlled assets whose office an account holds.
+/// Returns the slot that counts an account's *offices*, which are the assets whose issuer's powers it holds.
 pub fn offices_slot(account: AccountId) -> [u8; 32] {
     account_slot(b"quorate/offices/1\0", account)
 }
@@ -31,12 +36,10 @@ fn account_slot(tag: &[u8], account: AccountId) -> [u8; 32] {
 
 /// Returns the number in one of the registry's slots.
 pub fn registry_value<R: StateReader + ?Sized>(state: &R, slot: [u8; 32]) -> Result<u128, StateError> {
-    if let Some(StateValue::Slot(value, _)) =
-        state.get(&StateKey::Slot(crate::contracts::REGISTRY, crate::ids::Word(slot)))?
-    {
-        return Ok(value.to_u128().unwrap_or(u128::MAX));
+    match state.get(&StateKey::Slot(REGISTRY, Word(slot)))? {
+        Some(StateValue::Slot(value, _)) => Ok(value.to_u128().unwrap_or(u128::MAX)),
+        _ => Ok(0),
     }
-    Ok(0)
 }
 
 /// Returns whether the setting `explicit_consent` is on, so that an account's first transaction is not consent.

@@ -1,10 +1,12 @@
-//! Reads the limits that the validators can set from protocol version 4 (V6, V15).
+//! Reads the limits that the validators can set from protocol version 4 (rules V6, V15 in
+//! `docs/internals/version-4.md`).
 
 use super::membership::registry_value;
 use super::version::{StateError, StateReader};
 use crate::contracts::{BLOCK_INTERVAL_MS_MAX, CODE_BYTES_MAX, CODE_SETTING_BYTES_MAX};
 
-/// The registry's slot for the setting `code_bytes_max`.
+/// The slot for the setting `code_bytes_max` in the registry, the system contract that stores settings. A setting's
+/// slot is its name, padded with zeros.
 pub(crate) const CODE_BYTES_SLOT: [u8; 32] = *b"code_bytes_max\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0";
 /// The registry's slot for the setting `block_interval_ms`.
 pub(crate) const BLOCK_INTERVAL_SLOT: [u8; 32] = *b"block_interval_ms\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0";

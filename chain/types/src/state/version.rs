@@ -171,7 +171,7 @@ impl Version {
     /// Creates the version that the store holds, from its Merkle tree.
     #[must_use]
     pub fn stored(tree: Tree) -> Self {
-        let changed = Arc::new(Indexed::new(Changes::default()));
+        let changed = Arc::new(Indexed::new(Changes::default(), []));
         Self(Arc::new(Inner { parent: None, changed, tree }))
     }
 
@@ -180,7 +180,8 @@ impl Version {
     /// # Errors
     /// Fails if a leaf that must be read from the store is damaged or unreadable.
     pub fn child(&self, source: &dyn LeafSource, changes: Changes) -> Result<Self, StateError> {
-        let changed = Arc::new(Indexed::new(changes));
+        let hashes: Vec<_> = changes.iter().map(|entry| entry.key.hash()).collect();
+        let changed = Arc::new(Indexed::new(changes, hashes));
         let values = changed
             .hashed()
             .map(|(hash, entry)| (*hash, entry.value.as_ref().map(|value| value_hash(&entry.key, value))));
@@ -202,7 +203,7 @@ impl Version {
         let hashes = threads.map(&changes, |Entry { key, value }| {
             (key.hash(), value.as_ref().map(|value| value_hash(key, value)))
         });
-        let changed = Arc::new(Indexed::with_hashes(changes, hashes.iter().map(|(key, _)| *key)));
+        let changed = Arc::new(Indexed::new(changes, hashes.iter().map(|(key, _)| *key)));
         let sorted: Vec<_> = changed.hashed.iter().map(|(_, place)| hashes[*place as usize]).collect();
         let tree = self.0.tree.update_parallel(source, &sorted, threads)?;
         Ok(Self(Arc::new(Inner { parent: Some(self.clone()), changed, tree })))

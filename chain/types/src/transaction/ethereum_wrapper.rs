@@ -1,4 +1,4 @@
-//! The native transaction that wraps an Ethereum transaction (C7, C8).
+//! The native transaction that wraps an Ethereum transaction (rules C7, C8 in `docs/internals/contracts.md`).
 
 use super::stored_witness::StoredWitness;
 use super::{Parts, Transaction, TransactionBody};

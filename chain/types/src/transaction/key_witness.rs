@@ -1,4 +1,5 @@
-//! Transaction signatures by keys of every kind: Ed25519, secp256k1, P-256 and passkeys (C5).
+//! Transaction signatures by keys of every kind: Ed25519, secp256k1, P-256 and passkeys (rule C5 in
+//! `docs/internals/contracts.md`).
 
 use crate::codec::Bytes;
 use crate::crypto::ecdsa::{P256Key, Secp256k1Key, recover, verify_p256};

@@ -1,5 +1,5 @@
-//! The rules on the order and number of signatures and other list items in private data instructions. A
-//! transaction that breaks them does not decode (P1, P5, P12).
+//! The rules on the order and number of signatures and other list items in private data instructions. A transaction
+//! that breaks them does not decode (rules P1, P5, P12 in `docs/internals/private-data.md`).
 
 use super::TransactionBody;
 use crate::codec::DecodeError;

@@ -9,7 +9,8 @@ use crate::instruction::{Instruction, Step};
 
 /// The height to which a marker's time is added.
 const BASE: u64 = 4_000_000_000_000_000;
-/// The first time that a marker cannot hold. The heights stay below 2^52, where the SDKs' random markers start.
+/// The first time that a marker cannot hold. The heights stay below 2^52, because the SDKs use random heights from
+/// there on to make transactions unique.
 const END_MS: u64 = 100_000_000_000_000;
 const _: () = assert!(BASE + END_MS <= 1 << 52);
 

@@ -1,4 +1,5 @@
-//! A transaction signature (witness) by any kind of key, as a transaction encodes it (C5).
+//! A transaction signature (witness) by any kind of key, as a transaction encodes it (rule C5 in
+//! `docs/internals/contracts.md`).
 
 use super::{KeyWitness, Transaction, TransactionBody, Witness};
 use crate::codec::invalid;
@@ -39,8 +40,8 @@ impl StoredWitness {
         }
     }
 
-    /// Returns the cost of verifying this signature in work units, if an Ed25519 signature costs `ed25519`
-    /// (C26).
+    /// Returns the cost of verifying this signature in work units, if an Ed25519 signature costs `ed25519`. P-256 and
+    /// passkey signatures cost 100, and secp256k1 signatures 60 (C26).
     pub(super) fn work(&self, ed25519: u64) -> u64 {
         match self {
             Self::Ed25519(_) => ed25519,

@@ -1,4 +1,5 @@
-//! Validator set changes, each of which affects one validator and starts a new epoch (R45, R46b).
+//! Validator set changes, each of which affects one validator and starts a new epoch (rules R45, R46b in
+//! `docs/internals/protocol.md`).
 
 use super::{Card, Validator, ValidatorError, ValidatorSet};
 use crate::crypto::{Domain, SecretKey, verify_strict};

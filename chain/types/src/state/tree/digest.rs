@@ -81,6 +81,7 @@ pub fn leaf_digest(pairs: &[Pair]) -> Option<Digest> {
 /// binary tree down.
 pub(super) fn siblings(children: &[Digest; 16], nibble: usize) -> [Digest; SIBLINGS] {
     let (eight, four, two) = levels(children);
+    // On each level, the shift gives the index of the child's ancestor, and `^ 1` that of the ancestor's sibling.
     [two[(nibble >> 3) ^ 1], four[(nibble >> 2) ^ 1], eight[(nibble >> 1) ^ 1], children[nibble ^ 1]]
 }
 

@@ -51,15 +51,6 @@ impl KeyHash {
     }
 }
 
-impl ValueHash {
-    /// Hashes raw value bytes without a domain tag. For a ledger entry, use
-    /// [`value_hash`](crate::state::value_hash).
-    #[must_use]
-    pub fn of(value: &[u8]) -> Self {
-        Self(*blake3::hash(value).as_bytes())
-    }
-}
-
 impl fmt::Debug for KeyHash {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "KeyHash({})", hex::encode(self.0))

@@ -70,16 +70,13 @@ pub trait LeafSource {
 
     /// Returns the cached (key hash, value hash) pairs of the leaf with this digest, if any. The digest
     /// identifies the content in every version. The default implementation has no cache.
-    fn known(&self, digest: &Digest) -> Option<Arc<[Pair]>> {
-        let _ = digest;
+    fn known(&self, _digest: &Digest) -> Option<Arc<[Pair]>> {
         None
     }
 
     /// Receives a leaf that the tree has read and verified, so that the source can cache it. The default
     /// implementation does nothing.
-    fn learn(&self, digest: &Digest, pairs: &Arc<[Pair]>) {
-        let _ = (digest, pairs);
-    }
+    fn learn(&self, _digest: &Digest, _pairs: &Arc<[Pair]>) {}
 }
 
 /// A store that can return all (key hash, value hash) pairs under a prefix, without a limit on their number.

@@ -6,7 +6,7 @@ use super::error::Error;
 use super::hashes::{Digest, Pair};
 use super::prefix::Prefix;
 use super::{LEAF_KEYS_MAX, LeafSource};
-use std::ops::Deref;
+use std::borrow::Cow;
 use std::sync::Arc;
 
 /// A node of the Merkle tree. It takes 40 bytes, which is all the memory that a leaf in the store
@@ -27,23 +27,7 @@ pub(super) struct Leaf {
 }
 
 /// The (key hash, value hash) pairs of a leaf, either borrowed from the tree or read from the store.
-pub(super) enum Pairs<'a> {
-    Held(&'a Arc<[Pair]>),
-    Read(Arc<[Pair]>),
-    None,
-}
-
-impl Deref for Pairs<'_> {
-    type Target = [Pair];
-
-    fn deref(&self) -> &[Pair] {
-        match self {
-            Self::Held(pairs) => pairs,
-            Self::Read(pairs) => pairs,
-            Self::None => &[],
-        }
-    }
-}
+pub(super) type Pairs<'a> = Cow<'a, Arc<[Pair]>>;
 
 /// An inner node, which has more than [`LEAF_KEYS_MAX`] keys under it. The field order puts
 /// everything that its parent reads into one cache line with the reference counts of the `Arc`.
@@ -130,11 +114,11 @@ impl Node {
     /// in the store is read and verified, unless the source has cached it under its digest.
     pub(super) fn pairs(&self, source: &dyn LeafSource, prefix: &Prefix) -> Result<Option<Pairs<'_>>, Error> {
         match self {
-            Self::Empty => Ok(Some(Pairs::None)),
-            Self::Loaded(leaf) => Ok(Some(Pairs::Held(&leaf.pairs))),
+            Self::Empty => Ok(Some(Cow::Owned(Arc::default()))),
+            Self::Loaded(leaf) => Ok(Some(Cow::Borrowed(&leaf.pairs))),
             Self::Stored { digest, count } => {
                 if let Some(pairs) = source.known(digest) {
-                    return Ok(Some(Pairs::Read(pairs)));
+                    return Ok(Some(Cow::Owned(pairs)));
                 }
                 let pairs = source.leaf(prefix)?;
                 // The digest covers order and content. Checking the count first avoids hashing an
@@ -142,7 +126,7 @@ impl Node {
                 if pairs.len() == usize::from(*count) && leaf_digest(&pairs) == Some(*digest) {
                     let pairs: Arc<[Pair]> = pairs.into();
                     source.learn(digest, &pairs);
-                    Ok(Some(Pairs::Read(pairs)))
+                    Ok(Some(Cow::Owned(pairs)))
                 } else {
                     Err(Error::Corrupt { prefix: *prefix })
                 }

@@ -1,4 +1,6 @@
 //! Creates a new version of the Merkle tree from changes, in one descent that hashes each changed node once.
+//!
+//! Numbers such as R63 are rules in `docs/internals/protocol.md`.
 
 use super::hashes::{Change, Pair};
 use super::node::{Node, collect_children};
@@ -20,7 +22,7 @@ pub(super) fn apply(
         let Some(old) = node.pairs(source, &prefix)? else { return Err(Error::Corrupt { prefix }) };
         let new = merged(&old, changes);
         // Keep an unchanged node, so that a leaf in the store is not held in memory.
-        return Ok(if *new == *old { node.clone() } else { Node::of(new, depth) });
+        return Ok(if new[..] == old[..] { node.clone() } else { Node::of(new, depth) });
     };
     inner.fetch_children();
     let mut children = inner.children.clone();

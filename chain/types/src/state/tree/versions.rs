@@ -47,7 +47,7 @@ fn compare(
     }
     let Node::Inner(inner) = node else {
         let pairs = node.pairs(source, &prefix)?;
-        let pairs = pairs.as_deref().unwrap_or_default();
+        let pairs = pairs.as_ref().map_or(&[][..], |pairs| &pairs[..]);
         let before = earlier.map(|earlier| earlier.pairs(source, &prefix)).transpose()?.flatten();
         let key = |pair: &Pair| pair.0;
         let same = before.is_some_and(|before| before.iter().map(key).eq(pairs.iter().map(key)));

@@ -32,7 +32,7 @@ impl LeafSource for NoStore {
 }
 
 fn pair(i: u64) -> Pair {
-    (KeyHash::of(&i.to_le_bytes()), ValueHash::of(&(i * 7 + 1).to_le_bytes()))
+    (KeyHash::of(&i.to_le_bytes()), ValueHash(blake3::hash(&(i * 7 + 1).to_le_bytes()).into()))
 }
 
 fn content(n: u64) -> Content {
