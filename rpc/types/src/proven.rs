@@ -1,8 +1,8 @@
 //! Verifies a node's responses against their proofs.
 //!
 //! The functions in this module derive the result from the proof, and not from the readable part of the response. If the
-//! two differ, they reject the response. The text of a [`ProofError::Other`] names what the proof is really about, and
-//! continues a sentence in the error's message.
+//! two differ, they reject the response. The text of a [`ProofError::Other`] names what the proof is really about, because
+//! its message starts with "the proof is for".
 
 use crate::block::{BlockAnswer, BlockCall};
 use crate::error::{RpcError, Unproven};

@@ -5,8 +5,9 @@
 
 use crate::description::{AssetLabel, Description, assets_of, describe, describe_unconfirmed};
 use crate::json;
+use crate::key_signature::plain_signature;
 use quorate_types::codec::{decode, encode};
-use quorate_types::crypto::{Domain, SignedMessage, signed_bytes, verify_zip215};
+use quorate_types::crypto::{Domain, signed_bytes};
 use quorate_types::transaction::{ChainTag, KeyWitness, WITNESSES_MAX};
 use quorate_types::{ChainId, PublicKey, Signature, Transaction, TransactionBody};
 use serde::{Deserialize, Serialize};
@@ -21,11 +22,8 @@ pub struct TransactionFile {
     pub chain: ChainId,
     /// The content that is signed.
     pub body: TransactionBody,
-    /// The Ed25519 signatures by key. They are not verified when the file is read.
-    pub signatures: BTreeMap<PublicKey, Signature>,
-    /// The signatures of secp256k1 keys, P-256 keys and passkeys by key name (the 32-byte identifier of a
-    /// key). They are not verified either.
-    pub ecdsa_signatures: BTreeMap<PublicKey, KeyWitness>,
+    /// The signatures by key name (the 32-byte identifier of a key). They are not verified when the file is read.
+    witnesses: BTreeMap<PublicKey, KeyWitness>,
     /// The labels (issuer, symbol and decimals) of the issued assets in the body. Their decimals are only a
     /// claim of the file's author.
     pub assets: Vec<AssetLabel>,
@@ -48,6 +46,10 @@ pub struct FileForm {
     says: Value,
 }
 
+const fn is_ecdsa(witness: &KeyWitness) -> bool {
+    !matches!(witness, KeyWitness::Ed25519 { .. })
+}
+
 impl TryFrom<FileForm> for TransactionFile {
     type Error = String;
 
@@ -62,19 +64,18 @@ impl TryFrom<FileForm> for TransactionFile {
         let mut file = Self::new(form.chain_id, body);
         for (key, signature) in form.signatures {
             let key = key.parse().map_err(|error| format!("signatures: {error}"))?;
-            if file.signatures.insert(key, signature).is_some() {
+            if file.witnesses.insert(key, KeyWitness::Ed25519 { key, signature }).is_some() {
                 return Err(format!("signatures: the key {key} is listed twice. Keep only one"));
             }
         }
         for witness in form.ecdsa_signatures {
             let key = witness.name();
-            if file.keys().contains(&key) {
+            if file.witnesses.insert(key, witness).is_some() {
                 return Err(format!("ecdsa_signatures: the key {key} is listed twice. Keep only one"));
             }
-            file.add(witness);
-            if file.ecdsa_signatures.len() > WITNESSES_MAX {
-                return Err(format!("a transaction can have at most {WITNESSES_MAX} signatures"));
-            }
+        }
+        if file.witnesses.values().filter(|witness| is_ecdsa(witness)).count() > WITNESSES_MAX {
+            return Err(format!("a transaction can have at most {WITNESSES_MAX} signatures"));
         }
         let used = assets_of(&file.body);
         file.assets = json::read(&form.says["assets"]).unwrap_or_default();
@@ -88,14 +89,7 @@ impl TransactionFile {
     /// Creates a file without signatures or asset labels.
     #[must_use]
     pub const fn new(chain: ChainId, body: TransactionBody) -> Self {
-        Self {
-            chain,
-            body,
-            signatures: BTreeMap::new(),
-            ecdsa_signatures: BTreeMap::new(),
-            assets: Vec::new(),
-            is_misleading: false,
-        }
+        Self { chain, body, witnesses: BTreeMap::new(), assets: Vec::new(), is_misleading: false }
     }
 
     /// Parses the text of a transaction file.
@@ -110,15 +104,12 @@ impl TransactionFile {
     /// Returns the text of the file.
     #[must_use]
     pub fn to_json(&self) -> String {
+        let (ecdsa_signatures, ed25519) = self.witnesses.values().cloned().partition::<Vec<_>, _>(is_ecdsa);
         let form = FileForm {
             chain_id: self.chain,
             body: hex::encode(encode(&self.body)),
-            signatures: self
-                .signatures
-                .iter()
-                .map(|(key, signature)| (key.to_string(), *signature))
-                .collect(),
-            ecdsa_signatures: self.ecdsa_signatures.values().cloned().collect(),
+            signatures: ed25519.iter().map(|one| (one.name().to_string(), plain_signature(one))).collect(),
+            ecdsa_signatures,
             says: self.says(),
         };
         format!("{:#}\n", json!(form))
@@ -151,54 +142,40 @@ impl TransactionFile {
     /// order.
     #[must_use]
     pub fn keys(&self) -> Vec<PublicKey> {
-        let mut keys: Vec<_> = self.signatures.keys().chain(self.ecdsa_signatures.keys()).copied().collect();
-        keys.sort_unstable();
-        keys
+        self.witnesses.keys().copied().collect()
     }
 
     /// Adds a signature of any kind without verifying it. It replaces an earlier one by the same key.
     pub fn add(&mut self, witness: KeyWitness) {
-        self.remove(witness.name());
-        if let KeyWitness::Ed25519 { key, signature } = witness {
-            self.signatures.insert(key, signature);
-        } else {
-            self.ecdsa_signatures.insert(witness.name(), witness);
-        }
+        self.witnesses.insert(witness.name(), witness);
     }
 
     /// Returns all signatures, starting with those of Ed25519 keys.
-    pub fn witnesses(&self) -> impl Iterator<Item = KeyWitness> {
-        let ed25519 = self.signatures.iter().map(|(&key, &signature)| KeyWitness::Ed25519 { key, signature });
-        ed25519.chain(self.ecdsa_signatures.values().cloned())
+    #[must_use]
+    pub fn witnesses(&self) -> Vec<KeyWitness> {
+        let mut witnesses: Vec<_> = self.witnesses.values().cloned().collect();
+        witnesses.sort_by_key(is_ecdsa);
+        witnesses
     }
 
     /// Adds the signatures in a copy of this file by keys that have not signed here, without verifying them. A second signature
     /// by the same key would only change the transaction's id.
     pub fn add_missing(&mut self, copy: &Self) {
-        let known = self.keys();
-        copy.witnesses()
-            .filter(|witness| !known.contains(&witness.name()))
-            .for_each(|witness| self.add(witness));
+        for (key, witness) in &copy.witnesses {
+            self.witnesses.entry(*key).or_insert_with(|| witness.clone());
+        }
     }
 
     /// Removes the signature of a key, if the file has one.
     pub fn remove(&mut self, key: PublicKey) {
-        self.signatures.remove(&key);
-        self.ecdsa_signatures.remove(&key);
+        self.witnesses.remove(&key);
     }
 
     /// Returns the keys whose signatures are valid, and then those whose signatures are not.
     #[must_use]
     pub fn signers(&self) -> (Vec<PublicKey>, Vec<PublicKey>) {
         let message = self.signing_bytes();
-        self.keys().into_iter().partition(|key| {
-            if let Some(witness) = self.ecdsa_signatures.get(key) {
-                return witness.verify(&message);
-            }
-            let signed =
-                |signature: &Signature| SignedMessage { key: *key, message: &message, signature: *signature };
-            self.signatures.get(key).map(signed).is_some_and(verify_zip215)
-        })
+        self.keys().into_iter().partition(|key| self.witnesses[key].verify(&message))
     }
 
     /// Checks that all signatures are valid and that a transaction can hold them.
@@ -221,7 +198,7 @@ impl TransactionFile {
     /// # Errors
     /// Fails if there are no signatures or too many, or if the transaction is too large.
     pub fn transaction(&self) -> Result<Transaction, String> {
-        Transaction::with_witnesses(self.body.clone(), self.witnesses().collect()).map_err(|error| error.0)
+        Transaction::with_witnesses(self.body.clone(), self.witnesses()).map_err(|error| error.0)
     }
 
     /// Describes the transaction. Pass the asset labels from a node as `confirmed`. Without them, amounts are shown in
@@ -262,7 +239,10 @@ mod tests {
         };
         let body = TransactionBody::new(chain, key.public().into(), Nonce(0), vec![pay]).unwrap();
         let mut file = TransactionFile { assets: vec![label], ..TransactionFile::new(chain, body) };
-        file.signatures.insert(key.public(), key.sign(Domain::Transaction, chain, &file.body));
+        file.add(KeyWitness::Ed25519 {
+            key: key.public(),
+            signature: key.sign(Domain::Transaction, chain, &file.body),
+        });
         file
     }
 

@@ -241,6 +241,7 @@ mod tests {
     use super::*;
     use quorate_rpc_types::idempotency::unique_marker;
     use quorate_types::crypto::{Domain, SecretKey};
+    use quorate_types::transaction::KeyWitness;
     use quorate_types::{ChainId, Nonce};
 
     fn key(seed: u8) -> SecretKey {
@@ -255,7 +256,10 @@ mod tests {
             TransactionBody::new(chain, AccountId([9; 32]), Nonce(4), steps).unwrap(),
         );
         for key in seeds.iter().copied().map(key) {
-            file.signatures.insert(key.public(), key.sign(Domain::Transaction, chain, &file.body));
+            file.add(KeyWitness::Ed25519 {
+                key: key.public(),
+                signature: key.sign(Domain::Transaction, chain, &file.body),
+            });
         }
         file
     }
@@ -280,7 +284,10 @@ mod tests {
             ..Approvals::default()
         };
         let mut file = signed_by(&[1, 4]);
-        file.signatures.insert(key(2).public(), key(2).sign_bytes(b"something else"));
+        file.add(KeyWitness::Ed25519 {
+            key: key(2).public(),
+            signature: key(2).sign_bytes(b"something else"),
+        });
         approvals.recount(&file);
         assert!(approvals.accounts[0].to_string().starts_with("2 of 3 for quorate1"));
         assert_eq!(approvals.accounts[0].missing, [key(2).public(), key(3).public()]);
@@ -299,7 +306,10 @@ mod tests {
         let mut other = signed_by(&[4]);
         let mut forged = signed_by(&[]);
         other.body.nonce = Nonce(5);
-        forged.signatures.insert(key(4).public(), key(4).sign_bytes(b"something else"));
+        forged.add(KeyWitness::Ed25519 {
+            key: key(4).public(),
+            signature: key(4).sign_bytes(b"something else"),
+        });
         for copy in [other, forged, signed_by(&Vec::from_iter(4..=100))] {
             assert!(merge_files(&mut file, &copy).is_err());
             assert_eq!(file, signed_by(&[1, 2, 3]));

@@ -1,7 +1,6 @@
 //! Implements [`BlockCall`], which derives the result of each method that reads a block or a transaction from a proof.
 //!
-//! The text of a [`ProofError::Other`] names what the proof is really about. It continues a sentence in the error's
-//! message.
+//! The text of a [`ProofError::Other`] names what the proof is really about. Its message starts with "the proof is for".
 
 use super::{
     Block, BlockByHash, BlockCall, BlockResults, BlockView, HeaderAt, HeaderView, ResultsView,

@@ -72,7 +72,7 @@ impl From<PaymentRequest> for Form {
     fn from(request: PaymentRequest) -> Self {
         Self {
             payment_request: FORMAT,
-            signatures: request.parts.iter().map(|part| part.witnesses().collect()).collect(),
+            signatures: request.parts.iter().map(TransactionFile::witnesses).collect(),
             terms: request.terms,
             author_signature: request.author_signature,
             carrier_signature: request.carrier_signature,
@@ -262,9 +262,9 @@ impl PaymentRequest {
     pub(super) fn transaction(&self, part: usize, keys: &[PublicKey]) -> Result<Transaction, Error> {
         let part = &self.parts[part];
         let carrier = PublicKey(self.terms.carrier.0);
-        let chosen =
-            part.witnesses().filter(|witness| witness.name() == carrier || keys.contains(&witness.name()));
-        Ok(Transaction::with_witnesses(part.body.clone(), chosen.collect())?)
+        let mut chosen = part.witnesses();
+        chosen.retain(|witness| witness.name() == carrier || keys.contains(&witness.name()));
+        Ok(Transaction::with_witnesses(part.body.clone(), chosen)?)
     }
 
     /// Adds a key's signature to the parts from position `first` on that lack it.

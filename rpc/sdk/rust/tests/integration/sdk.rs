@@ -112,10 +112,10 @@ fn builders_and_transaction_files_give_the_golden_bytes() {
         let mut file = TransactionFile::new(chain, decode(&bytes(&vector["body_bytes"])).unwrap());
         assert_eq!(file.signing_bytes(), bytes(&vector["signed_bytes"]));
         for witness in vector["witnesses"].as_array().unwrap() {
-            file.signatures.insert(
-                Deserialize::deserialize(&witness["key"]).unwrap(),
-                Deserialize::deserialize(&witness["signature"]).unwrap(),
-            );
+            file.add(quorate_sdk::types::transaction::KeyWitness::Ed25519 {
+                key: Deserialize::deserialize(&witness["key"]).unwrap(),
+                signature: Deserialize::deserialize(&witness["signature"]).unwrap(),
+            });
         }
         assert_eq!(
             (file.check_signatures(), file.transaction().unwrap().bytes()),
