@@ -1,4 +1,7 @@
-//! Posts on the chain's board, and reads it. `quorate_rpc_types::board` describes its entries.
+//! Reads and writes the chain's *board*, on which any account can publish messages (*posts*) under a topic.
+//!
+//! A post is split into *pieces*, each of which is a key-value entry of the posting account. That account's *contents* entry has a
+//! [`Listing`] for each of its posts, and its *marker* entry lets readers find the account.
 
 use crate::error::{Error, invalid_value, reject};
 use crate::session::Session;
@@ -15,7 +18,7 @@ use quorate_types::instruction::{DATA_VALUE_BYTES_MAX, INSTRUCTIONS_MAX};
 use quorate_types::transaction::TRANSACTION_BYTES_MAX;
 use quorate_types::{AccountId, Digest, Instruction, TimestampMs};
 
-/// The size of the steps that are put into one transaction. The rest is left for its header and signatures.
+/// The maximum size of the steps (instructions) in one transaction. The rest is left for its header and signatures.
 const STEP_BYTES: usize = TRANSACTION_BYTES_MAX - 4096;
 
 /// How often a post starts again because the same account has posted at the same time.
@@ -54,8 +57,8 @@ type IsObsolete<'a> = &'a dyn Fn(&Listing) -> Result<bool, Error>;
 /// An account that posts under one topic.
 pub struct Poster<'a> {
     session: &'a Session,
-    /// Reads the account's own entries without proofs, which a chain without blocks does not have.
-    own: Session,
+    /// A session that reads the account's own entries without proofs, which a chain without blocks does not have.
+    unverified: Session,
     account: AccountId,
     key: &'a OpenKey,
     topic: Topic,
@@ -64,13 +67,13 @@ pub struct Poster<'a> {
 impl<'a> Poster<'a> {
     /// Prepares to post from the account of `key`.
     pub fn new(session: &'a Session, key: &'a OpenKey, topic: Topic) -> Self {
-        let own = Session::new(session.node.clone(), None);
-        Self { session, own, account: key.public().into(), key, topic }
+        let unverified = Session::new(session.node.clone(), None);
+        Self { session, unverified, account: key.public().into(), key, topic }
     }
 
     /// Reads one of the account's posts, unless it is incomplete.
     pub fn read(&self, listing: &Listing) -> Result<Option<Vec<u8>>, Error> {
-        self.topic.post(&self.own, self.account, listing)
+        self.topic.post(&self.unverified, self.account, listing)
     }
 
     /// Posts `bytes`, and deletes the account's expired and obsolete posts under the topic.
@@ -93,6 +96,7 @@ impl<'a> Poster<'a> {
             let mut groups = self.listing_steps(before.as_deref(), listing, is_obsolete)?;
             groups.extend(self.piece_steps(&listing, bytes)?);
             match self.send(groups) {
+                // The transaction has failed on the chain, and another post of this account has changed the contents entry.
                 Err(Error::Sdk(error))
                     if error.receipt().is_some() && attempt < ATTEMPTS && self.contents()? != before =>
                 {
@@ -104,7 +108,7 @@ impl<'a> Poster<'a> {
     }
 
     fn contents(&self) -> Result<Option<Vec<u8>>, Error> {
-        let entry = self.own.find(Data::new(self.account, self.topic.contents_key()))?;
+        let entry = self.unverified.find(Data::new(self.account, self.topic.contents_key()))?;
         Ok(entry.map(|entry| entry.value.to_vec()))
     }
 
@@ -126,7 +130,7 @@ impl<'a> Poster<'a> {
                 continue;
             }
             let keys = self.topic.piece_keys(old);
-            let stored = values(&self.own, namespace, &keys)?.into_iter().zip(keys);
+            let stored = values(&self.unverified, namespace, &keys)?.into_iter().zip(keys);
             groups.extend(
                 stored.filter_map(|(value, key)| {
                     value.map(|_| vec![Instruction::DeleteData { namespace, key }])
@@ -162,7 +166,7 @@ impl<'a> Poster<'a> {
     fn piece_steps(&self, listing: &Listing, bytes: &[u8]) -> Result<Vec<Vec<Instruction>>, Error> {
         let namespace = self.account;
         let keys = self.topic.piece_keys(listing);
-        let stored = values(&self.own, namespace, &keys)?;
+        let stored = values(&self.unverified, namespace, &keys)?;
         let mut groups = Vec::new();
         for ((key, piece), stored) in keys.into_iter().zip(bytes.chunks(DATA_VALUE_BYTES_MAX)).zip(stored) {
             if stored.as_deref() != Some(piece) {
@@ -178,7 +182,7 @@ impl<'a> Poster<'a> {
         let sender = Sender::new(self.session, self.account, std::slice::from_ref(self.key), None)?;
         let mut groups = groups.into_iter().peekable();
         while let Some(mut steps) = groups.next() {
-            // The sender may add one step of its own.
+            // The limit is strict, because `Sender::body` may add a step that makes the transaction unique.
             while let Some(group) = groups.next_if(|group| {
                 steps.len() + group.len() < INSTRUCTIONS_MAX && encode(&(&steps, group)).len() <= STEP_BYTES
             }) {

@@ -14,7 +14,7 @@ use quorate_types::receipt::Event;
 use quorate_types::text::shown;
 use serde_json::{Value, json};
 
-/// Returns the built-in ABI of a ledger asset, the registry or the escrow, and otherwise the user's ABI.
+/// Returns the built-in ABI if the address is that of a ledger asset or a system contract, and otherwise the user's ABI.
 pub(crate) fn abi_at(address: Address, given: &Abi) -> &Abi {
     Abi::built_in(address).unwrap_or(given)
 }
@@ -77,7 +77,8 @@ pub(crate) fn revert_text(data: &[u8], abi: &Abi) -> String {
     }
 }
 
-/// Explains a revert without data, if the contract's code lacks the selector. Compilers omit its leading zeros.
+/// Explains a revert without data, if the contract's code lacks the function's four-byte selector. The search skips the selector's
+/// leading zeros, because compilers omit them.
 pub(crate) fn missing_function(node: &Client, address: Address, input: &[u8]) -> Option<String> {
     let selector = input.get(..4)?;
     let digits = selector.get(selector.iter().position(|byte| *byte != 0)?..)?;

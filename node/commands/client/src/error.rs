@@ -104,7 +104,7 @@ impl Error {
         let rpc_json = |rpc: &RpcError| json!({ "message": rpc.message, "code": rpc.code, "reason": rpc.reason(), "data": rpc.data });
         let more = match self {
             Self::Client(ClientError::Rpc(rpc)) => rpc_json(rpc),
-            // This error already says that the outcome is unknown, and names the transaction.
+            // The node's own `commit_timeout` error already says that the outcome is unknown, and names the transaction.
             Self::Unknown { source, .. }
                 if let Self::Client(ClientError::Rpc(rpc)) = &**source
                     && rpc.reason() == "commit_timeout" =>
@@ -130,6 +130,8 @@ impl Error {
         match self {
             Self::Client(error) => {
                 error.is_transient()
+                    // The node knows that this transaction will never be committed, or its nonce is unusable. A new one may
+                    // succeed.
                     || error.known() == Some("never")
                     || matches!(error.reason(), Some("nonce_taken" | "wrong_nonce"))
             }

@@ -1,4 +1,4 @@
-//! `quorate events`.
+//! `quorate events`, which prints committed transactions and blocks as a node reports them.
 
 use crate::amounts::Units;
 use crate::contract_output::is_movement;

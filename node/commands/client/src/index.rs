@@ -1,4 +1,4 @@
-//! `quorate index`.
+//! `quorate index`, which runs the SQL indexer and prints its progress.
 
 use crate::error::{Error, reject};
 use crate::options::node::NodeAddress;

@@ -58,6 +58,7 @@ pub struct PublicArgs {
 }
 
 impl PublicArgs {
+    /// Returns the key's *name*, the 32 bytes by which the chain identifies a key of any kind.
     fn name(&self, is_passkey: bool) -> Result<PublicKey, Error> {
         let kind = if is_passkey { Some(KeyKind::Passkey) } else { self.kind.map(KeyKind::from) };
         match &self.public_file {
@@ -242,7 +243,8 @@ impl AccountKeyCommand {
 
 /// Creates a random key.
 fn generate(kind: KeyKind) -> Result<AccountSecret, Error> {
-    // A seed is 32 random bytes that are erased after use. One in 2^32 is too large for P-256, and is reported.
+    // An Ed25519 seed serves as 32 random bytes that are erased after use. About one in 2^32 is too large to be a P-256 key, which
+    // causes an error.
     Ok(AccountSecret::from_bytes(kind, &SecretKey::generate().seed())?)
 }
 

@@ -1,8 +1,8 @@
-//! Resolves the Ethereum addresses that are reserved for native accounts and assets, and explains those that
-//! are not linked (activated for contracts) yet.
-//!
-//! A lookup for such an explanation that fails is ignored.
+//! Resolves the Ethereum addresses that are reserved for native (non-Ethereum) accounts and assets. Contracts can use such an
+//! address only after a transaction has *linked* it, so this module also explains errors about unlinked ones. If a lookup for such
+//! an explanation fails, the explanation is left out.
 
+/// Formats an account's address as users see it.
 pub(crate) use quorate_rpc_client::types::address::visible as name;
 
 use crate::error::{Error, reject};

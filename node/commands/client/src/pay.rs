@@ -1,4 +1,5 @@
-//! `quorate pay`, which pays the rows of a spreadsheet.
+//! `quorate pay`, which pays the rows of a spreadsheet. It pays them directly, or posts them as a payment request on a *board*,
+//! the place where the account's other keys find and approve it.
 
 use crate::error::{Error, reject};
 use crate::inbox::Reviewed;
@@ -66,7 +67,7 @@ struct Run<'a> {
     session: &'a Session,
     keys: Arc<[OpenKey]>,
     file: PaymentFile,
-    /// It is `None` without a board.
+    /// The payment requests that have rows of the file, or `None` without a board.
     requests: Option<Requests<'a>>,
     output: Output,
 }
@@ -104,7 +105,8 @@ impl<'a> Run<'a> {
         let mut file = PaymentFile::read(session, &args.file, payer, &args.options)?;
         let requests =
             args.board.open(session)?.map(|board| file.find_requests(session, board, &keys)).transpose()?;
-        // Without --account, the first key pays alone and at once, so there is no time to raise its balance.
+        // A low balance is only a warning if the rows go to another account's approvers, who can still raise it. Without
+        // --account, the first key pays alone and at once.
         file.check(session, &args.options, requests.is_some() && args.account.is_some())?;
         if requests.is_some() {
             file.check_request_size();

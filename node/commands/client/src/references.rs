@@ -1,4 +1,5 @@
-//! Looks up the references of payments. The chain tells `inv-1` from `INV-1`, but people mean the same payment.
+//! Looks up the *references* (idempotency keys) of payments. The chain treats `inv-1` and `INV-1` as different references, but
+//! people mean the same payment by both *spellings*.
 
 use crate::error::Error;
 use crate::sdk::run;
@@ -17,7 +18,8 @@ pub(crate) fn reference_states(
 ) -> Result<Vec<ReferenceState>, Error> {
     let states = run(session.sdk()?.reference_states(payer, payments));
     match states {
-        // Every proof needs a block. A node that falsely claims to have none hides no more than with the proof of an old block.
+        // A chain without blocks has no proofs and no payments. A node gains nothing by claiming this falsely, because it could
+        // hide the same payments with the proof of an old block.
         Err(Error::Sdk(error)) if error.is_before_first_block() => {
             Ok(vec![ReferenceState::Unused; payments.len()])
         }

@@ -1,4 +1,4 @@
-//! `quorate service`.
+//! `quorate service`, which calls and queries the chain's *service*: a deterministic state machine in Rust that every node runs.
 
 use crate::error::Error;
 use crate::options::node::NodeAddress;

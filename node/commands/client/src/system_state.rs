@@ -1,4 +1,7 @@
-//! Reads and formats the settings, consent, issuer's controls and holds of protocol version 4.
+//! Reads and formats the state that protocol version 4 adds.
+//!
+//! An account's *consent* lets its organisation manage it. An asset's *controls* are powers such as pausing, which belong to the
+//! account that has the asset's *office*, at first its issuer. A *hold* is an amount in escrow.
 
 use crate::amounts::Units;
 use crate::error::Error;

@@ -27,7 +27,7 @@ impl Terminal {
         Self { output, yes: false }
     }
 
-    /// Tells the user that the command's output is only the word of the node.
+    /// Tells the user that the command's output comes from the node without a proof.
     pub(crate) fn note_unverified(self) {
         self.progress("note: this output is unverified, because the node gives no proof of it");
     }

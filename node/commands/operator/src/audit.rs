@@ -1,4 +1,5 @@
-//! `quorate audit`.
+//! `quorate audit`, which verifies the hash chain of a node's audit log. A *head* names an entry by its sequence number and hash,
+//! so a copy of it that is kept elsewhere shows whether the log was rewritten.
 
 use crate::error::Error;
 use clap::Subcommand;

@@ -126,6 +126,7 @@ pub(crate) fn run(command: &BackupCommand, output: Output) -> Result<(), Error> 
             (&source.from, restored)
         }
     };
+    // `base` is the state snapshot, and `tip` the height of the last block.
     let Backup { base, tip, timestamp_ms, epoch } = backup;
     let blocks = tip.0 - base.map_or(0, |base| base.height.0);
     let snapshot = base.map(|base| format!("at height {}, {}", base.height, format_bytes(base.bytes)));
@@ -186,6 +187,7 @@ fn restore(source: &Source, home: &Path, output: Output) -> Result<Backup, Error
     let data = home.join("data");
     // A restore that was killed between two of its last steps has left both a ledger and a temporary directory.
     remove_abandoned(&data);
+    // The file `chain` only names the chain, so it is not yet a ledger.
     if LEDGER[1..].iter().any(|part| data.join(part).exists()) {
         let why = "this directory already contains a ledger. To replace it, stop the node and move \
                    journal/chain and state elsewhere. Leave all other files in place, especially the vote \
@@ -193,7 +195,8 @@ fn restore(source: &Source, home: &Path, output: Output) -> Result<Backup, Error
         return Err(Error::in_file(&data, why.to_owned()));
     }
     {
-        // A new directory gets its owner at once, so that it is right for the next attempt if this one is killed.
+        // Dropping the guard gives new files to the node's user. That happens at once here, so that a new directory has the right
+        // owner for the next attempt if this one is killed.
         let _owner = OwnerGuard::new(data.clone());
         FsDisk.create_dir_all(&data.join("journal")).map_err(Error::file("create", &data))?;
     }
@@ -265,7 +268,8 @@ fn after_restore(home: &Path) -> String {
     let is_observer = consensus_keys.is_empty()
         && !member::card_path(home).exists()
         && HotKeys::network_keys(home).is_ok_and(|keys| !keys.is_empty());
-    // A failed `validator renew` leaves a key that the chain never had.
+    // A key can vote if the descriptor names it or the node has used it. A failed `validator renew` leaves one that the chain
+    // never had.
     let named = member::load_card(&member::card_path(home)).ok().map(|card| card.validator.consensus);
     let can_vote = |keys: &HotKeyFiles| {
         !keys.is_lost()

@@ -26,9 +26,8 @@ pub(crate) fn changed_parameters(now: &Parameters, path: &Path) -> Result<Parame
     serde_json::from_value(all).map_err(|error| Error::in_file(path, error))
 }
 
-/// Rejects a new chain whose parameters could prevent a vote to change them. `previous` are the parameters of the chain that it
-/// succeeds, or else its own.
-///
+/// Rejects a new chain whose parameters could stall it, so that no governance vote could correct them. `previous` are the
+/// parameters of the chain that it succeeds, or else its own. `advice` ends the error.
 /// A test network on one machine has no network delay, so it may have any time-outs.
 pub(crate) fn check_new_chain(genesis: &Genesis, previous: &Parameters, advice: &str) -> Result<(), Error> {
     let is_loopback = |address: &str| {

@@ -1,4 +1,4 @@
-//! `quorate devnet`.
+//! `quorate devnet`, which runs a local test network.
 
 use crate::error::{Error, reject};
 use clap::Args;
@@ -53,6 +53,7 @@ pub(crate) fn run(args: &DevnetArgs, output: Output) -> Result<(), Error> {
         return quorate_devnet::join(&args.options.dir, output).map_err(Error::from);
     }
     let mut options = args.options.clone();
+    // A program can include a replicated state machine (a service), which the devnet then runs.
     if let Some(service) = quorate_evm::registered_services().ids().last()
         && *options.protocol_version.get_or_insert(4) != 4
     {

@@ -1,4 +1,4 @@
-//! `quorate evidence`.
+//! `quorate evidence`, which lists and acknowledges the files in which a node has recorded validators' double signing.
 
 use crate::error::Error;
 use clap::Subcommand;

@@ -1,4 +1,7 @@
-//! `quorate keys`. Its subcommands for account keys are among the client's commands.
+//! `quorate keys`, for the keys of a node. Its subcommands for account keys are among the client's commands.
+//!
+//! A validator has an *identity* key, which is kept offline and signs governance proposals, and two *hot* keys: the *consensus*
+//! key, which votes, and the *network* key. Its signed descriptor (`Card`) lists their public keys.
 
 use crate::error::{Error, reject};
 use clap::{Args, Subcommand};

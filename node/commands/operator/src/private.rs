@@ -1,4 +1,5 @@
-//! `quorate private key`. The other subcommands of `quorate private` are among the client's commands.
+//! `quorate private key`, which manages the key of a *vault*, the part of a node that stores private records. The other
+//! subcommands of `quorate private` are among the client's commands.
 
 use crate::error::Error;
 use clap::{Args, Subcommand};

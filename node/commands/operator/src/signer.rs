@@ -1,4 +1,4 @@
-//! `quorate signer`.
+//! `quorate signer`, which runs a remote signer.
 
 use crate::error::{Error, reject};
 use crate::shortage::start_log;

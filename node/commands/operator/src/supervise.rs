@@ -1,4 +1,5 @@
-//! `quorate supervise`.
+//! `quorate supervise`, which runs a node as a child process and periodically recovers it from a possible intrusion. The
+//! supervisor's own directory has the *clean* (trusted) copies of the program and the configuration.
 
 use crate::error::{Error, reject};
 use crate::node::arguments::{NodeArgs, to_settings};
@@ -185,12 +186,12 @@ pub(crate) fn run(args: SuperviseArgs, output: Output) -> Result<(), Error> {
         folder.recover_now(|stage| output.progress(stage))?;
     }
     let Notice { supervised, waits, .. } = Notice::read(&folder.clean())?;
-    let runs = folder.lock()?.is_none();
+    let is_running = folder.lock()?.is_none();
     let mut rows = supervised.rows(now());
     let mut json = json!(supervised);
     rows.extend(waits.clone().map(|what| ("waits", what)));
-    rows.extend((!runs).then(|| ("warning", "the supervisor is not running".to_owned())));
-    json["running"] = json!(runs);
+    rows.extend((!is_running).then(|| ("warning", "the supervisor is not running".to_owned())));
+    json["running"] = json!(is_running);
     json["waits"] = json!(waits);
     Ok(output.answer(&table(&rows), &json)?)
 }
@@ -209,13 +210,13 @@ fn supervise(args: SuperviseArgs, output: Output) -> Result<(), Error> {
     let account = KeyFile::load(key, KeyKind::Account)?;
     let found = |path: &Path| path.canonicalize().map_err(Error::file("find", path));
     let home = found(&node.home)?;
-    let cell = Sandbox::new(home.clone(), args.user, args.root.as_deref().map(found).transpose()?);
+    let sandbox = Sandbox::new(home.clone(), args.user, args.root.as_deref().map(found).transpose()?);
     let folder =
         Directory::make(&args.dir.clone().unwrap_or_else(|| home.with_added_extension("supervisor")))?;
-    let (_lock, taken, settings) =
-        folder.prepare(&cell, program.as_ref(), to_settings(node)?, args.signer_command.as_deref())?;
+    let (_lock, copied, settings) =
+        folder.prepare(&sandbox, program.as_ref(), to_settings(node)?, args.signer_command.as_deref())?;
     let _log = start_log(&settings)?;
-    for (file, blake3) in taken {
+    for (file, blake3) in copied {
         tracing::info!(file, blake3, dir = %folder.path().display(), "stored a clean copy");
     }
     let client = |url: &str, access| Client::with_access(url, access)?.within(ANSWER_TIMEOUT);
@@ -228,7 +229,7 @@ fn supervise(args: SuperviseArgs, output: Output) -> Result<(), Error> {
     let options = Options {
         every,
         arguments: arguments.to_vec(),
-        cell,
+        cell: sandbox,
         identity,
         account,
         node,

@@ -1,4 +1,5 @@
-//! `quorate token`.
+//! `quorate token`, which edits the API tokens in a node's `tokens.toml`. A node's API is *open* if it serves clients without a
+//! token.
 
 use crate::error::{Error, reject};
 use clap::{Args, Subcommand};
@@ -216,14 +217,14 @@ fn add_token(home: &Path, name: &str, rights: Rights, output: Output) -> Result<
     let was_open =
         api_tokens::is_open(home)? && !has_sso && !Requirement::Tokens.is_recorded(&home.join("data"));
     let has_public = rights.has_public();
-    // An operator may not expect so small a right to close the API.
-    let is_small = rights.metrics || rights.limit.is_some();
+    // The first token with a public right closes an open API. An operator may not expect that of such a narrow token.
+    let is_narrow = rights.metrics || rights.limit.is_some();
     let secret = api_tokens::add(home, name, rights)?;
     // The token exists by now, so a failure must not withhold its secret.
     if let Err(error) = record_token_requirement(home) {
         output.progress(&format!("warning: {error}. Keep tokens.toml until the node has loaded it"));
     }
-    if is_small || api_tokens::entries(home)?.iter().any(|entry| entry.private.is_some()) {
+    if is_narrow || api_tokens::entries(home)?.iter().any(|entry| entry.private.is_some()) {
         public_effect(was_open, has_public).into_iter().for_each(|note| output.progress(note));
     }
     Ok(secret)

@@ -1,4 +1,4 @@
-//! `quorate why`.
+//! `quorate why`, which explains whether the chain can commit blocks.
 
 use crate::error::{Error, reject};
 use clap::Args;
@@ -77,7 +77,7 @@ pub(crate) fn describe_health(health: &Health) -> String {
     lines.push(format!(
         "Height {height}; {present} of {total} validators are voting, and {quorum} make a quorum."
     ));
-    // Each is a sentence of the node's, on a line of its own.
+    // The node has written these sentences, so their control characters are escaped.
     lines.iter().map(|line| shown(line)).collect::<Vec<_>>().join("\n")
 }
 

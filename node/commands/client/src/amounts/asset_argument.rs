@@ -28,8 +28,8 @@ pub enum AssetArg {
     Token(Address),
 }
 
-/// Returns the asset in a node's response about an ERC-20 address. It needs no proof, because the address is
-/// derived from the asset's id.
+/// Returns the asset in a node's response about an ERC-20 address. It needs no proof, because the address is derived from the
+/// asset's id.
 fn linked_asset(address: Address, found: Option<EthereumAddressView>) -> Result<AssetId, Error> {
     let asset = found.and_then(|found| found.asset).filter(|asset| asset_address(*asset) == address);
     asset.ok_or_else(|| Error::Usage(format!("{}. Until then, give its id", unlinked_asset(address))))
@@ -42,6 +42,7 @@ impl FromStr for AssetArg {
         if text.len() <= SYMBOL_BYTES_MAX {
             return Ok(Self::Symbol(text.to_owned()));
         }
+        // An Ethereum address is 0x and 40 hex digits.
         if text.starts_with("0x") && text.len() == 42 {
             return match text.parse::<Address>() {
                 Ok(address) if address.is_asset() => Ok(Self::Token(address)),
@@ -56,7 +57,7 @@ impl FromStr for AssetArg {
 }
 
 impl AssetArg {
-    /// Returns the id if it needs no node. `UNIT` is the native asset, although any issuer can call an asset so.
+    /// Returns the id if it needs no node. The symbol `UNIT` always means the native asset, even if an issuer has reused it.
     pub(super) fn known_id(&self) -> Option<AssetId> {
         match self {
             Self::Id(id) => Some(*id),
@@ -106,13 +107,15 @@ impl AssetArg {
         Ok(id)
     }
 
-    /// Returns the id of an asset for a step of its issuer, its office or a delegate. A symbol selects only the sender's own
-    /// asset, because a stranger can issue one with the same symbol and make the sender its delegate.
+    /// Returns the id of an asset that the sender manages, as its issuer or with an issuer's powers. A symbol selects only an
+    /// asset that the sender has issued, because a stranger can issue one with the same symbol and delegate its powers to the
+    /// sender.
     pub fn managed_by(&self, sender: AccountId, units: &Units) -> Result<AssetId, Error> {
         self.find_own(sender, units, "another issuer's asset must be named by its id")
     }
 
-    /// Returns the asset's id. `rule` starts the error about a symbol that the sender has not issued.
+    /// Returns the asset's id. A symbol selects only an asset that `sender` has issued. If there is none, the error starts with
+    /// `rule`.
     pub(crate) fn find_own(&self, sender: AccountId, units: &Units, rule: &str) -> Result<AssetId, Error> {
         let symbol = match self {
             Self::Id(id) => return Ok(*id),

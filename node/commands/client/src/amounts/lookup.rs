@@ -30,7 +30,7 @@ impl Units {
         Ok(Self { session: Some(session.clone()), known: RefCell::default() })
     }
 
-    /// Adds the label of an asset, so that no node is asked for it.
+    /// Adds an asset's issuer, symbol and decimals to the cache, so that no node is asked for them.
     pub fn learn(&self, label: AssetLabel) {
         self.known.borrow_mut().insert(label.id(), Some(label));
     }
@@ -70,8 +70,8 @@ impl Units {
             .map_or_else(String::new, |label| format!(" issued by {}", visible(label.issuer)))
     }
 
-    /// Formats an amount with its asset's decimals and symbol. If the lookup fails, the amount is shown in
-    /// smallest units and labelled as such.
+    /// Formats an amount for people, such as `5.25 EUR issued by …`. If the lookup fails, it is shown as a number of smallest
+    /// units.
     pub fn words(&self, asset: AssetId, amount: Amount) -> String {
         match self.unit(asset) {
             Ok(Some(unit)) => unit.count(amount) + &self.issued_by(asset),
@@ -106,9 +106,9 @@ impl Units {
                 // An asset that is being created carries its own symbol and decimals.
                 let new = object.get("decimals").and_then(Value::as_u64).and_then(|n| u8::try_from(n).ok());
                 let new = new.zip(read("symbol")).map(|(decimals, symbol)| Unit::new(symbol, decimals));
-                let word = |(name, value): (&String, &Value)| {
+                let format_field = |(name, value): (&String, &Value)| {
                     let amount = value.as_str().and_then(|text| text.parse().ok()).map(Amount);
-                    let word = match (name.as_str(), amount, asset, &new) {
+                    let text = match (name.as_str(), amount, asset, &new) {
                         ("amount" | "at_least" | "before" | "after", Some(amount), Some(asset), _) => {
                             Some(self.words(asset, amount))
                         }
@@ -118,9 +118,9 @@ impl Units {
                         }
                         _ => None,
                     };
-                    (name.clone(), word.map_or_else(|| self.in_words(value), Value::String))
+                    (name.clone(), text.map_or_else(|| self.in_words(value), Value::String))
                 };
-                Value::Object(object.iter().map(word).collect::<Map<_, _>>())
+                Value::Object(object.iter().map(format_field).collect::<Map<_, _>>())
             }
             other => other.clone(),
         }

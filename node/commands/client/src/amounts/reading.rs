@@ -44,8 +44,8 @@ impl Units {
             );
         }
         let Some(symbol) = written.symbol() else { return Ok(AssetId::NATIVE) };
-        // A stranger can issue an asset whose symbol is the rest of a mistyped number.
         let advice = ". If this is a symbol, name the asset with --asset ID";
+        // The check rejects a symbol that may be the rest of a mistyped number, because a stranger could issue such an asset.
         written.check_stray_symbol().map_err(|cause| Error::Usage(cause + advice))?;
         self.paid_asset(&symbol.parse().map_err(Error::Usage)?, payer)
     }
@@ -87,8 +87,9 @@ impl Units {
         Ok(())
     }
 
-    /// Converts the amounts in the steps of a transaction from `sender`, and notes which payees are written with a checksum. It
-    /// checks the payees of ERC-20 transfers itself, because the converted steps no longer show how those were written.
+    /// Converts the steps (instructions) that a user has written for a transaction from `sender`, with amounts in smallest units.
+    /// The result no longer shows how an address was written. So this tells the SDK which payees had a checksum, and may therefore
+    /// be paid without an existing account. For the same reason, it checks the payees of ERC-20 transfers here.
     pub fn read_steps(&self, written: &[WrittenStep], sender: AccountId) -> Result<Vec<Step>, Error> {
         if let Some(session) = &self.session {
             let sdk = session.sdk()?;

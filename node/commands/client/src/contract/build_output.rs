@@ -32,6 +32,7 @@ pub(super) fn read(path: &Path, root: Option<&Path>) -> Result<Publication, Erro
     let text = read_text(path)?;
     let artifact: Value = serde_json::from_str(&text).unwrap_or_default();
     let absolute = std::path::absolute(path).unwrap_or_else(|_| path.to_owned());
+    // The three branches read an artifact with embedded metadata, solc's own metadata file, and a Hardhat artifact.
     let mut build = Value::Null;
     let json = if let Some(json) = artifact["rawMetadata"].as_str().or(artifact["metadata"].as_str()) {
         json.to_owned()

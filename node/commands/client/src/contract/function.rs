@@ -23,9 +23,11 @@ fn values(arguments: &[String]) -> Vec<Value> {
     arguments.iter().map(|text| text.as_str().into()).collect()
 }
 
-/// Returns the position of the amount among the arguments of a function of an asset's token.
+/// Returns the position of the amount among a function's arguments, if `token` is the ERC-20 address of a ledger asset and the
+/// function changes state.
 fn amount_position(token: Address, function: &str) -> Option<usize> {
     let functions = Abi::built_in(token).filter(|_| token.is_asset())?.functions(function).ok()?;
+    // Integers of at least 16 bits are amounts.
     let is_amount = |input: &Param| matches!(input.kind, Type::Scalar(Scalar::Uint(16..)));
     functions.first().filter(|function| !function.is_read_only())?.inputs.iter().position(is_amount)
 }
@@ -47,7 +49,7 @@ pub(super) fn convert_amount(
         return Ok(());
     };
     let unit = Units::of(session)?.unit(asset)?;
-    let has_only = |signs: &str| text.chars().all(|sign| sign.is_ascii_digit() || signs.contains(sign));
+    let has_only = |chars: &str| text.chars().all(|c| c.is_ascii_digit() || chars.contains(c));
     if has_only(".") && text.contains('.') {
         return reject(format!("the amount {text:?} needs the symbol of its asset, as in \"5.00 EUR\""));
     }
@@ -127,6 +129,8 @@ impl FunctionCall {
             Bytes::new(call.data.clone()).map_err(invalid_value("the arguments"))?,
         );
         (request.from, request.height) = (from, at);
+        // Even a simulated claim of an escrowed amount would reveal its secret to the node, so it gets the same checks as a real
+        // one.
         if address == ESCROW {
             let step = steps::call_contract(address, &call.data, Amount(0), None)?;
             run(session.sdk()?.check_claims(&[step])).map_err(explain_refusal)?;

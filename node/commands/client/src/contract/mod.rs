@@ -1,7 +1,6 @@
 //! `quorate contract`, which works with Solidity contracts through their ABIs and storage layouts.
 //!
-//! `calls.rs` builds a transaction instruction and hands it to the code of `quorate tx`, so all options
-//! for signing apply.
+//! `call.rs` builds a transaction instruction and hands it to the code of `quorate tx`, so all options for signing apply.
 #![allow(rustdoc::broken_intra_doc_links, reason = "the help texts show Solidity arrays and mappings")]
 
 mod build_output;

@@ -93,7 +93,8 @@ pub(super) fn logs(args: &LogsArgs, output: Output) -> Result<(), Error> {
 }
 
 impl ProofArgs {
-    /// Saves the proof if that was requested, and prints its result. `options` are needed to verify it.
+    /// Saves the proof if that was requested, and prints its result. `options` has the further arguments that `quorate proof
+    /// verify` needs for the saved file.
     fn finish(&self, proven: Proven, options: &str, output: Output) -> Result<(), Error> {
         let Proven { saved, value, explanation, .. } = proven;
         let header = saved.proof()?.block.header;
@@ -168,6 +169,7 @@ fn variable(
     reject("the variable's size kept changing while it was read. Add --height")
 }
 
+/// Fetches the proof of a state query, verifies it if the session has a genesis document, and returns it with the result.
 fn fetch<C: StateCall>(session: &Session, call: C) -> Result<(SavedProof, Value), Error> {
     let call = sdk::run(session.sdk()?.for_chain(call))?;
     let saved = session.node.save_proof(C::METHOD, json!(call));

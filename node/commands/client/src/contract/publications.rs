@@ -1,5 +1,6 @@
-//! Reads and writes a contract's publications, which are the ABIs and sources that accounts store for its code in their
-//! key-value entries on the ledger. Reads are verified if the session has a genesis document.
+//! Reads and writes a contract's *publications*, which are the ABIs and sources that accounts store for its code in their
+//! key-value entries on the ledger. A publication has a *head* entry, which names the entries with its texts. Reads are verified
+//! if the session has a genesis document.
 
 use crate::error::{Error, reject};
 use crate::options::node::NodeAddress;

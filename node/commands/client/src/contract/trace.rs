@@ -1,4 +1,4 @@
-//! `quorate contract trace`, which shows a transaction's internal calls as an indented tree or as JSON.
+//! `quorate contract trace`, which shows the EVM calls of a transaction's steps (instructions) as an indented tree or as JSON.
 
 use crate::contract_output::{abi_at, log_json, log_text, results_text, revert_text};
 use crate::error::Error;
@@ -106,13 +106,14 @@ fn trace_json(trace: &TraceView, abi: &Abi) -> Value {
 }
 
 /// A call frame of an EVM trace whose callees are being printed.
-struct Open<'a> {
+struct OpenFrame<'a> {
     frame: &'a Frame,
+    /// The number of callees that have been printed. A log's `position` is the number of callees before it.
     calls: u32,
     printed_logs: usize,
 }
 
-impl Open<'_> {
+impl OpenFrame<'_> {
     fn line(&self, levels: usize, text: &str) -> String {
         format!("{}{text}", "  ".repeat((self.frame.depth as usize).min(INDENTED_LEVELS) + levels))
     }
@@ -136,7 +137,7 @@ impl Open<'_> {
 }
 
 fn tree(frames: &[Frame], abi: &Abi, lines: &mut Vec<String>) {
-    let mut stack: Vec<Open<'_>> = Vec::new();
+    let mut stack: Vec<OpenFrame<'_>> = Vec::new();
     for frame in frames {
         while let Some(ended) = stack.pop_if(|open| open.frame.depth >= frame.depth) {
             ended.close(abi, lines);
@@ -145,7 +146,7 @@ fn tree(frames: &[Frame], abi: &Abi, lines: &mut Vec<String>) {
             caller.logs(abi, lines);
             caller.calls += 1;
         }
-        let open = Open { frame, calls: 0, printed_logs: 0 };
+        let open = OpenFrame { frame, calls: 0, printed_logs: 0 };
         lines.push(open.line(1, &heading(frame, abi)));
         stack.push(open);
     }

@@ -18,7 +18,7 @@ use quorate_types::{AccountId, PublicKey};
 use std::path::PathBuf;
 use std::time::Duration;
 
-/// The time after which the check of consent tries the next node.
+/// The time after which [`Nodes::check_consent`] tries the next node.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The options that select the nodes to use, and the genesis document that their responses are verified
@@ -72,7 +72,8 @@ impl FolderArgs {
         !self.keys.is_empty() || self.network.credentials.has_secret()
     }
 
-    /// Opens the folder, which is read-only without keys. With `may_change`, it checks whether a change would give consent.
+    /// Opens the folder, which is read-only without keys. With `strict`, each read reflects all earlier commits. `age` has the
+    /// keys that encrypt files. Set `may_change` if the command can write, so that it first runs [`Nodes::check_consent`].
     pub(super) fn open(&self, strict: bool, age: Option<Age>, may_change: bool) -> Result<Folder, Error> {
         let keys: Vec<_> =
             self.keys.iter().map(|path| UnlockArgs::default().secret(path)).collect::<Result<_, _>>()?;
@@ -119,10 +120,11 @@ impl Nodes<'_> {
         first.or_else(|error| answers.find_map(Result::ok).ok_or(error))
     }
 
-    /// Fails if a change that `keys` sign would give the consent of their own accounts or of the folder.
+    /// Fails if a transaction that `keys` sign would let an organisation take control of their own accounts or of the folder's. On
+    /// some chains, an account's first signature counts as its *consent* to that.
     pub(super) fn check_consent(&self, folder: Option<AccountId>, keys: &[PublicKey]) -> Result<(), Error> {
         let node = self.first(|node| Ok(node.within(PROBE_TIMEOUT)?.status().map(|_| node)?));
-        // If no node responds, the check reports that it has failed.
+        // If no node responds, any one is used, so that the check below reports the failure.
         let node = node.or_else(|_| self.first(|node| Ok(node.within(PROBE_TIMEOUT)?)))?;
         let session = Session::new(node, None);
         for account in keys.iter().copied().map(AccountId::from).chain(folder) {
@@ -135,6 +137,7 @@ impl Nodes<'_> {
         Ok(())
     }
 
+    /// Returns the light client with which responses are verified.
     pub(super) fn trusted(&self) -> Result<LightClient, Error> {
         let trusted = self.first(|node| Session::new(node, self.trust.clone()).trusted())?;
         let why = "--genesis is required, because all responses of the nodes are verified against it";

@@ -117,8 +117,11 @@ pub(crate) fn run(command: &FilesCommand, output: Output) -> Result<(), Error> {
 }
 
 fn encrypt(EncryptArgs { age_to, folder }: &EncryptArgs, output: Output) -> Result<(), Error> {
-    let folder = folder.open(false, None, !age_to.is_empty())?;
-    (!age_to.is_empty()).then(|| folder.set_recipients(age_to)).transpose()?;
+    let is_change = !age_to.is_empty();
+    let folder = folder.open(false, None, is_change)?;
+    if is_change {
+        folder.set_recipients(age_to)?;
+    }
     let recipients = folder.recipients()?;
     let lines: Vec<_> = recipients.iter().map(|one| shown(one)).collect();
     let text = if lines.is_empty() { "The folder is not encrypted.".into() } else { lines.join("\n") };
@@ -155,6 +158,7 @@ fn init(args: &InitArgs, output: Output) -> Result<(), Error> {
     })?;
     nodes.check_consent(None, &[key.public()])?;
     writers.organisation = founder.organisation.filter(|_| founder.roles.has(Roles::ADMIN));
+    // Creates the folder's account, which the writers own together.
     let folder = writers.found(age_to, &key, nodes.all()?, trusted, network.patience)?;
     let rpc = quoted(&network.rpc.join(","));
     let genesis = quoted(network.trust.genesis().unwrap_or(Path::new("")));

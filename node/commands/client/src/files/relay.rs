@@ -88,8 +88,8 @@ pub struct ServeArgs {
 }
 
 impl RelayArgs {
-    /// Starts logging and the file relay, which presents a shared folder on the ledger as ordinary files, and
-    /// then runs `work` with the relay.
+    /// Starts logging and the relay, and runs `work`. That also gets the words that say whether the user may read and write the
+    /// folder.
     fn run(
         &self,
         output: Output,
@@ -105,6 +105,7 @@ impl RelayArgs {
             FileError::Encrypted(why) => Error::Usage(format!("--age: {why}")),
             error => error.into(),
         })?;
+        // The last argument says that the relay may change the folder.
         let relay = Relay::new(self.folder.open(self.strict, age, true)?);
         // A relay runs until it is stopped, so its warnings cannot wait for the end.
         terminal::print_last_messages(None, output);
@@ -215,6 +216,7 @@ fn print_next_mount(address: SocketAddrV4, path: &str, output: Output) {
 
 fn read_password(path: &Path) -> Result<String, Error> {
     let text = read_as(path, FileKind::SECRET)?;
+    // The bit 0o004 lets all users read the file.
     if path.metadata().map_err(Error::file("read", path))?.mode() & 0o004 != 0 {
         let why = "every user can read this password. Choose a new one, and protect its file with chmod 600";
         return Err(Error::in_file(path, why));

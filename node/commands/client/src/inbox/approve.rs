@@ -1,4 +1,5 @@
-//! `quorate inbox approve`, `decline`, `submit` and `post`.
+//! `quorate inbox approve`, `decline`, `submit` and `post`, which act on a payment request. A request waits on a *board* (a shared
+//! directory, a server or the chain) until enough keys of the paying account have approved it.
 
 use super::arguments::{InboxArgs, KeyFiles, MemberArgs, Proposals, SearchArgs};
 use super::find_and_submit::{NO_BOARD, find, not_found, submit_and_print};
@@ -74,6 +75,7 @@ pub struct PostArgs {
     inbox_args: InboxArgs,
 }
 
+/// A payment request or the id of a governance proposal that the user wants to approve.
 enum Item<'a> {
     Request(Box<Reviewed>),
     Proposal(&'a str),
@@ -131,7 +133,8 @@ pub(super) fn submit(args: &SubmitArgs, output: Output) -> Result<(), Error> {
     let inbox = args.lookup.inbox(&session)?;
     let reviewed = find(&inbox, &args.request)?;
     if reviewed.review.state == RequestState::Approved && !reviewed.review.warnings.is_empty() {
-        // No answer overrides this refusal, so it comes before the question.
+        // This fails if a payment's reference (idempotency key) was already paid in another spelling. The user cannot override
+        // that, so it comes before the question.
         inbox.check_spellings(&reviewed)?;
         session.user.confirm_risk(&reviewed.review.warnings.join(" "), "Submit it anyway?")?;
     }

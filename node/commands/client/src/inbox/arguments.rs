@@ -1,4 +1,4 @@
-//! The options that the `quorate inbox` commands share.
+//! The options that the `quorate inbox` commands share. A *board* is the place where requests wait for their approvals.
 
 use super::board::Board;
 use super::handle::Inbox;
@@ -144,7 +144,8 @@ impl MemberArgs {
     }
 }
 
-/// The governance proposals in the inbox. The operator's commands implement it, because it needs a validator's identity key.
+/// The governance proposals that the inbox shows beside payment requests. The operator's commands implement it, because approving
+/// one needs a validator's identity key and libraries that this crate must not link.
 pub trait Proposals {
     /// Returns the proposals that have a valid approval on the chain's board.
     fn pending(&self, session: &Session) -> Result<Vec<PendingProposal>, Error>;

@@ -1,4 +1,8 @@
-//! Creates, withdraws and cancels requests.
+//! Creates, withdraws and cancels payment requests, which wait on a *board* until the paying account's keys approve them.
+//!
+//! Each payment has a *reference*, an idempotency key that the chain pays at most once. References that differ only in case or
+//! Unicode form are *spellings* of each other, and `folded` makes them equal. A request's author can *withdraw* it alone. A
+//! *cancellation* is another request, which uses up the references without paying.
 
 use super::board::Board;
 use super::handle::Inbox;
@@ -30,8 +34,8 @@ pub(super) fn author(session: &Session, keys: &Arc<[OpenKey]>) -> Result<Account
 
 impl Inbox<'_> {
     /// Posts a request for payments, with the approvals of those `keys` that are the payer's. The first key is the author.
-    /// If one of the keys has already requested the same payments, and for no longer, that request is used instead. Nothing
-    /// is submitted.
+    /// If one of the keys has already requested the same payments, and that request expires no later than a new one would, it is
+    /// used instead. Nothing is submitted.
     pub fn request(
         &self,
         keys: &Arc<[OpenKey]>,
@@ -47,14 +51,16 @@ impl Inbox<'_> {
         let mut earlier = None;
         let mut respelled = None;
         self.each_pending(payer, &|other| shared(other).is_some(), &mut |other| {
-            // The keys approve without a question, so the terms must be their own.
+            // The keys approve an earlier request without asking the user, so one of them must have written it.
             let is_same = other.request.payments() == payments
                 && is_author(keys, &other.request)
                 && u128::from(other.review.expires_ms.0) <= latest_ms;
             if is_same && other.review.state.is_open() && earlier.is_none() {
                 earlier = Some(other);
             } else if let Some(reference) = shared(&other.request) {
-                // The chain would pay both spellings, but only one of two equal references. A stranger's request must not block any.
+                // The chain would pay both spellings of a reference, so that is refused. It pays only one of two equal references,
+                // so that is a warning. A request that the payer's keys have not approved may be a stranger's, and only causes a
+                // warning too.
                 let is_own = is_author(keys, &other.request) || other.review.weight > 0;
                 let mut used = other.request.payments().iter().map(|payment| &payment.reference);
                 match used.find(|used| !exact.contains(used.as_str()) && references.contains(&folded(used))) {
@@ -121,6 +127,7 @@ impl Inbox<'_> {
         })
     }
 
+    /// Approves the `earlier` request if there is one, and otherwise creates, approves and posts a new one.
     fn reuse_or_create(
         &self,
         earlier: Option<Reviewed>,
@@ -136,7 +143,8 @@ impl Inbox<'_> {
         let request = create(&author).map_err(explain_refusal)?;
         let posted =
             self.review(request.clone(), None).and_then(|new| self.approve_if_possible(new, keys, true));
-        // A failed post may still have arrived. Otherwise the request would only block one of the author's places.
+        // A post that has failed may still have arrived, so the request is withdrawn. That also frees it from counting against the
+        // author's limit on open requests.
         posted.map_err(|error| {
             let outcome = match run(author.withdraw_request(&request)) {
                 Ok(review) if is_stopped(&review) => "The new request was withdrawn",
@@ -191,7 +199,7 @@ fn check_sends_alone(session: &Session, key: PublicKey) -> Result<(), Error> {
     ))
 }
 
-/// Words the unknown outcome of a withdrawal, which unlike a payment is safe to repeat.
+/// Replaces the advice in the error about an unknown outcome, because a withdrawal is safe to repeat, unlike a payment.
 pub(super) fn explain_unconfirmed(error: Error) -> Error {
     match error {
         Error::Unknown { source, .. } => Error::Usage(format!(

@@ -1,4 +1,4 @@
-//! One interface to the three kinds of boards: a directory, an inbox server and the chain.
+//! One interface to the three kinds of *board*, the place where payment requests wait for their approvals.
 
 use super::reviewed::is_finished;
 use crate::account_keys::keys_of;
@@ -47,7 +47,7 @@ impl Board {
     /// `access`.
     pub fn open(place: &str, access: Access) -> Result<Self, Error> {
         Ok(match place {
-            // The word must not publish the payments of somebody who means the directory.
+            // A user who means a directory named `public` must not publish payments on the chain by accident.
             "public" if Path::new(place).is_dir() => {
                 return reject(
                     "--board public names the chain's public board, but there is also a directory with that name. For the \
@@ -70,6 +70,7 @@ impl Board {
         let Search { section, prefix, payer } = *search;
         let warn = |problem: &str| session.user.warn(problem);
         let matches = |id: &Digest| id.to_string().starts_with(prefix);
+        // `get` fetches the request that an entry of `listed` names.
         let (listed, get): (_, &dyn Fn(Listed) -> Result<PaymentRequest, BoardError>) = match self {
             Self::Directory(board) => {
                 (entries(prefix, || board.list(section))?, &|one| board.read(one, &warn))
@@ -114,7 +115,8 @@ impl Board {
         }
     }
 
-    /// Moves a request aside if it is proven to be finished. A server does that itself, and posts on the chain expire.
+    /// Moves a request to a directory's finished section if it is proven to be finished. A server does that itself, and posts on
+    /// the chain expire.
     pub(super) fn archive(&self, review: &RequestReview) {
         // Without a proof, one reader's node could hide an open request from everybody.
         if let Self::Directory(board) = self

@@ -8,7 +8,7 @@ use crate::error::{Error, reject};
 use quorate_platform::output::Output;
 use quorate_sdk::requests::RequestState;
 
-/// The advice for a command that needs a board and has none.
+/// The advice for a command that needs a board (the place where requests wait for approvals) and has none.
 pub(super) const NO_BOARD: &str = "no board was given. Pass --board with a shared directory or the URL of an inbox server, or set \
                         QUORATE_BOARD";
 

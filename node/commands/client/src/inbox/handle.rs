@@ -1,4 +1,4 @@
-//! The handle through which the inbox commands reach their node and their board.
+//! The handle through which the inbox commands reach their node and the *board* on which payment requests wait for approvals.
 
 use super::board::Board;
 use crate::session::Session;

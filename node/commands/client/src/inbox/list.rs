@@ -1,4 +1,5 @@
-//! `quorate inbox list` and `show`.
+//! `quorate inbox list` and `show`, which print the payment requests and governance proposals that await approval. Requests are
+//! read from a *board*, which is a shared directory, a server or the chain.
 
 use super::arguments::{MemberArgs, Proposals, SearchArgs};
 use super::find_and_submit::{NO_BOARD, not_found};

@@ -1,8 +1,9 @@
 //! `quorate inbox`: payment requests and governance proposals that await approval.
 //!
-//! The SDK creates, verifies, signs and submits requests. An [`Inbox`] reads them from a [`Board`] or from files (`reading`),
-//! creates them (`authoring`) and writes new signatures back (`signing`). It signs only the request inside a [`Reviewed`], which
-//! is the one that the user was shown. `quorate inbox serve` is among the operator's commands.
+//! The SDK creates, verifies, signs and submits requests. They wait on a [`Board`], which is a shared directory, a server or the
+//! chain. An [`Inbox`] reads them from there or from files (`reading`), creates them (`authoring`) and writes new signatures back
+//! (`signing`). It signs only the request inside a [`Reviewed`], which is the one that the user was shown. `quorate inbox serve`
+//! is among the operator's commands.
 
 mod approve;
 pub(crate) mod arguments;

@@ -1,4 +1,5 @@
-//! Finds and lists requests, and reads and writes their files.
+//! Finds and lists payment requests, in files and on the *board* where they wait for approvals. A request's *review* is the SDK's
+//! description of it, with its approvals and its state on the chain.
 
 use super::board::{Search, keys_source};
 use super::handle::Inbox;
@@ -85,9 +86,9 @@ impl Inbox<'_> {
         let mut seen = BTreeSet::new();
         let Some(board) = &self.board else { return Ok(listing) };
         self.session.chain_id(None, "the request")?;
-        let shelves: &[_] =
+        let sections: &[_] =
             if selection.all { &[BoardSection::Open, BoardSection::Finished] } else { &[BoardSection::Open] };
-        for &section in shelves {
+        for &section in sections {
             board.each(self.session, &Search { section, prefix: "", payer: self.payer }, &mut |request| {
                 if !seen.insert(request.id()) {
                     return Ok(());
@@ -208,11 +209,11 @@ fn read_file(path: &Path) -> Result<PaymentRequest, Error> {
     PaymentRequest::from_json(&read_bytes(path, REQUEST_FILE)?).map_err(|error| Error::in_file(path, error))
 }
 
-/// Writes a request, with the signatures of the copy that the file already has if they fit.
+/// Writes a request. If the file already has a copy of it, that copy's signatures are kept, unless they would be too many.
 pub(super) fn write_file(path: &Path, mut request: PaymentRequest) -> Result<(), Error> {
     let earlier = path.is_file().then(|| read_file(path).ok()).flatten();
     let same = earlier.filter(|earlier| earlier.id() == request.id());
-    // A file that is full of strangers' signatures must not keep an approval from being saved.
+    // The error is ignored, because a file that is full of strangers' signatures must not keep an approval from being saved.
     let _ = same.as_ref().map(|same| request.merge(same));
     Ok(write_output(path, request.to_json().as_bytes(), |_| same.is_some())?)
 }

@@ -1,4 +1,5 @@
-//! `quorate inbox request` and `cancel`.
+//! `quorate inbox request` and `cancel`, which create and stop a payment request. A request waits on a *board* (a shared
+//! directory, a server or the chain) for the approvals of the paying account's keys. A *reference* is a payment's idempotency key.
 
 use super::arguments::{InboxArgs, KeyFiles, SearchArgs};
 use super::authoring::{author, explain_unconfirmed};

@@ -1,4 +1,4 @@
-//! A request together with its review.
+//! A payment request together with its *review*, which is the SDK's description of its payments, approvals and state.
 
 use quorate_sdk::requests::{PaymentRequest, PaymentState, RequestReview};
 use quorate_types::Digest;
@@ -30,7 +30,8 @@ pub(super) fn short_id(id: Digest) -> String {
     id.to_string()[..SHORT_ID_DIGITS].to_owned()
 }
 
-/// Checks whether a request can have no further effect. A closed request can still have payments that a signed copy makes.
+/// Checks whether a request can have no further effect. Even if it is no longer open, a fully approved copy may still make a
+/// payment, which is then `Waiting`.
 pub(super) fn is_finished(review: &RequestReview) -> bool {
     !review.state.is_open() && review.payments.iter().all(|payment| payment.state != PaymentState::Waiting)
 }

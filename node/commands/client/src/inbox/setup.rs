@@ -1,4 +1,5 @@
-//! `quorate inbox setup`, which lets an author create requests on a permissioned chain.
+//! `quorate inbox setup`, which lets an author create payment requests on a permissioned chain. Each open request needs an
+//! auxiliary account (a *carrier*), which only an admin can register there.
 
 use super::authoring::author;
 use crate::error::Error;
@@ -18,7 +19,7 @@ use serde_json::json;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-/// The number of registrations in one transaction. A sender may add one step of its own.
+/// The number of registrations in one transaction. It leaves room for a step that makes the transaction unique.
 const STEPS: usize = INSTRUCTIONS_MAX - 1;
 
 #[derive(Debug, Args)]

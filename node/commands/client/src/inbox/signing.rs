@@ -1,4 +1,4 @@
-//! Approves, declines, posts and submits a request.
+//! Approves, declines, saves and submits a payment request. It is saved to its file and to the *board* where approvers find it.
 
 use super::handle::Inbox;
 use super::reading::write_file;
@@ -39,7 +39,7 @@ impl Inbox<'_> {
         self.save(reviewed, poster)
     }
 
-    /// Fails if an open request has a reference that was used in another spelling after the request was made.
+    /// Fails if a reference (idempotency key) of an open request has meanwhile been paid in another letter case or Unicode form.
     pub fn check_spellings(&self, reviewed: &Reviewed) -> Result<(), Error> {
         let payments = reviewed.request.payments().iter().filter(|_| reviewed.review.state.is_open());
         check_spellings(self.session, reviewed.request.payer(), payments.map(|payment| &payment.reference))

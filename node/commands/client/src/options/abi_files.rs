@@ -63,7 +63,7 @@ impl LayoutFile {
                 "this is not JSON. Write the layout with `forge inspect CONTRACT storageLayout --json`";
             return Err(Error::in_file(path, cause));
         }
-        from_json(path, &text, (self.contract.as_deref(), SELECT), Layout::from_json).map(Some)
+        from_json(path, &text, self.contract.as_deref(), SELECT, Layout::from_json).map(Some)
     }
 }
 
@@ -82,10 +82,12 @@ fn is_json(text: &str) -> bool {
     text.trim_start().starts_with(['{', '['])
 }
 
+/// Selects a contract in a compiler's JSON output, and converts it with `read`. `advice` ends the error if the selection fails.
 fn from_json<T>(
     path: &Path,
     text: &str,
-    (contract, advice): (Option<&str>, &str),
+    contract: Option<&str>,
+    advice: &str,
     read: fn(&Value) -> Result<T, AbiError>,
 ) -> Result<T, Error> {
     let json = quorate_input::json::parse_value(text, FileKind::OTHER)
@@ -98,7 +100,7 @@ fn from_json<T>(
 fn abi(path: &Path) -> Result<Abi, Error> {
     let text = compiler_output(path)?;
     if is_json(&text) {
-        return from_json(path, &text, (None, "Give the artifact of one contract"), Abi::from_json);
+        return from_json(path, &text, None, "Give the artifact of one contract", Abi::from_json);
     }
     Abi::parse(&text).map_err(|error| Error::in_file(path, error))
 }
@@ -108,7 +110,7 @@ fn abi(path: &Path) -> Result<Abi, Error> {
 pub(crate) fn artifact(path: &Path, contract: Option<&str>, abis: &AbiFiles) -> Result<Artifact, Error> {
     let text = compiler_output(path)?;
     if is_json(&text) {
-        let mut artifact = from_json(path, &text, (contract, SELECT), Artifact::from_json)?;
+        let mut artifact = from_json(path, &text, contract, SELECT, Artifact::from_json)?;
         artifact.abi.extend(&abis.read()?);
         return Ok(artifact);
     }

@@ -68,6 +68,7 @@ pub(crate) fn open_keys(files: &[PathBuf], unlocking: &UnlockArgs) -> Result<Vec
     files.iter().map(|path| unlocking.open(path)).collect()
 }
 
+/// Returns the account that sends a transaction, which is `account` or else that of the first key.
 pub(crate) fn sender(account: Option<AccountId>, keys: &[OpenKey]) -> Result<AccountId, Error> {
     let first = keys.first().map(|key| AccountId::from(key.public()));
     account.or(first).ok_or_else(|| Error::Usage("no signing key was given. Pass --key FILE".to_owned()))

@@ -1,4 +1,6 @@
-//! Decides which asset a row pays. The options, the header, the asset column and the amount must all agree.
+//! Decides which asset a row of a payment file pays. `--asset`, the header, the asset column and the amount must all agree.
+//!
+//! In a nested `Result`, the outer error is a failed request to the node, and the inner one is a problem of the row.
 
 use super::currency_names::symbols_of;
 use super::text::excerpt;
@@ -42,6 +44,7 @@ pub(super) struct Currencies<'a> {
     /// The assets of `--asset`. If there are any, no other is paid.
     given: Vec<Currency>,
     find: &'a dyn Fn(&AssetArg) -> Result<Currency, Error>,
+    /// The asset of each name that has been looked up, or the reason why there is none.
     found: BTreeMap<String, Result<Currency, String>>,
     /// The names in `found` that no asset has.
     unused: BTreeSet<String>,

@@ -1,7 +1,7 @@
-//! Reads addresses, references and memos, and detects the damage that spreadsheets do to them.
+//! Reads the addresses, references and memos of a payment file, and detects the damage that spreadsheets do to them.
 //!
-//! A reference that changes between two runs would be paid twice. So a reference is rejected both if a spreadsheet has
-//! changed it, and if one would change it without a trace.
+//! A *reference* is a payment's idempotency key, so a row whose reference changes between two runs would be paid twice. A
+//! reference is therefore rejected both if a spreadsheet has changed it, and if one would change it without a trace.
 
 use super::currency_names::is_usual_currency;
 use super::decoding::is_garbled;
@@ -52,7 +52,7 @@ pub(super) fn is_scientific(cell: &str) -> bool {
 
 /// Returns the unbroken runs of one kind of character.
 fn runs(cell: &str, is_member: fn(char) -> bool) -> impl Iterator<Item = &str> {
-    cell.split(move |sign| !is_member(sign)).filter(|run| !run.is_empty())
+    cell.split(move |c| !is_member(c)).filter(|run| !run.is_empty())
 }
 
 /// Returns the number of the month that a word names or abbreviates, from 1 to 12.
@@ -70,12 +70,13 @@ fn is_month(word: &str) -> bool {
 fn is_date(cell: &str) -> bool {
     let is_year = |number: &str| number.len() == 4 && number >= "1900";
     let numbers: Vec<_> = runs(cell, char::is_numeric).take(4).collect();
-    let has_only_date_parts = cell.chars().all(|sign| sign.is_alphanumeric() || "./-, ".contains(sign))
+    let has_only_date_parts = cell.chars().all(|c| c.is_alphanumeric() || "./-, ".contains(c))
         && runs(cell, char::is_alphabetic).all(is_month)
         && numbers.iter().all(|number| number.len() <= 2 || is_year(number))
         && numbers.iter().filter(|number| is_year(number)).count() <= 1;
     has_only_date_parts
         && match (runs(cell, char::is_alphabetic).count(), numbers.len()) {
+            // The pair counts the names of months and the numbers.
             (1, 1 | 2) | (0, 3) => true,
             (0, 2) => numbers.iter().any(|number| matches!(number.parse::<u16>(), Ok(1..=12))),
             _ => false,
@@ -92,13 +93,12 @@ fn is_time(cell: &str) -> bool {
 
 /// Checks whether a cell has a form such as `1,001`, `5%`, `(5)`, `5-`, `100 1/2` or `CHF 5`.
 fn is_formatted_number(cell: &str) -> bool {
-    let is_decoration = |sign: char| ".,'’ %()+-".contains(sign);
-    let is_digit = |sign: char| sign.is_ascii_digit();
+    let is_decoration = |c: char| ".,'’ %()+-".contains(c);
+    let is_digit = |c: char| c.is_ascii_digit();
     let Some((first, last)) = cell.find(is_digit).zip(cell.rfind(is_digit)) else { return false };
     let mut around = [&cell[..first], &cell[last + 1..]].into_iter();
     let digits = &cell[first..=last];
-    let is_inner =
-        |sign: char| is_digit(sign) || ".,'’ ".contains(sign) || (sign == '/' && digits.contains(' '));
+    let is_inner = |c: char| is_digit(c) || ".,'’ ".contains(c) || (c == '/' && digits.contains(' '));
     !are_digits(cell)
         && (digits.chars().all(is_inner) || is_scientific(digits))
         && around.all(|text| {
@@ -109,6 +109,7 @@ fn is_formatted_number(cell: &str) -> bool {
 
 /// Checks whether a cell has the result of a failed formula, such as `#REF!` or `#N/A`.
 pub(super) fn is_formula_error(cell: &str) -> bool {
+    // `#NV` is the German `#N/A`, and LibreOffice writes errors such as `Err:502`.
     matches!(cell, "#N/A" | "#NV")
         || (cell.starts_with('#') && cell.ends_with(['!', '?', '#']))
         || cell.strip_prefix("Err:").is_some_and(are_digits)
@@ -174,7 +175,7 @@ pub(super) fn reference(cell: &str) -> Result<IdempotencyKey, String> {
     if cell.contains('?') || is_garbled(cell) {
         return fail("has characters that a wrong encoding has replaced. Save the original as CSV UTF-8");
     }
-    if cell.contains(|sign: char| sign.is_whitespace() && sign != ' ') {
+    if cell.contains(|c: char| c.is_whitespace() && c != ' ') {
         return fail("has a line break, a tab or a special space. Use an ordinary space");
     }
     if !cell.nfc().eq(cell.nfkc()) {

@@ -1,4 +1,5 @@
-//! Compares a payment file with the chain before anything is signed.
+//! Compares a payment file with the chain before anything is signed. A row's *reference* is its idempotency key, and a row is
+//! *due* while it is still to be sent.
 
 use super::file::{Options, Outcome, PaymentFile, Problem};
 use super::text::excerpt;

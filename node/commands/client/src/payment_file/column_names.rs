@@ -5,9 +5,9 @@ use super::text::{is_listed, plain};
 use super::words::Words;
 use std::cmp::Reverse;
 
-/// The number of rows with content in which the header is searched, and in which a column must have an address.
+/// The number of non-empty rows that are searched for the header, and then for an address that identifies the payees' column.
 pub(super) const SEARCHED_ROWS: usize = 50;
-/// The last words of the names of columns whose numbers are not amounts.
+/// The words that end the name of a column whose numbers are not amounts, as in `Employee No.`. Spaces separate them.
 const IDENTIFIER_WORDS: &str = "no nr n number nummer numero id code row zip plz postcode phone date dt datum year jahr month personalnummer personalnr";
 
 /// The meaning of a column.
@@ -20,7 +20,8 @@ pub(super) enum Role {
     Memo,
 }
 
-/// The names of each role's column, in the form that [`plain`] returns.
+/// The names of each role's column in several languages. Spaces separate them, and each is in lower case without accents, spaces
+/// or punctuation, as [`plain`] returns it.
 pub(super) const NAMES: [(Role, &str); 5] = [
     (
         Role::Payee,
@@ -71,7 +72,7 @@ impl Role {
 /// Returns the currency in the name of an amount column, such as `Amount (EUR)` or `Betrag in €`.
 pub(super) fn currency_in(name: &str) -> Option<&str> {
     let (first, rest) = name.split_once([' ', '\u{a0}', '\n', '_', '(', '[', '/'])?;
-    let rest = rest.trim_matches(|sign: char| sign.is_whitespace() || "()[]/:*".contains(sign));
+    let rest = rest.trim_matches(|c: char| c.is_whitespace() || "()[]/:*".contains(c));
     let currency =
         ["in ", "IN ", "In ", "en "].iter().find_map(|word| rest.strip_prefix(word)).unwrap_or(rest);
     (Role::named(first) == Some(Role::Amount) && !currency.is_empty() && !names_identifiers(name))
@@ -82,13 +83,13 @@ pub(super) fn currency_in(name: &str) -> Option<&str> {
 pub(super) fn names_assets(name: &str) -> bool {
     let names = Role::Asset.names();
     let whole = plain(name);
-    // A short name such as "curr" is also a part of unrelated words.
+    // Only long names count inside a compound word, because a short one such as "curr" is also a part of unrelated words.
     Words::new(name).has_any(names) || names.split(' ').any(|part| part.len() > 4 && whole.contains(part))
 }
 
 /// Checks whether a column's name is one such as `Employee No.` or `Value date`.
 pub(super) fn names_identifiers(name: &str) -> bool {
-    let last_word = name.rsplit(|sign: char| !sign.is_alphanumeric()).find(|word| !word.is_empty());
+    let last_word = name.rsplit(|c: char| !c.is_alphanumeric()).find(|word| !word.is_empty());
     name == "#" || is_listed(IDENTIFIER_WORDS, &plain(last_word.unwrap_or_default()))
 }
 

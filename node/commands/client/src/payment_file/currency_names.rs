@@ -1,4 +1,5 @@
-//! Knows the signs, codes and names of currencies, and finds them in free text.
+//! Finds the signs, codes and names of currencies in a payment file's free text, such as a title or a note. A text *announces* a
+//! currency if it has a form such as `in USD`. Each word list is a string in which spaces separate the words.
 
 use super::column_names::Role;
 use super::text::is_listed;
@@ -13,14 +14,14 @@ const USUAL: [(&str, &[&str], &str); 6] = [
     ("$", &["USD", "AUD", "CAD", "HKD", "NZD", "SGD"], "dollar"),
     ("¥", &["JPY", "CNY"], "yen yuan"),
 ];
-/// The codes of other currencies that are no words or usual abbreviations in capitals.
+/// The codes of further currencies. None is also a word or a usual abbreviation, so in capitals they count anywhere in a text.
 const CODES: &str = "AED ARS BDT BGN BHD BRL BTC CLP CZK DKK EGP EURC GHS HRK HUF IDR ILS ISK JOD KES KRW KWD KZT LKR MXN MYR \
     NGN NOK OMR PKR PLN QAR RMB RSD RUB SEK THB TND TWD TZS UAH UGX USDC USDT UYU VND XAF XOF ZAR";
-/// The codes that name a currency only where the text announces one.
+/// The currency codes that are also words, names or abbreviations. They count only where the text announces a currency.
 const WORDLIKE_CODES: &str = "ALL AMD BAM BOB COP DOP ETH GEL MAD PEN PHP RON SAR TRY";
-/// The words next to which a name such as `dollar` is a currency.
+/// The words next to which a name such as `dollar` means the currency, as in `Dollar payroll`.
 const PAYMENT_WORDS: &str = "payroll payment payments salaries wages amounts invoices run";
-/// The words before which a code such as `CAD` is no currency.
+/// The words before which a code does not mean a currency, as in `CAD department`.
 const TEAM_WORDS: &str = "department dept team abteilung";
 
 /// Returns the codes for which a sign can stand.
@@ -44,7 +45,7 @@ pub(super) fn is_like_currency(text: &str) -> bool {
         || (matches!(text.len(), 3 | 4) && text.bytes().all(|byte| byte.is_ascii_uppercase()))
 }
 
-/// Checks whether a word follows one such as `Currency`.
+/// Checks whether the word at `index` follows a label such as `Currency`.
 pub(super) fn is_labelled(words: &Words, index: usize) -> bool {
     words.follows(index, Role::Asset.names())
 }
@@ -56,7 +57,8 @@ pub(super) fn is_announced(words: &Words, index: usize) -> bool {
     is_in_brackets || words.follows(index, "in en us swiss schweizer") || is_labelled(words, index)
 }
 
-/// Returns the sign or the code of the known currency that a word names.
+/// Returns the sign or the code of the known currency that the word at `index` names. A name in the singular needs some context,
+/// because it can be part of a company's name.
 pub(super) fn currency_at<'a>(words: &Words<'a>, index: usize) -> Option<&'a str> {
     let word = words.plain(index);
     let next = words.plain(index + 1);

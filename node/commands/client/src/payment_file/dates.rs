@@ -1,4 +1,5 @@
-//! Finds the dates of a text in English, German, French and numeric notation.
+//! Finds the dates of a text in English, German, French and numeric notation. A date such as `01/02/2027` has several *readings*,
+//! all of which are kept.
 
 use super::cells::month_number;
 use super::text::is_listed;
@@ -37,7 +38,8 @@ impl Day {
             .collect()
     }
 
-    /// Checks whether a number of two digits is this day's year, the one before or the one after. Others are counts, days or hours.
+    /// Checks whether a two-digit number is this day's year, the one before or the one after. Any other number is more likely a
+    /// count, a day or an hour.
     fn is_near_year(self, number: u32) -> bool {
         number.abs_diff(self.0 / 10_000 % 100) <= 1
     }
@@ -47,7 +49,7 @@ impl Day {
 pub(super) struct Date {
     /// The bytes of the date in its text.
     pub(super) span: Range<usize>,
-    /// The days that the date can mean. A month means its first day, or none if it has begun.
+    /// The days that the date can mean. A month without a day means its first day, or no day if that month has already begun.
     pub(super) days: Vec<Day>,
     /// Whether the date has a day, a month and a year, none of which can belong to the next date.
     pub(super) is_certain: bool,
@@ -80,12 +82,14 @@ pub(super) fn dates_in(text: &str, today: Day) -> Vec<Date> {
     let mut rest = &parts[..];
     let mut dates = Vec::new();
     while let [_, after @ ..] = rest {
+        // If a complete date starts at the next part, this one may have borrowed from it, and so is uncertain. The 15 of `February
+        // 15.03.2027` belongs to the next date, and the 26 of `Q1 March 26, 2027` probably does.
         let date = if complete_date(after, today).is_some() {
-            // The 15 of `February 15.03.2027` belongs to the next date, and the 26 of `Q1 March 26, 2027` probably does.
             complete_date(rest, today).map(|date| Date { is_certain: false, ..date })
         } else {
             complete_date(rest, today).or_else(|| incomplete_date(rest, today))
         };
+        // The search continues after a certain date, and otherwise at the next part.
         let certain = date.as_ref().filter(|date| date.is_certain);
         rest =
             &after[certain.map_or(0, |date| after.partition_point(|part| part.span.start < date.span.end))..];
@@ -98,18 +102,19 @@ pub(super) fn dates_in(text: &str, today: Day) -> Vec<Date> {
 fn complete_date(parts: &[Part], today: Day) -> Option<Date> {
     use Kind::{Compact, Month, Short, Year};
     if let Compact(number) = parts.first()?.kind {
+        // Eight digits can be YYYYMMDD, DDMMYYYY or MMDDYYYY.
         let [first, second, last] = [number / 1_000_000, number / 10_000 % 100, number % 10_000];
         let readings = [
             Day::new(number / 10_000, last / 100, last % 100),
             Day::new(last, second, first),
             Day::new(last, first, second),
         ];
-        // An account number is rarely a date within ten years.
+        // In YYYYMMDD, 100,000 is ten years. This limit excludes most account numbers that happen to be valid dates.
         let days = readings.into_iter().flatten().filter(|day| day.0.abs_diff(today.0) < 100_000);
         return Date::new(&parts[..1], days, true);
     }
     let [first, second, third] = parts.first_chunk()?;
-    let is_even = second.gap.trim() == third.gap.trim();
+    let has_equal_gaps = second.gap.trim() == third.gap.trim();
     let is_one_token = second.gap == third.gap && second.gap != " ";
     let readings = match (first.kind, second.kind, third.kind) {
         (Short(day), Month(month), Year(year))
@@ -120,8 +125,8 @@ fn complete_date(parts: &[Part], today: Day) -> Option<Date> {
         {
             [Day::new(year, month, day), None]
         }
-        (Year(year), Short(month), Short(day)) if is_even => [Day::new(year, month, day), None],
-        (Short(day), Short(month), Short(year) | Year(year)) if is_even => {
+        (Year(year), Short(month), Short(day)) if has_equal_gaps => [Day::new(year, month, day), None],
+        (Short(day), Short(month), Short(year) | Year(year)) if has_equal_gaps => {
             let day_first = Day::new(year, month, day);
             let may_swap = day_first.is_none() || !second.gap.contains('.');
             [day_first, Day::new(year, day, month).filter(|_| may_swap)]
@@ -130,7 +135,7 @@ fn complete_date(parts: &[Part], today: Day) -> Option<Date> {
     };
     let has_long_year = matches!((first.kind, third.kind), (Year(_), _) | (_, Year(_)));
     let is_this_year = matches!(third.kind, Short(year) if year == today.0 / 10_000 % 100);
-    // The 1 of `Q1 March 27` may be no day.
+    // A number that is attached to letters, such as the 1 of `Q1 March 27`, may not be a day.
     let starts_word = first.span.start == 0 || !first.gap.is_empty();
     let is_certain = has_long_year || is_one_token || (is_this_year && starts_word);
     Date::new(&parts[..3], readings.into_iter().flatten(), is_certain)
@@ -171,13 +176,14 @@ impl Date {
     }
 }
 
+/// Splits a text into the parts from which dates are read.
 fn parts(text: &str) -> Vec<Part<'_>> {
     let mut parts = Vec::new();
     let mut end = 0;
     while let Some(start) = text[end..].find(char::is_alphanumeric).map(|offset| end + offset) {
         let gap = &text[end..start];
         let is_number = text[start..].starts_with(char::is_numeric);
-        let is_outside = |sign: char| !sign.is_alphanumeric() || sign.is_numeric() != is_number;
+        let is_outside = |c: char| !c.is_alphanumeric() || c.is_numeric() != is_number;
         end = text[start..].find(is_outside).map_or(text.len(), |length| start + length);
         let word = &text[start..end];
         let kind = Kind::of(word);

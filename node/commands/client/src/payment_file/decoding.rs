@@ -51,7 +51,7 @@ pub(super) fn decode(bytes: &[u8], encoding: Option<Encoding>) -> Result<Decoded
     if text.starts_with("<?xml") {
         return Err(format!("the file is an XML document. {SAVE_AGAIN}"));
     }
-    // Programs that convert line breaks twice write the first of these.
+    // A program that converts line breaks twice writes `\r\r\n`.
     let text = text.replace("\r\r\n", "\n").replace("\r\n", "\n").replace('\r', "\n");
     Ok(Decoded { text, has_invalid_bytes })
 }

@@ -1,4 +1,7 @@
-//! Decides whether the execution date in a cell or a title permits a payment today.
+//! Decides whether the execution date in a payment file's cell or title permits a payment today.
+//!
+//! In the word lists, spaces separate the entries, and a phrase is written as one word in lower case without accents. An ambiguous
+//! date such as `01/02/2027` has several *readings*.
 
 use super::dates::{Date, Day, dates_in};
 use super::text::{excerpt, is_listed, plain};
@@ -35,9 +38,8 @@ pub(super) fn objection(cell: &str, today: Day) -> Option<String> {
     }
 }
 
-/// Checks whether a title has a label such as `Execution date` that is not directly followed by a day that has come.
-///
-/// Any date near such a label may be the execution date.
+/// Checks whether a title has a label such as `Execution date` that is not directly followed by today's or an earlier date. Any
+/// date near such a label may be the execution date.
 pub(super) fn has_open_label(words: &Words, today: Day) -> bool {
     let is_label =
         |phrase: &str| is_listed(EXECUTION_LABELS, phrase) || is_listed(VAGUE_EXECUTION_LABELS, phrase);

@@ -1,4 +1,5 @@
-//! A payment file in memory: its rows, their outcomes and its problems.
+//! A payment file in memory: its rows, their outcomes and its problems. A row's *reference* is its idempotency key. A *payment
+//! request* has payments that wait for the approval of the payer's keys.
 
 use super::assets::Currency;
 use super::decoding::Encoding;
@@ -64,7 +65,7 @@ pub(super) struct Row {
     pub(super) number: usize,
     pub(super) payment: Payment,
     pub(super) has_checksum: bool,
-    /// An ignored column that marks the row as paid.
+    /// The position of a column that is not a part of the payment, but marks the row as paid.
     pub(super) paid_mark: Option<usize>,
     /// Whether an ignored column gives the row a value date or a due date in the future.
     pub(super) has_later_value_date: bool,

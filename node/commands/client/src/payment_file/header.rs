@@ -39,7 +39,7 @@ impl Header {
         if problems.is_empty() { Ok(header) } else { Err(problems) }
     }
 
-    /// Dismisses the columns with a name, or else the column with these letters.
+    /// Applies one `--ignore-column` to the columns with this name, or else to the column with these letters.
     fn dismiss(&mut self, name: &str) -> Result<(), Problem> {
         let has_name = |column: &usize| self.record.cell(*column).to_lowercase() == name.to_lowercase();
         let mut found: Vec<_> = (0..self.record.cells.len()).filter(has_name).collect();

@@ -1,4 +1,5 @@
-//! Finds the rows that are already paid, and their transactions.
+//! Finds the rows of a payment file that are already paid, and their transactions. A row's *reference* is its idempotency key,
+//! which the chain records with the payment.
 
 use super::file::{Outcome, PaymentFile, Problem};
 use super::text::excerpt;
@@ -14,7 +15,7 @@ use quorate_types::{AccountId, Height, TransactionId};
 use std::collections::{BTreeMap, BTreeSet};
 
 impl PaymentFile {
-    /// Updates the rows that are not known to be paid from the entries of their references.
+    /// Asks the chain about the reference of each row that is not known to be paid, and updates that row's outcome.
     pub(super) fn read_history(&mut self, session: &Session) -> Result<(), Error> {
         let open: Vec<_> = self.rows.iter_mut().filter(|row| !row.is_paid()).collect();
         let payments: Vec<_> = open.iter().map(|row| row.payment.clone()).collect();
@@ -32,7 +33,8 @@ impl PaymentFile {
         Ok(())
     }
 
-    /// Adds a problem for each row to pay whose reference is used in another spelling. The chain would pay that row again.
+    /// Adds a problem for each row to pay whose reference was used in another letter case or Unicode form. The chain would pay
+    /// that row again.
     pub(super) fn check_spellings(&mut self, session: &Session) -> Result<(), Error> {
         let due = self.rows.iter().filter(|row| row.is_to_pay());
         let spellings = used_spellings(session, self.payer, due.clone().map(|row| &row.payment.reference))?;

@@ -1,7 +1,8 @@
-//! Finds ignored columns that the file's author may have meant to be paid, or that forbid a row's payment.
+//! Checks the *ignored* columns of a payment file, which are those without the payee, amount, reference, asset or memo.
 //!
-//! No list of names covers every language and export format, so the content decides. A cell is doubtful if it could be an
-//! address, an amount or an asset, and differs from its row's payment.
+//! A cell there can have a *mark*, such as the status `cancelled`, that forbids its row's payment. Or the file's author may have
+//! meant the cell to be a part of the payment. No list of column names covers every language and export format, so the content
+//! decides that. A cell is doubtful if it could be an address, an amount or an asset, and differs from its row's payment.
 
 use super::assets::Currency;
 use super::cells;
@@ -30,15 +31,19 @@ struct Column {
     /// The column's letters and name.
     description: String,
     meaning: Meaning,
+    /// The cached mark of each text that the column has had.
     marks: BTreeMap<String, Option<Mark>>,
     names_assets: bool,
     names_identifiers: bool,
-    /// The row of the first payment, if the column is the first and has no name. Such a column can count the rows from 0.
+    /// The number of the first row below the header, if the column is the first and has no name. Such a column may only count the
+    /// rows from 0, as in an export of pandas.
     index_start: Option<usize>,
     /// Whether a status says that its row is to be paid, so that a row without a status may not be.
     has_payable: bool,
     rows_without_status: Vec<usize>,
+    /// Whether a cell names a usual currency or an asset that the file pays.
     has_asset: bool,
+    /// Whether the column has ordinary text, such as names.
     has_text: bool,
     /// The problem of the first cell that could replace a part of its payment.
     doubt: Option<Problem>,
@@ -52,7 +57,8 @@ enum Finding {
     Agrees,
     /// The cell could replace a part of the payment.
     Differs(Role),
-    /// The cell has a form such as `JPY`. It counts as an asset unless its column has other text and no known currency, as names do.
+    /// The cell has a form such as `JPY`. It is taken for an asset if its column has a known currency or no ordinary text.
+    /// Otherwise it is probably a short name in capitals.
     Code,
     Text,
 }
@@ -155,7 +161,7 @@ impl Column {
             let is_same = cells::payee(cell).is_ok_and(|payee| payee.account == payment.to);
             return if is_same { Finding::Agrees } else { Finding::Differs(Role::Payee) };
         }
-        let has_digit = cell.contains(|sign: char| sign.is_ascii_digit());
+        let has_digit = cell.contains(|c: char| c.is_ascii_digit());
         let number = has_digit.then(|| Number::parse(cell).ok()).flatten().filter(Number::is_like_money);
         match number {
             Some(_) if self.names_identifiers => Finding::Text,

@@ -11,7 +11,8 @@ use super::table::Table;
 use super::text::excerpt;
 use std::char::REPLACEMENT_CHARACTER;
 
-/// Parts of the known column names, signals, date labels and months that have an accent, with `?` for the accented letter.
+/// Fragments of the accented words that the other checks of a payment file search for, with `?` for each accented letter. They are
+/// column names such as `Empfänger`, statuses such as `annulé`, labels of dates, and months. Spaces separate them.
 const ACCENTED_WORDS: &str = "empf?ng beg?nst b?n?f r?f w?hrung libell? approuv? situa??o annul? rejet? bloqu? d?bit d?j? pay? \
     r?gl? pr?l?v ausgef?hrt ausf?hr ex?cut f?llig ?ch?ance m?r f?v ao?t d?c";
 
@@ -49,13 +50,14 @@ fn matters(header: Option<&Header>, record: &Record, column: usize) -> bool {
     }
 }
 
-/// Checks whether a text may have a known word with an accent, or a sign such as `£` or `T€`. In a title or a column's name, a
-/// sign may also follow a word and a no-break space, as in `en €`. In a row, that is more likely a name such as `Jiří`.
+/// Checks whether the invalid bytes of a text may stand for an accent of a known word, or for a sign such as `£` or `T€`.
+/// In a title or a column's name (`is_heading`), two invalid bytes after a word may be a no-break space and a sign, as in `en €`.
+/// In a row, they are more likely the end of a name such as `Jiří`.
 fn may_hide_meaning(text: &str, is_heading: bool) -> bool {
     let pattern = text.to_lowercase().replace('?', " ").replace(REPLACEMENT_CHARACTER, "?");
     let is_sign = |word: &str| word.contains('?') && word.len() <= 2;
     let ends_with_sign = |word: &str| is_heading && word.ends_with("??") && !word.starts_with('?');
-    let mut words = pattern.split(|sign: char| !sign.is_alphabetic() && sign != '?');
+    let mut words = pattern.split(|c: char| !c.is_alphabetic() && c != '?');
     words.any(|word| is_sign(word) || ends_with_sign(word))
         || ACCENTED_WORDS.split(' ').any(|part| pattern.contains(part))
 }

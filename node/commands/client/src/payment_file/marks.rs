@@ -1,4 +1,7 @@
-//! Finds the cells of ignored columns that forbid their row's payment: a status, a direction, a unit or an execution date.
+//! Finds the *marks* in a payment file: cells outside the payment's own columns that forbid their row's payment or say that it is
+//! made. Examples are a status, a debit indicator, a scale such as `thousands`, and an execution date.
+//!
+//! In the word lists, spaces separate the entries, and a phrase is written as one word in lower case without accents.
 
 use super::assets::Currency;
 use super::cells::truth_value;
@@ -17,7 +20,7 @@ const PAYABLE: &str = "approved approvedforpayment authorised authorized release
     ready readytopay readyforpayment pay topay payable new active valid unpaid outstanding freigegeben genehmigt offen \
     fallig aktiv neu approuve valide apayer aprobado approvato goedgekeurd aprovado";
 
-/// The whole names of columns, without a remark in brackets.
+/// The column names that have a meaning only as the whole name, apart from a remark in brackets.
 const NAMES: [(Meaning, &str); 6] = [
     (
         Meaning::Status,
@@ -102,7 +105,8 @@ impl Meaning {
         }
     }
 
-    /// Checks whether [`Self::mark`] accounts for every cell, so that `1` is no amount and `YES` no currency.
+    /// Checks whether every cell of such a column only says whether to pay its row. A `1` there is then not mistaken for an
+    /// amount, nor a `YES` for a currency.
     pub(super) const fn decides_payment(self) -> bool {
         matches!(self, Self::Status | Self::Approval | Self::Veto | Self::ExecutionDate)
     }
@@ -114,10 +118,11 @@ impl Meaning {
         }
         let stop =
             |cause: &str| Some(Mark::Stop(format!("the column {name} has {}, {cause}", excerpt(cell))));
-        let is_figure = cell.chars().all(|sign| sign.is_ascii_digit() || ".,-/: ".contains(sign));
+        let is_figure = cell.chars().all(|c| c.is_ascii_digit() || ".,-/: ".contains(c));
         let words = Words::new(if is_figure { "" } else { cell });
         let word = plain(cell);
         let is_one_of = |list| is_listed(list, &word);
+        // In a column of names, `Void Studios` is a company, but a lone `void` or `paid` is still a mark.
         let is_name = self == Self::Label && !is_one_of("void paid");
         let signal = if is_name { Signal::in_proper_name(&words) } else { Signal::in_text(&words) };
         let is_no =
@@ -136,6 +141,7 @@ impl Meaning {
             Self::Status if !word.is_empty() => {
                 stop("which does not say that the row is to be paid. Delete the row")
             }
+            // These are abbreviations of `debit`, and of its German translation `Soll`.
             Self::Direction if cell == "-" || is_one_of("d dr db s soll") => {
                 stop("so the row is a debit. Delete the row")
             }

@@ -8,7 +8,7 @@
 //! 5. Reading and checking collect [`file::Problem`]s. A file without any is paid (`paying`) or sent for approval (`requesting`), and
 //!    `report` writes the outcomes.
 //!
-//! No local state is kept. Each row's reference is its idempotency key, so the chain knows which rows are paid.
+//! No local state is kept. Each row has a *reference*, which is its idempotency key, so the chain knows which rows are paid.
 
 mod assets;
 mod cells;

@@ -66,7 +66,7 @@ pub(super) struct Number<'a> {
 impl<'a> Number<'a> {
     pub(super) fn parse(cell: &'a str) -> Result<Self, String> {
         let fail = |cause: &str| Err(format!("the amount {} {cause}", excerpt(cell)));
-        let is_digit = |sign: char| sign.is_ascii_digit();
+        let is_digit = |c: char| c.is_ascii_digit();
         if cell.is_empty() {
             return Err("the amount is missing".to_owned());
         }
@@ -103,8 +103,8 @@ impl<'a> Number<'a> {
     fn plain(&self, mark: DecimalMark) -> Option<String> {
         let are_digits = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
         let (whole, fraction) = self.digits.split_once(mark.sign()).unwrap_or((self.digits, ""));
-        let grouping = whole.chars().find(|sign| GROUPING.contains(sign));
-        let groups: Vec<_> = grouping.map_or_else(|| vec![whole], |sign| whole.split(sign).collect());
+        let grouping = whole.chars().find(|c| GROUPING.contains(c));
+        let groups: Vec<_> = grouping.map_or_else(|| vec![whole], |c| whole.split(c).collect());
         let is_grouped_well = (1..=3).contains(&groups[0].len())
             && !whole.starts_with('0')
             && groups[1..].iter().all(|group| group.len() == 3);
@@ -112,6 +112,7 @@ impl<'a> Number<'a> {
         if !are_digits(&whole) || !are_digits(fraction) || (grouping.is_some() && !is_grouped_well) {
             return None;
         }
+        // An empty part is padded to `0`, so `.5` becomes `0.5` and `5` becomes `5.0`.
         Some(format!("{whole:0>1}.{:0<1}", fraction.trim_end_matches('0')))
     }
 
@@ -167,7 +168,8 @@ impl Notation {
                 mark.name()
             ));
         };
-        // Somebody can type 1.250 for 1250 among amounts such as 12.50, so the evidence must be of the same kind.
+        // A number such as 1.250 can mean 1.25 or 1250, even in a file with amounts such as 12.50. So its mark counts as a decimal
+        // mark only if the asset has three decimals, and as a separator only if another amount groups its digits in that way.
         let is_settled = if number.digits.contains(mark.sign()) {
             self.mark.is_some() && unit.decimals >= 3
         } else {
@@ -186,7 +188,7 @@ impl Notation {
     }
 }
 
-/// Distinguishes the cells of a payment from those of a title, which may have the payer's address.
+/// Checks whether a row has both an address and an amount. A title above the table may have only the payer's address.
 pub(super) fn is_payment(payee: &str, amount: &str) -> bool {
     payee.parse::<AccountId>().is_ok() && Number::parse(amount).is_ok_and(|number| number.is_like_money())
 }

@@ -1,7 +1,8 @@
-//! Checks that the payees exist and can receive their payments.
+//! Checks that the payees of a payment file exist and can receive their payments. On an *open* chain, a payment creates a missing
+//! account.
 //!
-//! These checks find the user's mistakes. They take the node's word, because a proof for each payee would cost more than the
-//! payment. A dishonest node could hide a mistake, but cannot change a payment.
+//! These checks find the user's mistakes. They trust the node, because a proof for each payee would cost more than the payment. A
+//! dishonest node could hide a mistake, but cannot change a payment.
 
 use super::file::{Options, PaymentFile, Problem, Row};
 use crate::error::Error;
@@ -126,7 +127,7 @@ fn refusal_to_create(row: &Row, is_open: bool, options: &Options) -> Option<&'st
 /// The payees that exist or may exist.
 struct Payees {
     receivers: BTreeMap<AccountId, Receiver>,
-    /// The accounts that a narrow API token does not cover.
+    /// The accounts that the API token may not read, because it is limited to other accounts.
     hidden: BTreeSet<AccountId>,
 }
 

@@ -1,4 +1,5 @@
-//! Sends one transaction for each unpaid row.
+//! Sends one transaction for each unpaid row of a payment file. A row's *reference* is its idempotency key, so it is safe to send
+//! the row again.
 
 use super::file::{Outcome, PaymentFile, Row};
 use crate::error::{Error, reject};
@@ -43,7 +44,8 @@ impl PaymentFile {
             if stop.load(Ordering::Relaxed) {
                 return reject("the command was interrupted. Repeat it to pay the remaining rows");
             }
-            // The SDK would look up each row by itself that was paid while the node did not respond.
+            // Rows may have been paid while the node did not respond. One query finds them all, whereas the SDK would look up each
+            // one.
             let refreshed = if has_failed { self.read_history(session) } else { Ok(()) };
             match refreshed.and_then(|()| self.send_batch(session, &account)) {
                 Ok(()) => {
@@ -66,7 +68,8 @@ impl PaymentFile {
         Ok(())
     }
 
-    /// Checks whether the chain has the outcomes of all rows that an error has left unknown, as it has after their cancellation.
+    /// Checks whether the chain has the outcomes of all rows that an error has left unknown. That is so, for example, if the payer
+    /// has cancelled their references.
     fn is_settled_by_chain(&mut self, session: &Session) -> bool {
         let has_unknown = |file: &Self| file.rows.iter().any(|row| row.outcome == Outcome::Unknown);
         has_unknown(self) && self.read_history(session).is_ok() && !has_unknown(self)
@@ -80,7 +83,7 @@ impl PaymentFile {
     fn send_batch(&mut self, session: &Session, account: &Account) -> Result<(), Error> {
         let batch: Vec<_> = self.rows.iter_mut().filter(|row| row.is_due()).take(BATCH_ROWS).collect();
         let sdk = session.sdk()?;
-        // The payees have been checked, with the options of the file.
+        // `Self::check` has already checked the payees, so the SDK must not refuse new accounts again.
         batch.iter().for_each(|row| sdk.trust_payee(row.payment.to));
         let results = run(account.send_many(batch.iter().map(|row| row.transaction()).collect()))?;
         let recorded: Vec<_> =
@@ -89,7 +92,8 @@ impl PaymentFile {
     }
 }
 
-/// Checks whether an error may pass, or says that a row is paid, which its reference's entry then confirms.
+/// Checks whether an error is temporary, or says that a row is already paid. The next attempt reads that row's outcome from the
+/// chain.
 fn is_worth_retrying(error: &Error) -> bool {
     error.is_temporary() || matches!(error, Error::Sdk(error) if error.kind() == ErrorKind::AlreadyExecuted)
 }

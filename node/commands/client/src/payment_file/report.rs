@@ -192,12 +192,14 @@ impl PaymentFile {
         self.write_rows(path, |row| &row.outcome)
     }
 
+    /// Writes the result file with `unknown` for each row that is about to be sent, because a killed process could not correct it.
     pub(super) fn write_result_before_sending(&self, path: &Path) -> Result<(), Error> {
         self.write_rows(path, |row| if row.is_to_pay() { &Outcome::Unknown } else { &row.outcome })
     }
 
     fn write_rows(&self, path: &Path, outcome_of: fn(&Row) -> &Outcome) -> Result<(), Error> {
         let separator = self.dialect.separator();
+        // The byte order mark makes spreadsheets read the file as UTF-8.
         let mut text = format!("\u{feff}{}\r\n", RESULT_COLUMNS.join(separator));
         for row in &self.rows {
             text += &self.result_cells(row, outcome_of(row)).join(separator);

@@ -1,4 +1,7 @@
-//! Sends the unpaid rows for approval as one payment request, and follows the requests of earlier runs.
+//! Sends the unpaid rows of a payment file for approval as one payment request, and follows the requests of earlier runs.
+//!
+//! Requests wait on a *board*, which is a shared directory, a server or the chain. A row is matched with a request by its
+//! *reference* (idempotency key), which is `folded` so that letter case and Unicode form do not matter.
 
 use super::file::{Outcome, PaymentFile, Problem};
 use super::text::excerpt;
@@ -86,6 +89,7 @@ impl PaymentFile {
             payments.map(|(payment, shown)| (folded(&payment.reference), (payment, shown.state))).collect();
         for row in &mut self.rows {
             let Some((payment, state)) = payments.get(&folded(&row.payment.reference)) else { continue };
+            // The row was assigned to this same request earlier.
             let is_held =
                 matches!(&row.outcome, Outcome::Requested(own) | Outcome::Approved(own) if *own == id);
             match state {
@@ -118,7 +122,7 @@ impl PaymentFile {
         let payments: Vec<_> = due.map(|row| row.payment.clone()).collect();
         if !payments.is_empty() {
             let sdk = requests.session.sdk()?;
-            // The payees have been checked, with the options of the file.
+            // `Self::check` has already checked the payees, so the SDK must not refuse new accounts again.
             payments.iter().for_each(|payment| sdk.trust_payee(payment.to));
             let reviewed = requests.inbox.request(keys, self.payer, payments, lifetime)?;
             self.follow(&reviewed, reviewed.review.state == RequestState::Approved);

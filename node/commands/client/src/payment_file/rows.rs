@@ -97,7 +97,8 @@ struct RowReader<'a, 'b> {
     sheet: &'a Sheet,
     notation: Notation,
     currencies: Currencies<'b>,
-    /// The first row of each reference. They are folded, so that all spellings of a reference count as one.
+    /// The number of the first row with each reference (idempotency key). The keys are `folded`, so that references which differ
+    /// only in letter case or Unicode form count as one.
     references: BTreeMap<String, usize>,
     file: &'a mut PaymentFile,
 }

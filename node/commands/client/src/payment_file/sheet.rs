@@ -34,6 +34,7 @@ pub(super) struct Line {
 /// The rows of a payment file whose cells are in place.
 pub(super) struct Sheet {
     pub(super) table: Table,
+    /// The free text around the payments, which must not contradict them.
     pub(super) titles: Vec<Title>,
     pub(super) header: Header,
     pub(super) lines: Vec<Line>,
@@ -50,7 +51,8 @@ impl Sheet {
         let header = Header::find(&table, &options.ignored_columns);
         invalid_bytes::check(&table, header.as_ref().ok()).map_err(|problem| vec![problem])?;
         let header = header?;
-        // Its references have apostrophes, so they would count as new ones.
+        // This command's own result file puts apostrophes before some references (idempotency keys), so those rows would be paid
+        // again.
         if is_result_header(&header.record.cells) {
             return Err(vec![Problem::of_file(
                 "this is a result file. Repeat the command with the original file",
@@ -139,8 +141,8 @@ impl RowEnd {
     }
 }
 
-/// Looks for signs that a file without a final line break ends in the middle of a cell. An open amount is only marked,
-/// because its check needs the asset.
+/// Looks for signs that a file without a final line break ends in the middle of a cell. If that cell is an amount, this only sets
+/// [`Line::is_amount_open`], because the check for missing digits needs the asset's decimals.
 fn check_end(header: &Header, lines: &mut [Line], ends: &[RowEnd]) -> Option<Problem> {
     let (end, others) = ends.split_last()?;
     let last = lines.last_mut().filter(|last| last.number == end.number)?;
@@ -157,15 +159,15 @@ fn check_end(header: &Header, lines: &mut [Line], ends: &[RowEnd]) -> Option<Pro
 }
 
 /// Describes a file that may have lost its end.
-pub(super) fn cut_off(sign: &str) -> String {
+pub(super) fn cut_off(evidence: &str) -> String {
     format!(
-        "the file seems to be cut off, because it has no final line break and {sign}. Copy it again, or add the line break if \
+        "the file seems to be cut off, because it has no final line break and {evidence}. Copy it again, or add the line break if \
          the row is complete"
     )
 }
 
 impl Line {
-    /// Returns the notation of the amount, in a file whose text has `of_text`.
+    /// Returns the notation of the amount. `of_text` is the one that the file uses for amounts that are written as text.
     pub(super) const fn notation(&self, of_text: Notation) -> Notation {
         if self.is_amount_exact { Notation::EXACT } else { of_text }
     }
@@ -275,7 +277,7 @@ fn check_shape(header: &Header, record: &Record, separator: char, is_rectangle: 
     }
     // Further empty cells are harmless, unless the comma in an amount such as 12,50 has caused them.
     let after_amount = header.column(Role::Amount).map_or("", |column| record.cell(column + 1));
-    let may_be_split = separator == ',' && after_amount.starts_with(|sign: char| sign.is_ascii_digit());
+    let may_be_split = separator == ',' && after_amount.starts_with(|c: char| c.is_ascii_digit());
     let has_only_padding = is_rectangle && record.cells.len() <= expected && !may_be_split;
     let is_longer = width > expected && !has_only_padding;
     if is_longer || (width != expected && record.cells.len() > header.record.cells.len()) {
@@ -283,7 +285,7 @@ fn check_shape(header: &Header, record: &Record, separator: char, is_rectangle: 
             "the row has {width} cells, but the header has {expected}. Put quotes around an amount or text with {separator:?}"
         ));
     }
-    // A row that also omits its last cell has the right width.
+    // A row has the expected width if its amount was split in two and it also omits its last cell.
     if let Some(whole) = split_amount(header, record, separator) {
         return Err(format!(
             "the amount can be {} or {}. Put quotes around it, write it with decimals, or save the file with semicolons",

@@ -1,6 +1,7 @@
-//! Decides whether a title, a column's name, a memo or a note speaks against a payment.
+//! Searches a payment file's titles, column names, memos and notes for *signals*: words that argue against a payment, such as
+//! `cancelled`.
 //!
-//! Many of the words also occur in ordinary names and sentences. So each has the [`Place`] in which it counts.
+//! Many of the words also occur in ordinary names and sentences. So each has the [`Place`] in a text in which it counts.
 
 use super::currency_names::is_known_currency;
 use super::text::is_listed;
@@ -9,7 +10,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::LazyLock;
 
-/// The words and phrases of each signal. A phrase is written without its spaces.
+/// The words and phrases of each signal in English, German and French. Spaces separate them, so a phrase is written as one word.
 const VOCABULARY: [(Signal, Place, &str); 10] = [
     (
         Signal::Stop,
@@ -54,7 +55,7 @@ static PHRASES: LazyLock<BTreeMap<&str, (Signal, Place)>> = LazyLock::new(|| {
 pub(super) enum Signal {
     /// The payment has been made.
     Paid,
-    /// The amounts do not count whole coins.
+    /// The amounts have another unit than the currency itself, such as cents or thousands.
     Scale,
     /// The payment is not to be made.
     Stop,
@@ -64,9 +65,10 @@ pub(super) enum Signal {
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Place {
     Anywhere,
-    /// The word describes no following one. `Invoice void` counts, and `Void Studios` does not.
+    /// The word ends its clause, apart from a number or one of [`CONTINUATIONS`].
+    /// `Invoice void` counts, and `Void Studios` does not.
     Last,
-    /// The word is also the first of its clause. `Paid by cheque` counts, and `Tax paid` does not.
+    /// The word is `Last`, and also starts its clause. `Paid by cheque` counts, and `Tax paid` does not.
     Alone,
     /// The word follows `in`, or is next to a currency.
     Unit,
@@ -82,11 +84,13 @@ impl Signal {
         Self::all(words).filter(|(_, place)| *place == Place::Anywhere).map(|(signal, _)| signal).max()
     }
 
-    /// Checks whether a memo is a mark, such as `Payment cancelled`. One that describes the goods or the invoice is none.
+    /// Checks whether a memo is a signal about the payment itself, such as `Payment cancelled`, and not a description of the goods
+    /// or the invoice.
     pub(super) fn is_memo(words: &Words) -> bool {
         let is_mark = |(run, phrase): (Range<usize>, &str)| {
             let starts_clause = words.is_boundary(run.start);
             let next = words.plain(run.end);
+            // One word may precede the signal, as in `Payment cancelled`.
             let stands_alone = (starts_clause || run.start == 1)
                 && (words.is_boundary(run.end) || is_listed(CONTINUATIONS, next));
             let counts = |&(signal, place): &(Self, Place)| match signal {
@@ -106,6 +110,7 @@ impl Signal {
         })
     }
 
+    /// Checks whether this signal applies if its phrase, which needs `place`, is found at the word indexes `run`.
     fn counts(self, place: Place, words: &Words, run: &Range<usize>) -> bool {
         let is_first = words.is_boundary(run.start);
         let next = words.plain(run.end);
@@ -119,9 +124,9 @@ impl Signal {
             Place::Unit => false,
         };
         if self == Self::Scale {
-            // The letters in `AT&T EUR` and `EUR: M. Smith` are no scales.
-            // Neither are the two words of `0.00`.
+            // The `00` and `0` of `0.00` are not the scale `000`.
             let is_zero = run.len() > 1 && run.clone().all(|index| words.plain(index).starts_with('0'));
+            // The single letters in `EUR: M. Smith` and `AT&T EUR` are not scales either.
             let is_whole = !words.quote(run.clone()).contains(':') && words.gap(run.start) != "&";
             is_whole && !is_zero && (is_in_place || is_unit(words, run))
         } else {

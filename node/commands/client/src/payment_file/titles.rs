@@ -1,6 +1,6 @@
-//! Compares the free text around the table with the payments.
+//! Compares the *titles* of a payment file, which are all free text around its table, with the payments.
 //!
-//! A title counts only where it names a currency, a scale, an execution date or a reason not to pay.
+//! A title matters only if it names a currency, a scale such as `thousands`, an execution date or a reason not to pay.
 
 use super::assets::{Currencies, Currency};
 use super::currency_names::{currency_at, is_announced, is_labelled};
@@ -47,6 +47,7 @@ impl PaymentFile {
         let mut is_label_above = false;
         for title in titles {
             let words = Words::new(&title.text);
+            // The date that belongs to a label such as `Execution date` can be in the same title or in the row below.
             let has_label = has_open_label(&words, today);
             let is_row = matches!(title.origin, Origin::AboveHeader(_));
             let may_have_execution_date = has_label || (is_row && is_label_above);

@@ -3,12 +3,13 @@
 use super::text::{is_listed, plain};
 use std::ops::Range;
 
-/// The number of words of the longest phrase in any list. A list has each phrase in the form that [`plain`] returns.
+/// The number of words in the longest phrase that is searched for. The `list` arguments below separate their entries with spaces,
+/// and write a phrase as one word in the form that [`plain`] returns: lower case, without accents or punctuation.
 const PHRASE_WORDS: usize = 4;
 /// The characters that are words of their own.
 const SIGNS: &str = "×€£₹$¥";
 
-/// The words of a text. A number keeps its separators before `000`, and a currency sign is a word of its own.
+/// The words of a text. A number such as `1,000` is one word, a currency sign is a word of its own, and `PayDate` is two.
 pub(super) struct Words<'a> {
     text: &'a str,
     /// All words in the form that [`plain`] returns.
@@ -27,24 +28,22 @@ impl<'a> Words<'a> {
         let mut words = Self { text, plain: String::with_capacity(text.len()), spans: Vec::new() };
         let mut start = 0;
         let mut previous = ' ';
-        for (position, sign) in text.char_indices() {
-            let end = position + sign.len_utf8();
+        for (position, c) in text.char_indices() {
+            let end = position + c.len_utf8();
             let is_inner = || {
-                previous.is_numeric()
-                    && ".,'’ \u{a0}\u{202f}".contains(sign)
-                    && text[end..].starts_with("000")
+                previous.is_numeric() && ".,'’ \u{a0}\u{202f}".contains(c) && text[end..].starts_with("000")
             };
-            if sign.is_uppercase() && previous.is_lowercase() {
+            if c.is_uppercase() && previous.is_lowercase() {
                 words.push(start..position);
                 start = position;
-            } else if !sign.is_alphanumeric() && !is_inner() {
+            } else if !c.is_alphanumeric() && !is_inner() {
                 words.push(start..position);
-                if SIGNS.contains(sign) {
+                if SIGNS.contains(c) {
                     words.push(position..end);
                 }
                 start = end;
             }
-            previous = sign;
+            previous = c;
         }
         words.push(start..text.len());
         words
@@ -88,14 +87,15 @@ impl<'a> Words<'a> {
         &self.text[start..end]
     }
 
-    /// Checks whether a clause ends before a word, or the text does. The hyphen in `CC-100` ends none.
+    /// Checks whether a clause starts or the text ends at the word `index`. The hyphen in a code such as `CC-100` starts no
+    /// clause.
     pub(super) fn is_boundary(&self, index: usize) -> bool {
         if index == 0 || index >= self.spans.len() {
             return true;
         }
         let gap = self.gap(index);
         let is_in_code = matches!(gap, "-" | "/" | ".") && self.written(index).starts_with(char::is_numeric);
-        !is_in_code && gap.contains(|sign: char| !matches!(sign, ' ' | '\u{a0}' | '_'))
+        !is_in_code && gap.contains(|c: char| !matches!(c, ' ' | '\u{a0}' | '_'))
     }
 
     /// Returns each word and each short run of words, with its indexes.

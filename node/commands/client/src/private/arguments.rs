@@ -1,4 +1,5 @@
-//! The options that the commands of `quorate private` share: the vault's token, the collection and the signing keys.
+//! The options that the commands of `quorate private` share. A *vault* is the part of a node that stores an organisation's private
+//! records, and a *collection* is a set of such records that organisations share.
 
 use super::vault::find_collection;
 use crate::error::{Error, reject};
@@ -33,7 +34,7 @@ impl VaultArgs {
         self.vault_token.as_deref().map(str::trim).filter(|token| !token.is_empty())
     }
 
-    /// Returns a client for the API calls of the node's private data vault.
+    /// Returns a client for the vault's API calls.
     pub(super) fn client(&self) -> Result<Client, Error> {
         let token = self.token().ok_or_else(|| {
             Error::Usage(
@@ -64,15 +65,13 @@ pub(super) struct CollectionArgs {
 }
 
 impl CollectionArgs {
-    /// Returns a client for the API calls of the node's private data vault, and the id of the selected
-    /// collection of records.
+    /// Returns a client for the vault's API calls, and the id of the selected collection.
     pub(super) fn open(&self) -> Result<(Client, CollectionId), Error> {
         let vault = self.vault.client()?;
         find_collection(&vault, &self.collection).map(|id| (vault, id))
     }
 
-    /// Returns a session with the private data vault's node, for API calls that involve no private data. They
-    /// use `--token`, or else the vault's token.
+    /// Returns a session for the API calls that involve no private data. They use `--token`, or else the vault's token.
     pub(super) fn public(&self) -> Result<Session, Error> {
         let node = &self.vault.node;
         let token = self.vault.token().filter(|_| !node.has_token() && node.is_confidential());

@@ -33,6 +33,7 @@ pub(super) enum Line {
     },
 }
 
+/// Starts `age` with `mode`, which is `--encrypt` or `--decrypt`, and returns it with its standard input.
 pub(super) fn start_age(
     mode: &str,
     options: &[OsString],

@@ -1,4 +1,7 @@
 //! `quorate private disclose`, which writes a file that proves chosen fields of private records to an outsider.
+//!
+//! The chain has only each record's *commitment* (salted hash), in a list per *collection*. The node's *vault* stores the fields.
+//! It *opens* a record by revealing chosen fields together with the data that ties them to the commitment.
 
 use super::arguments::CollectionArgs;
 use crate::error::{Error, reject};
@@ -157,6 +160,7 @@ impl<'a> Draft<'a> {
         Ok(draft)
     }
 
+    /// Adds a part's size to that of the file, and fails once verifiers would reject the file as too large.
     fn charge(&mut self, part: &impl Serialize) -> Result<(), Error> {
         self.bytes += json!(part).to_string().len();
         if self.bytes > DISCLOSURE_BYTES_MAX { Err(too_large()) } else { Ok(()) }
@@ -178,7 +182,7 @@ impl<'a> Draft<'a> {
             let mut call = CollectionRecords::new(collection, page.next, Some(COLLECTION_PAGE_MAX)).proven();
             (call.height, call.min_height) = (at, Some(self.height));
             let answer = match ask(self.public, &call) {
-                // The node no longer keeps the head's state. The links between records are the same in later states.
+                // The node no longer keeps the state at `self.height`. The list's older pages are the same in later states.
                 Err(Error::Client(error))
                     if at != At::Latest
                         && matches!(error.reason(), Some("pruned" | "not_provable" | "not_indexed")) =>
@@ -249,7 +253,7 @@ impl<'a> Draft<'a> {
     pub(super) fn save(self, path: &Path) -> Result<usize, Error> {
         let opened = self.disclosure.records.len();
         let mut saved = self.head.with_disclosure(self.disclosure);
-        // The validator set may have changed while the pages were being fetched.
+        // The validator set may have changed while the pages were being fetched. The file then needs the proofs of those changes.
         if let Some(from) = saved.missing_epoch_end() {
             saved.add_ends(ask(self.public, &Light { from })?.ends);
         }

@@ -1,4 +1,5 @@
-//! `quorate private erase`.
+//! `quorate private erase`, which gives an organisation's consent to erase a private record. The node's *vault* stores the records
+//! of a *collection*, and returns the erasing *step* (instruction) once enough of the collection's members agree.
 
 use super::arguments::{CollectionArgs, SenderArgs};
 use super::organisation::{label, labelled};

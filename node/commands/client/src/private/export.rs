@@ -1,4 +1,5 @@
-//! `quorate private export`, which writes private records to an encrypted backup.
+//! `quorate private export`, which writes the private records in a node's *vault* (its store of them) to an encrypted backup. Each
+//! file has one *collection*, a set of records that organisations share.
 
 use super::arguments::VaultArgs;
 use super::backup_file::{FORMAT_VERSION, Line, finish_age, option, start_age};
@@ -73,6 +74,7 @@ pub(super) struct Exported {
     file: String,
     collection: CollectionId,
     records: u64,
+    /// The number of records that the members have erased after this organisation left the collection, and that it still has.
     retained: u64,
     missing: Vec<UnexaminedRecord>,
 }

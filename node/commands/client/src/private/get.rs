@@ -1,4 +1,5 @@
-//! `quorate private get` and `list`.
+//! `quorate private get` and `list`, which read private records from the node's *vault* (its store of them). A record belongs to a
+//! *collection* that organisations share, and is identified by its *commitment*, the salted hash that is on the chain.
 
 use super::arguments::CollectionArgs;
 use super::field_input;

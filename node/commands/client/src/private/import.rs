@@ -1,4 +1,4 @@
-//! `quorate private import`, which restores the records of an encrypted backup into a vault.
+//! `quorate private import`, which restores an encrypted backup into a *vault*, the node's store of private records.
 
 use super::arguments::VaultArgs;
 use super::backup_file::{FORMAT_VERSION, Line, finish_age, option, start_age};

@@ -1,4 +1,5 @@
-//! `quorate private put`.
+//! `quorate private put`, which writes a private record. The node's *vault* stores the fields and delivers them to the other
+//! members. It returns a *step* (instruction) that puts only the record's salted hash on the chain.
 
 use super::arguments::{CollectionArgs, SenderArgs};
 use super::field_input;
@@ -53,7 +54,7 @@ pub struct PutArgs {
 
 pub(super) fn put(args: &PutArgs, output: Output) -> Result<(), Error> {
     let fields = field_input::read(args.fields.as_deref(), &args.values)?;
-    // The vault checks the limits too, but a record that is too large would first be uploaded.
+    // The vault checks the limits too, but a record that is too large would first be uploaded. The salt does not matter here.
     fields.clone().into_contents([0; 32]).map_err(|error| Error::Usage(error.to_string()))?;
     args.step_out.as_deref().map_or(Ok(()), check_step_out)?;
     let sender = args.sender.open()?;
@@ -83,7 +84,8 @@ pub(super) fn put(args: &PutArgs, output: Output) -> Result<(), Error> {
     Ok(output.answer(&stored.commitment.to_string(), &result)?)
 }
 
-/// Fails unless the account exists and has the keys. Call it before [`put`], whose record the account must commit.
+/// Fails unless the account exists and has the keys. This runs before the vault gets the record, which only this account can
+/// commit.
 fn check_keys(node: &Client, id: AccountId, keys: &[OpenKey]) -> Result<(), Error> {
     let address = visible(id);
     let account = node.account(id).map_err(|error| match error.reason() {

@@ -1,4 +1,4 @@
-//! `quorate private status`.
+//! `quorate private status`, which shows whether the members' *vaults* (stores of private records) are up to date.
 
 use super::arguments::VaultArgs;
 use super::organisation::{labelled, quote};
@@ -26,6 +26,7 @@ pub struct StatusArgs {
 pub(super) fn status(args: &StatusArgs, output: Output) -> Result<(), Error> {
     let vault = args.vault.client()?;
     let collection = args.collection.as_ref().map(|text| find_collection(&vault, text)).transpose()?;
+    // The status is not only local, so it waits for the reports of the other members' vaults.
     let view = vault_status(&vault, collection, false)?;
     let mut problems = problems(&view);
     if let Some(id) = collection.filter(|_| view.collections.is_empty()) {

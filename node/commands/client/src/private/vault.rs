@@ -1,4 +1,5 @@
-//! Finds collections and reads the status of a node's vault, and writes the files of `--step-out`.
+//! Reads the status of a node's *vault* (its store of private records), finds its *collections* (the sets of records that
+//! organisations share), and writes the files of `--step-out`.
 
 use crate::error::{Error, reject};
 use crate::reads::{ask, bad_response};
@@ -11,8 +12,7 @@ use serde_json::json;
 use std::path::Path;
 use std::time::Duration;
 
-/// The number of times that a lookup of collections waits for a private data vault that is
-/// catching up, for half a second each.
+/// The number of times that a lookup of collections waits half a second for a vault that is catching up.
 const LOOKUP_PAUSES: usize = 10;
 
 /// Fails if [`write_step`] could not create its output file.
@@ -60,7 +60,7 @@ pub(super) fn find_collection(vault: &Client, text: &str) -> Result<CollectionId
     if let Ok(id) = text.parse() {
         return Ok(id);
     }
-    // If the user has forgotten the collection, the argument is a field.
+    // If the user has omitted the collection, this argument is a field such as `NAME=VALUE`, which no error may repeat.
     let name = if text.contains('=') {
         "like the first argument, which seems to be a field".to_owned()
     } else {

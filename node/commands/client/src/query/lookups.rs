@@ -17,8 +17,7 @@ use quorate_types::validator::VALIDATORS_MAX;
 use quorate_types::{AccountId, AssetId, Epoch, Height, TimestampMs};
 use serde_json::{Value, json};
 
-/// Prints a progress line for every 10,000 headers that remain to be verified. It is called once per page of
-/// 100.
+/// Prints a progress line for every 10,000 block headers that remain to be verified. It is called once per page of 100.
 fn headers_left(left: u64) {
     if left >= 10_000 && left % 10_000 < 100 {
         Output::new(false).progress(&format!(
@@ -66,8 +65,8 @@ pub(super) fn validators(session: &Session) -> Result<Read<ValidatorsView>, Erro
     {
         let call = Validators { page, height: At::Height(all.found.height), ..Validators::default() };
         let more = read(session, call)?.found.value;
-        let Some(seats) = more.map(|set| set.validators).filter(|seats| !seats.is_empty()) else { break };
-        set.validators.extend(seats);
+        let Some(next) = more.map(|set| set.validators).filter(|next| !next.is_empty()) else { break };
+        set.validators.extend(next);
         all.json["validators"] = json!(set.validators);
         page += 1;
     }
@@ -79,7 +78,7 @@ pub(super) fn validators(session: &Session) -> Result<Read<ValidatorsView>, Erro
 pub(super) fn validator_names(session: &Session, epoch: Epoch) -> Option<Vec<String>> {
     if let Some(trusted) = session.trusted().ok()? {
         return Some(
-            trusted.validators(epoch).ok()?.validators().iter().map(|seat| seat.name.to_string()).collect(),
+            trusted.validators(epoch).ok()?.validators().iter().map(|one| one.name.to_string()).collect(),
         );
     }
     let found = session.node.ask(&Epochs { before: Some(epoch.next()), per_page: 1 }).ok()?;

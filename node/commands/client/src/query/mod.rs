@@ -235,11 +235,11 @@ fn account(
     let account = block.read(&session, |height| Account { height, ..Account::new(address) })?;
     let height = account.found.height;
     let text = |view: &AccountView| {
-        let mut standing = Vec::from_iter(consent_row(view, height, &session));
-        standing.extend(or_warning(account_rows(&session, address, At::Height(height)), "consent and holds"));
+        let mut details = Vec::from_iter(consent_row(view, height, &session));
+        details.extend(or_warning(account_rows(&session, address, At::Height(height)), "consent and holds"));
         let name = view.organisation.map_or(Ok(None), |_| display_name(&session, address, height));
         let name = name.map(|found| Rows::from_iter(found.map(|found| ("name", found.to_string()))));
-        Ok(text_output::account(view, or_warning(name, "display name"), standing, &Units::of(&session)?))
+        Ok(text_output::account(view, or_warning(name, "display name"), details, &Units::of(&session)?))
     };
     node.show(&account, text, output)
 }
@@ -264,7 +264,8 @@ fn or_warning(rows: Result<Rows, Error>, subject: &str) -> Rows {
     rows.unwrap_or_else(|error| vec![("warning", format!("cannot read the {subject}: {error}"))])
 }
 
-/// Returns a warning for an account that has an organisation, but had not consented to it at this height.
+/// Returns a warning for an account that an organisation has registered, but that had not consented to being managed by it at this
+/// height.
 fn consent_row(account: &AccountView, height: Height, session: &Session) -> Option<(&'static str, String)> {
     let finding = match session
         .sdk()

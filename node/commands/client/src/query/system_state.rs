@@ -1,4 +1,5 @@
-//! The subcommands of `quorate query` that read the controls, holds and settings of protocol version 4.
+//! The subcommands of `quorate query` that read the state of protocol version 4's system contracts: an issuer's *controls* (powers
+//! over an asset), *holds* (amounts in escrow) and the chain's settings.
 
 use crate::amounts::{AssetArg, Units};
 use crate::error::Error;

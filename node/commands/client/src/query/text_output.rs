@@ -87,7 +87,7 @@ pub(super) fn block(view: &BlockView, names: Option<&[String]>) -> String {
     ];
     if let Some(names) = names {
         let name =
-            |seat: ValidatorIndex| names.get(usize::from(seat.0)).map_or("?".into(), |name| shown(name));
+            |index: ValidatorIndex| names.get(usize::from(index.0)).map_or("?".into(), |name| shown(name));
         let signers: Vec<_> = block.commit.signatures.iter().map(|one| name(one.validator)).collect();
         rows.extend([
             ("proposer", name(block.header.proposer).into_owned()),
@@ -141,7 +141,8 @@ pub(super) fn transaction(answer: &TransactionAnswer, units: &Units) -> String {
     table(&rows)
 }
 
-pub(super) fn account(account: &AccountView, name: Rows, standing: Rows, units: &Units) -> String {
+/// Formats an account. `name` has the row with its display name, and `details` those about its consent and its escrowed amounts.
+pub(super) fn account(account: &AccountView, name: Rows, details: Rows, units: &Units) -> String {
     let mut rows = vec![("address", account.address.bech32m())];
     rows.extend(name);
     rows.extend([
@@ -156,7 +157,7 @@ pub(super) fn account(account: &AccountView, name: Rows, standing: Rows, units: 
     if let Some(organisation) = account.organisation {
         rows.push(("organisation", organisation.to_string()));
     }
-    rows.extend(standing);
+    rows.extend(details);
     for key in &account.keys {
         rows.push(("key", format!("{}, weight {} of {}", key.key, key.weight, account.threshold)));
     }
@@ -238,9 +239,9 @@ pub(super) fn validators(set: &ValidatorsView) -> String {
         ("checkpoint", TrustedCheckpoint { epoch: set.epoch, set: set.set_hash }.to_string()),
         ("quorum", format!("{} of {}; {} may be faulty", set.quorum, set.total, set.faulty_max)),
     ];
-    for seat in &set.validators {
-        let validator = &seat.validator;
-        let index = seat.index;
+    for entry in &set.validators {
+        let validator = &entry.validator;
+        let index = entry.index;
         rows.push(("validator", format!("{index}  {}  {}", &*validator.name, validator.consensus)));
     }
     table(&rows)
@@ -269,6 +270,7 @@ pub(super) fn peers(info: &NetInfoView) -> String {
     let mut lines = vec![format!("{} peers", info.peers.len())];
     for peer in &info.peers {
         let who = peer.validator.map_or_else(|| "observer".to_owned(), |index| format!("validator {index}"));
+        // `said` is the last status message that the peer has sent.
         let status = peer.said.as_ref().map_or_else(
             || "no status received yet".to_owned(),
             |status| {

@@ -168,13 +168,14 @@ impl StatementPages {
         let closing = self.page.closing.balance;
         let widest = self.page.movements.iter().map(|line| line.balance).fold(balance.max(closing), Ord::max);
         let writer = Writer { format, width: (widest.with_decimals(self.page.decimals).len() + 1).max(12) };
+        // The movements are set aside, so that the JSON of the opening does not serialise them.
         let movements = std::mem::take(&mut self.page.movements);
-        let mut is_read = emit(writer.opening(self).as_bytes())?;
+        let mut has_reader = emit(writer.opening(self).as_bytes())?;
         self.page.movements = movements;
         let mut count = 0;
-        while is_read {
+        while has_reader {
             balance = self.page.movements.iter().try_fold(balance, apply).ok_or_else(unbalanced)?;
-            is_read = emit(writer.movements(&self.page, count).as_bytes())?;
+            has_reader = emit(writer.movements(&self.page, count).as_bytes())?;
             count += self.page.movements.len();
             match self.advance()? {
                 true => {}

@@ -1,4 +1,5 @@
-//! The options for signing and sending that all `quorate tx` commands share.
+//! The options for signing and sending that all `quorate tx` commands share, and the options that accept a risk which a command
+//! would otherwise refuse. A *hold* is an amount in escrow, which the preimage of its hash can claim.
 
 use crate::error::{Error, reject};
 use crate::options::keys::UnlockArgs;

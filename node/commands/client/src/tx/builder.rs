@@ -1,4 +1,8 @@
-//! Turns an operation of protocol version 4 into steps, with the links, allowance and agreements that it needs.
+//! Turns an [`Operation`] (a call of a system contract of protocol version 4) into a transaction's steps (instructions).
+//!
+//! Operations concern an account's organisation, *holds* (amounts in escrow) and an asset's *controls* (powers such as pausing,
+//! which the account with the asset's *office* has). They often need other steps first. In particular, contracts can use a native
+//! account or asset only after a step has *linked* it to its Ethereum address.
 
 use super::review::check_payees;
 use crate::account_keys::is_key_of;
@@ -73,8 +77,8 @@ impl<'a> StepBuilder<'a> {
         Ok(call.into())
     }
 
-    /// Returns a step for each admin who agrees to a move, and then the account's own. Without `admins`, they are the
-    /// admins among the sender and the signers.
+    /// Returns the steps that move an account to another organisation: one for each admin who agrees, and then the account's own.
+    /// Without `admins`, they are the admins among the sender and the signers.
     pub(super) fn move_account(
         &self,
         account: AccountId,
@@ -84,7 +88,7 @@ impl<'a> StepBuilder<'a> {
         let mut admins =
             if admins.is_empty() { self.signing_admins()? } else { admins.iter().copied().collect() };
         admins.remove(&account);
-        // By default, the first of several keys decides which account moves.
+        // The account is shown, because by default it is that of the first --key, which the user may not expect.
         self.session.user.progress(&format!("moving the account {}", name(account)));
         if self.session.node.account(account)?.roles.has(Roles::ADMIN) {
             let warning = format!("the move takes the role admin from {}", name(account));
@@ -213,6 +217,7 @@ impl<'a> StepBuilder<'a> {
         self.session.user.confirm_risk(&warning, "Continue?")
     }
 
+    /// Tells the user what an operation does, and asks for confirmation if it is unusually risky.
     fn announce(&self, operation: &Operation) -> Result<(), Error> {
         let user = &self.session.user;
         let units = self.units;
@@ -278,7 +283,7 @@ pub(super) fn unsigned_body(
     })
 }
 
-/// Returns the asset that must have controls for an operation. Any other token would revert without a reason.
+/// Returns the asset that must have controls for an operation. Without them, the call would revert without a reason.
 const fn controlled_asset(operation: &Operation) -> Option<AssetId> {
     match *operation {
         Operation::ApproveHolder { asset, .. }

@@ -56,8 +56,9 @@ pub(super) fn cancel(args: &CancelArgs, output: Output) -> Result<(), Error> {
     args.out.as_deref().map_or(Ok(()), |path| check_output_path(path, |_| false))?;
     let session = args.sending.session(output)?;
     let sender = Sender::new(&session, account, &keys, None)?;
-    let of_key = args.idempotency_key.iter().flat_map(|key| key.cancellation(account));
-    let mut body = sender.body(of_key.chain([replacement_marker(now())]).collect(), None)?;
+    // The marker tells mempools that this transaction replaces the pending one with its nonce.
+    let key_cancellation = args.idempotency_key.iter().flat_map(|key| key.cancellation(account));
+    let mut body = sender.body(key_cancellation.chain([replacement_marker(now())]).collect(), None)?;
     body.sponsor = args.sponsor;
     let nonce = Some(Nonce(args.nonce));
     if let Some(path) = &args.out {

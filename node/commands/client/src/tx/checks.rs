@@ -61,8 +61,9 @@ pub(super) fn check_closures(session: &Session, steps: &[Step]) -> Result<(), Er
     Ok(())
 }
 
-/// Rejects a call without a gas limit to an address without code, because the EVM lets it succeed and transfers its value.
-/// Apart from the calls of assets, only the first call is checked, because it can create the contracts that the others call.
+/// Rejects a call to an address without code, because the EVM lets it succeed and transfers its value. The user can override this
+/// with an explicit gas limit. Every call of a ledger asset's ERC-20 address is checked, but of the other calls only the first,
+/// because it can create the contracts that the later ones call.
 pub(super) fn check_callee(node: &Client, steps: &[Step]) -> Result<(), Error> {
     for token in tokens_needing_a_link(steps, |gas| gas == ESTIMATED_GAS) {
         if has_code(node, token, At::Latest) == Some(false) {
@@ -71,6 +72,7 @@ pub(super) fn check_callee(node: &Client, steps: &[Step]) -> Result<(), Error> {
     }
     let first = steps.iter().map(|step| &step.instruction).find(|step| step.gas_limit().is_some());
     let Some(Instruction::CallContract { address, gas: ESTIMATED_GAS, .. }) = first else { return Ok(()) };
+    // Ethereum's precompiled contracts have these addresses, and no code.
     let is_precompile = matches!(Word::from(*address).to_u128(), Some(0x01..=0x11 | 0x100));
     if is_precompile || address.is_asset() || has_code(node, *address, At::Latest) != Some(false) {
         return Ok(());
@@ -148,7 +150,7 @@ pub(super) fn simulation_advice(steps: &[Step], receipt: &ReceiptView) -> &'stat
         _ if receipt.error == Some(ExecutionError::InsufficientBalance) => {
             ". Check the amount and the sender's balance"
         }
-        // The commands for controls, holds and membership take no gas limit.
+        // The commands that call system contracts have no option for a gas limit.
         Some(Instruction::CallContract { address, .. }) if Abi::built_in(*address).is_some() => "",
         _ => ". If it can succeed later, give a gas limit to skip the simulation",
     }
@@ -178,6 +180,7 @@ fn cause(node: &Client, actor: AccountId, call: &Instruction, abi: &Abi) -> Opti
         ));
     }
     let limit = node.ask(&RegistrySettings::new()).ok()?.value.code_bytes_max as usize;
+    // The factory's input is a 32-byte salt followed by the init code, which may be twice as large as the code (EIP-3860).
     let init_code = input.get(32..)?;
     if init_code.len() > 2 * limit {
         return Some(format!(
@@ -192,7 +195,7 @@ fn cause(node: &Client, actor: AccountId, call: &Instruction, abi: &Abi) -> Opti
     Some(format!("The constructor failed{cause}. Check its arguments and the value"))
 }
 
-/// Runs a deployment's init code by itself, because the factory does not pass on its revert data.
+/// Runs a deployment's init code, which follows a 32-byte salt, by itself. The CREATE2 factory does not pass on its revert data.
 fn constructor_error(node: &Client, deployment: &Instruction) -> Option<Vec<u8>> {
     let Instruction::CallContract { input, value, .. } = deployment else { return None };
     let mut request = ContractRead::new(CREATE2_FACTORY, Bytes::new(input.get(32..)?.to_vec()).ok()?);

@@ -1,4 +1,5 @@
-//! Applies the SDK's rule of consent to an organisation where a command has no transaction or no node to check.
+//! Checks whether an offline signature may give an account's *consent*, which lets its organisation replace its keys. Unless the
+//! chain requires explicit consent, an account's first transaction gives it.
 
 use crate::error::{Error, reject};
 use crate::links::name;
@@ -7,8 +8,9 @@ use crate::session::User;
 use quorate_sdk::{Consent, consenting};
 use quorate_types::{AccountId, PublicKey, TransactionBody};
 
-/// Warns if a signature without a node might give consent, and fails if `QUORATE_CONSENT` is set. An account that a stranger has
-/// registered still has the key of its address. Most accounts have signed before, and the submission checks them.
+/// Warns if a signature without a node might give consent, and fails if `QUORATE_CONSENT` is set to forbid that.
+/// Only accounts whose address is a signer's key are at risk, because that is how a stranger would register one. A warning is
+/// enough by default, because most accounts have signed before, and the submission checks them again.
 pub(super) fn check_offline(
     body: &TransactionBody,
     signers: &[PublicKey],

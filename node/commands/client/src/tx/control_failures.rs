@@ -1,6 +1,8 @@
-//! Explains the general error codes that an issuer's controls, holds and the registry cause.
+//! Finds the specific cause behind a general error code such as `not_permitted`, if it lies in a feature of protocol version 4.
 //!
-//! The causes come from the node's latest state, without proofs. A lookup that fails is no finding.
+//! Those are an asset's *controls* (powers such as pausing, which the account with the asset's *office* has), *holds* (amounts in
+//! escrow) and the *registry* (the system contract for membership and settings). The causes come from the node's latest state,
+//! without proofs. If a lookup fails, no cause is given.
 
 use crate::links::name;
 use crate::system_state::party_name;

@@ -1,4 +1,5 @@
-//! The subcommands of `quorate tx` that add and use an issuer's controls.
+//! The subcommands of `quorate tx` that add and use an asset's *controls*, which are powers such as pausing. They belong to the
+//! account that has the asset's *office*, at first its issuer, and to the delegates that it names.
 
 use super::builder::StepBuilder;
 use crate::amounts::AssetArg;

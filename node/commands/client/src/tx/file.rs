@@ -41,7 +41,7 @@ pub(super) fn to_transaction(mut file: TransactionFile, session: &Session) -> Re
     if file.keys().len() > 1
         && let Ok(mut approvals) = run(session.sdk()?.approvals(&file))
     {
-        // A key that acts for none of the accounts gives its consent to a step.
+        // Only keys that count towards an account's threshold can be surplus. Any other key signs to consent to a step.
         let acting: BTreeSet<_> =
             approvals.accounts.iter().flat_map(|approval| approval.signed.clone()).collect();
         for key in acting {
@@ -114,7 +114,7 @@ pub(super) fn print(
     rows.push(("signed by", if valid.is_empty() { "nobody".to_owned() } else { names(&valid) }));
     let mut json = json!({ "file": path, "chain_id": file.chain, "says": file.says(), "signed_by": valid, "description": description });
     if approvals.is_none() {
-        // The file cannot prove the decimals of its assets.
+        // `says` is the transaction's content. Without a node, nothing confirms the file's claims about its assets' decimals.
         json["says"].as_object_mut().map(|says| says.remove("assets"));
     }
     let holds = created_holds(&file.body);
@@ -136,6 +136,7 @@ pub(super) fn print(
         rows.extend(approvals.accounts.iter().map(|approval| ("approvals", approval.to_string())));
         json["approvals"] = json!(approvals);
         warnings.extend(approvals.warnings());
+        // A void transaction can never be committed, so there is no next step.
         if approvals.void.is_some() {
             next.clear();
         }

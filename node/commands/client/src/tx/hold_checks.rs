@@ -1,4 +1,8 @@
-//! Checks a claim before its secret leaves this machine, and finds the holds in steps.
+//! Checks and finds the *holds* in a transaction's steps (instructions).
+//!
+//! A hold is an amount in the escrow contract. It is first *decided*, by a claim with the preimage of its hash, by its *arbiter*
+//! or by a refund, and then paid. Even a failed claim publishes the preimage, so claims are checked before they leave this
+//! machine.
 
 use super::control_failures::transfer_obstacle;
 use crate::error::Error;
@@ -55,7 +59,7 @@ pub(super) fn hold_rows(body: &TransactionBody) -> Vec<(&'static str, String)> {
     created.chain(unpaid.map(|id| ("next", reminder(id)))).collect()
 }
 
-/// Returns the first argument of a step that calls one of these functions of the escrow.
+/// Returns the hold's id if a step calls one of these functions of the escrow. The id follows the four-byte selector.
 fn called_hold(step: &Step, functions: &[&str]) -> Option<Word> {
     let Instruction::CallContract { address: ESCROW, input, .. } = &step.instruction else { return None };
     let call = Abi::built_in(ESCROW)?.decode_call(input)?;

@@ -1,4 +1,5 @@
-//! The subcommands of `quorate tx` that create, decide and pay holds.
+//! The subcommands of `quorate tx` for *holds*, which are amounts in escrow. A hold is created, then *decided* for its beneficiary
+//! or its payer, and then paid.
 
 use super::arguments::{ClaimRisks, ShortDeadline};
 use super::builder::{StepBuilder, unsigned_body};

@@ -1,11 +1,11 @@
 //! `quorate tx`: signs transactions and sends them.
 //!
-//! A subcommand builds its steps, with a `builder::StepBuilder` for the operations of protocol version 4. `send` shows them and
-//! passes them to a `sender::Sender`, which runs the `checks` and signs. The SDK chooses nonces, retries and decides the outcome,
-//! which `report` prints.
+//! A [`StepCommand`] builds a transaction's *steps*, each of which is an instruction with the account that it acts for. `send`
+//! shows them and passes them to a `sender::Sender`, which runs the `checks` and signs. The SDK chooses nonces, retries and
+//! decides the outcome, which `report` prints.
 //!
-//! Where several must sign, one writes the transaction into a `file` (`--out`), the others look at it and add their
-//! signatures (`tx sign`), and anybody sends it (`tx submit`).
+//! If several people must sign, one writes the transaction into a `file` (`--out`), the others review it and add their signatures
+//! (`tx sign`), and anybody sends it (`tx submit`).
 
 pub(crate) mod arguments;
 mod attach;

@@ -1,4 +1,5 @@
-//! Refuses a payment that a person has probably made already, although the chain would make it again.
+//! Refuses a payment that a person has probably made already, although the chain would make it again. A payment's *reference* is
+//! its idempotency key.
 
 use crate::error::{Error, reject};
 use crate::reads::ask;
@@ -9,11 +10,11 @@ use quorate_rpc_client::types::similar_payments::{SimilarPayments, payment_finge
 use quorate_rpc_client::types::status::PendingNonce;
 use quorate_types::TransactionBody;
 
-/// Fails if a reference of the transaction was used in another spelling.
+/// Fails if a reference of the transaction was already used in another letter case or Unicode form.
 pub(super) fn check_references(session: &Session, body: &TransactionBody) -> Result<(), Error> {
     keyed_payments(body).chunk_by(|one, next| one.payer == next.payer).try_for_each(|payments| {
         match check_spellings(session, payments[0].payer, payments.iter().map(|payment| &payment.key)) {
-            // A credential that may only submit carries a file that its author's command has checked.
+            // An API token that may only submit cannot run this check. It then sends a file, whose author's command has run it.
             Err(Error::Client(error)) if error.reason() == Some("forbidden") => Ok(()),
             checked => checked,
         }

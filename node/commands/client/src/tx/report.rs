@@ -83,7 +83,7 @@ pub(super) fn print_outcome(
     failed.map_or(Ok(()), |reason| Err(Error::ReceiptFailed { height: height.0, reason }))
 }
 
-/// Returns the words that follow an outcome, which say so if it is only the node's word.
+/// Returns the words that follow an outcome, which warn if it comes from the node without a proof.
 pub(crate) const fn unless_verified(is_verified: bool) -> &'static str {
     if is_verified { "" } else { " (unverified)" }
 }
@@ -98,7 +98,7 @@ pub(super) fn receipt(sent: Result<Sent, Error>) -> Result<Receipt, Error> {
     }
 }
 
-/// Adds the fields `contracts` and `holds` if a transaction creates any.
+/// Adds the fields `contracts` and `holds` (amounts in escrow) if a transaction creates any.
 fn with_created(mut json: Value, body: &TransactionBody) -> Value {
     let contracts = created(&body.instructions);
     if !contracts.is_empty() {

@@ -13,8 +13,8 @@ use quorate_rpc_client::types::contract_calls::created_address;
 use quorate_types::state::asset_id;
 use quorate_types::{AccountId, Address, Instruction, Step};
 
-/// Refuses steps whose payee may be unable to spend. Do this before showing them, because a mistyped address with a checksum
-/// would invite the user to paste it.
+/// Refuses steps whose payee may be unable to spend. Do this before showing the steps, because they would show a mistyped address
+/// with a valid checksum, which invites the user to paste it.
 pub(super) fn check_payees<'a>(
     session: &Session,
     steps: impl IntoIterator<Item = &'a Step>,
@@ -73,6 +73,7 @@ pub(super) fn contract_steps(steps: &[Step], abi: Option<&Abi>, artifacts: &[Art
         Some(format!(
             "the call to the CREATE2 factory deploys a contract at {}. {}",
             created.checksummed(),
+            // The init code follows a 32-byte salt.
             init_code(input.get(32..)?, artifacts)
         ))
     };

@@ -1,4 +1,4 @@
-//! Turns a command's steps and signing options into a transaction, and sends it or writes it to a file.
+//! Turns a command's steps (instructions) and signing options into a transaction, and sends it or writes it to a file.
 
 use super::arguments::SigningArgs;
 use super::builder::StepBuilder;

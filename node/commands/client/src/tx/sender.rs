@@ -108,9 +108,11 @@ impl<'a> Sender<'a> {
             self.session.user.confirm_risk(&mistake, "Send it anyway?")?;
         }
         if nonce.is_none() && body.instructions.iter().any(|step| step.instruction.gas_limit().is_some()) {
-            // This reports a missing account before a simulation does, and the SDK keeps the nonces.
+            // This reports a missing account before a simulation does. The SDK keeps the nonces that it fetches here for the send
+            // below.
             run(self.account.pending_nonces()).map_err(|error| self.explain(body, error))?;
         }
+        // This keeps the delayed message of `announce_wait` alive until the function returns.
         let mut notice = None;
         let mut signed: Option<TransactionFile> = None;
         let mut sign = |complete| {
@@ -158,7 +160,8 @@ impl<'a> Sender<'a> {
         check_transfers(&self.session.node, &body.instructions)
     }
 
-    /// Checks a body after its first simulation, which reports that contracts are off.
+    /// Checks a body after its first simulation. The simulation comes first, because it gives the better error if the chain has
+    /// contracts turned off.
     fn inspect(&self, body: &TransactionBody, simulated: &ReceiptView) -> Result<(), Error> {
         check_callee(&self.session.node, &body.instructions)?;
         check_grants(simulated)
@@ -219,7 +222,7 @@ pub(super) fn submit(session: &Session, file: &TransactionFile, wait: bool) -> R
         )),
         other => other,
     })?;
-    // Wallets and offline signers cannot check their consent.
+    // An account's first signature can let its organisation manage it. Wallets and offline signers cannot check that.
     run(sdk.check_consent(&file.body, &file.keys()))?;
     let transaction = to_transaction(file.clone(), session)?;
     let _notice = wait.then(|| announce_wait(session, transaction.id())).transpose()?;

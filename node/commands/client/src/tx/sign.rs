@@ -128,7 +128,8 @@ pub(super) fn run(command: &FileCommand, output: Output) -> Result<(), Error> {
     file.check_signatures().map_err(Error::Usage)
 }
 
-/// Reviews a file, and adds the signatures of `keys`. With `online`, it refuses to sign a void file or with a wrong key.
+/// Reviews a file, and adds the signatures of `keys`. With `online`, it refuses a wrong key, or a transaction that can never be
+/// committed.
 fn sign(
     file: &mut TransactionFile,
     keys: &[OpenKey],

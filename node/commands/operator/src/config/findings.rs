@@ -83,10 +83,10 @@ pub(super) fn check(home: &Path, settings: &ConfigFile) -> Result<Vec<Finding>, 
         ("[vault_relay] listen", config.vault_relay.as_ref().map(|relay| relay.listen)),
     ])?;
 
-    of_ports(&config, settings, &mut findings);
-    of_credentials(&config, settings, &mut findings)?;
-    of_keys(&config, settings, &mut findings)?;
-    of_data(&config, settings, &mut findings);
+    examine_ports(&config, settings, &mut findings);
+    examine_credentials(&config, settings, &mut findings)?;
+    examine_keys(&config, settings, &mut findings)?;
+    examine_data(&config, settings, &mut findings);
     Ok(findings.0)
 }
 
@@ -126,7 +126,7 @@ fn check_listeners(listeners: &[(&str, Option<SocketAddr>)]) -> Result<(), Error
     Ok(())
 }
 
-fn of_ports(config: &NodeConfig, settings: &ConfigFile, findings: &mut Findings) {
+fn examine_ports(config: &NodeConfig, settings: &ConfigFile, findings: &mut Findings) {
     for server in std::iter::once(&config.rpc).chain(&config.ethereum) {
         let listen = server.listen;
         let is_exposed = !server.listen.ip().is_loopback();
@@ -160,7 +160,11 @@ fn of_ports(config: &NodeConfig, settings: &ConfigFile, findings: &mut Findings)
     );
 }
 
-fn of_credentials(config: &NodeConfig, settings: &ConfigFile, findings: &mut Findings) -> Result<(), Error> {
+fn examine_credentials(
+    config: &NodeConfig,
+    settings: &ConfigFile,
+    findings: &mut Findings,
+) -> Result<(), Error> {
     let mut serves_anyone = false;
     for server in std::iter::once(&config.rpc).chain(&config.ethereum) {
         match config.lockout(server) {
@@ -202,7 +206,7 @@ fn of_credentials(config: &NodeConfig, settings: &ConfigFile, findings: &mut Fin
     Ok(())
 }
 
-fn of_keys(config: &NodeConfig, settings: &ConfigFile, findings: &mut Findings) -> Result<(), Error> {
+fn examine_keys(config: &NodeConfig, settings: &ConfigFile, findings: &mut Findings) -> Result<(), Error> {
     let identity = KeyKind::Identity.path(&config.home);
     let is_external = StoredKey::load(&identity, KeyKind::Identity).is_ok_and(|key| key.key_file().is_none());
     findings.add(
@@ -222,7 +226,7 @@ fn of_keys(config: &NodeConfig, settings: &ConfigFile, findings: &mut Findings) 
     Ok(())
 }
 
-fn of_data(config: &NodeConfig, settings: &ConfigFile, findings: &mut Findings) {
+fn examine_data(config: &NodeConfig, settings: &ConfigFile, findings: &mut Findings) {
     findings.add(
         !config.audit.is_enabled(),
         "no_audit_log",

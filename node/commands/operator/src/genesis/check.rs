@@ -1,4 +1,7 @@
-//! `quorate genesis check`.
+//! `quorate genesis check`, which verifies a genesis document against a member's own files.
+//!
+//! A `Card` is a validator's signed descriptor. A *successor* chain continues the state of its *predecessor* after a disaster
+//! recovery, from the *final signed statements* (seals) in which the surviving validators report their last blocks.
 
 use super::inherited_state::InheritedState;
 use super::succeed::{check_time, history_error, keep_owners};
@@ -66,7 +69,7 @@ pub(super) fn check(
                 claimed.chain
             ));
         }
-        // The count is compared with the document's, like all else.
+        // Too few statements are accepted here, because the next line compares their number with the one that the document claims.
         let outcome = ChainEnd::of(&mut old, &inputs, SealPolicy::new(claimed.liars, true), &mut progress)?;
         check_same_predecessor(claimed, &outcome.predecessor)?;
         check_time(genesis.timestamp_ms(), outcome.timestamp_ms)?;
@@ -104,10 +107,10 @@ fn load_document(path: &Path) -> Result<Genesis, Error> {
 /// and public keys).
 fn check_members(genesis: &Genesis, cards: &[Card]) -> Result<(), Error> {
     let only_in = |one: &[Card], other: &[Card], what| {
-        let seats = one.iter().filter(|card| !other.contains(card)).map(|card| &card.validator);
-        let seats = seats.map(|seat| format!("{}, identity key {}", &*seat.name, seat.identity));
-        let seats = seats.collect::<Vec<_>>().join("; ");
-        if seats.is_empty() { seats } else { format!(". {what}: {seats}") }
+        let validators = one.iter().filter(|card| !other.contains(card)).map(|card| &card.validator);
+        let validators = validators.map(|one| format!("{}, identity key {}", &*one.name, one.identity));
+        let validators = validators.collect::<Vec<_>>().join("; ");
+        if validators.is_empty() { validators } else { format!(". {what}: {validators}") }
     };
     let foreign = only_in(genesis.members(), cards, "It contains validators that you did not supply");
     let lacking = only_in(cards, genesis.members(), "It lacks validators that you supplied");

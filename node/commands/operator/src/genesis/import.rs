@@ -1,4 +1,5 @@
-//! `quorate genesis import`, which creates a chain that continues from the state of an Ethereum chain (V16).
+//! `quorate genesis import`, which creates a chain that continues from the state of an Ethereum chain, the *source*. A *misfit* is
+//! a part of that state which Quorate cannot represent. A `Card` is a validator's signed descriptor.
 
 #[cfg(test)]
 mod tests;
@@ -217,7 +218,7 @@ impl ImportArgs {
         Ok(parameters)
     }
 
-    /// Returns the document of the same chain without the import.
+    /// Returns the genesis document that the chain would have without the imported state.
     fn plain(
         &self,
         cards: &[Card],
@@ -227,7 +228,8 @@ impl ImportArgs {
     ) -> Result<Genesis, Error> {
         let contracts = ContractSettings::new(self.contracts, evm_chain_id);
         if !contracts.is_enabled() {
-            // Enabling them later would overwrite the source's own code at a preinstalled address (C3).
+            // Enabling contracts later would install the CREATE2 factory and Multicall3 over the source's own code at their
+            // addresses.
             return reject("an imported chain must start with contracts. Use --contracts open or deployers");
         }
         // The order of the admins is part of the state, and so of the chain id.
@@ -272,6 +274,7 @@ impl ImportArgs {
     ) -> Result<(Option<Genesis>, Report), Error> {
         // A mistake should show before the source is read, which can take hours.
         let parameters = self.parameters()?;
+        // A mistake should show before the source is read, which can take hours. The chain id and the time are placeholders.
         self.plain(&cards, parameters.clone(), 1, TimestampMs::ZERO)?;
         let (snapshot, choices, report) = self.examine(user)?;
         if !report.survey.misfits.is_empty() {

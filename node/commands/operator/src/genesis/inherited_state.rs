@@ -1,4 +1,5 @@
-//! Summarises the first state of a successor or imported chain, which its genesis document omits.
+//! Summarises the state that a chain inherits from its predecessor in a disaster recovery, or from an imported Ethereum chain.
+//! That state is in a separate file, and not in the genesis document.
 
 use crate::error::Error;
 use quorate_genesis::{Genesis, GenesisAccount, Inheritance, Predecessor};
@@ -21,7 +22,7 @@ pub(super) struct InheritedState {
     pub accounts: usize,
     /// The sum of the inherited balances in the native asset.
     pub supply: Amount,
-    /// Whether the document was verified to follow from the old ledger and the final signed statements.
+    /// Whether the document was verified against the old ledger and the surviving validators' final signed statements.
     pub is_derived: bool,
     /// Whether the file with the old chain's blocks exists and was verified.
     pub has_history: bool,

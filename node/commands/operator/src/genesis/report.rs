@@ -1,4 +1,7 @@
 //! Prints a genesis document and the warnings about it.
+//!
+//! A chain can have a *predecessor*: an imported Ethereum chain, or the chain that it *succeeds* after a disaster recovery. A
+//! recovery rests on the surviving validators' *final signed statements* (seals). `rules` is the protocol version.
 
 use super::inherited_state::{ImportedSettings, InheritedState};
 use crate::chain_settings::default_parameters;
@@ -83,8 +86,11 @@ pub(super) fn summary(
         ),
     ];
     for card in genesis.members() {
-        let seat = &card.validator;
-        rows.push(("", format!("{} at {}, identity key {}", &*seat.name, &*card.address, seat.identity)));
+        let validator = &card.validator;
+        rows.push((
+            "",
+            format!("{} at {}, identity key {}", &*validator.name, &*card.address, validator.identity),
+        ));
     }
     let unit = Unit::native();
     let is_import = genesis.predecessor().is_some_and(Predecessor::is_import);
@@ -119,14 +125,14 @@ pub(super) fn summary(
         rows.extend((name != "open").then(|| ("parameter", format!("{name} is {value}"))));
     }
     rows.push(("document", path.display().to_string()));
-    let seats = genesis.members().iter().map(|card| {
-        let seat = &card.validator;
-        json!({ "name": seat.name, "address": card.address, "identity": seat.identity,
-            "consensus": seat.consensus, "network": seat.network })
+    let validators = genesis.members().iter().map(|card| {
+        let validator = &card.validator;
+        json!({ "name": validator.name, "address": card.address, "identity": validator.identity,
+            "consensus": validator.consensus, "network": validator.network })
     });
     let mut json = json!({
         "chain_id": genesis.chain_id(), "name": genesis.name(), "timestamp_ms": genesis.timestamp_ms(),
-        "rules": rules, "validators": seats.collect::<Vec<Value>>(), "faulty_max": quorum.f(), "quorum": quorum.q(),
+        "rules": rules, "validators": validators.collect::<Vec<Value>>(), "faulty_max": quorum.f(), "quorum": quorum.q(),
         "accounts": genesis.accounts(), "supply": Amount(supply), "parameters": genesis.parameters(), "document": path,
     });
     if let Some(settings) = genesis.contracts() {
@@ -221,7 +227,8 @@ fn warnings(genesis: &Genesis) -> Vec<String> {
     let unsafe_value = parameters.check_timing().and(parameters.check_refill(parameters)).err();
     warnings.extend(unsafe_value.map(|error| format!("these parameters are safe only for tests: {error}")));
     let contracts = genesis.contracts().unwrap_or_default();
-    // Without a deployer, the EVM serves only controlled assets and holds, whose clients wait for no confirmations.
+    // An idle chain produces no blocks, so Ethereum tools wait in vain for confirmations. That needs a warning only if somebody
+    // can deploy contracts, because the clients of the system contracts do not wait.
     let has_deployer = genesis.accounts().iter().any(|account| account.roles.has(Roles::DEPLOYER));
     let waiting = (has_deployer || contracts.mode == ContractMode::Open).then_some(parameters);
     warnings.extend(contract_warnings(ContractSettings::default(), contracts, waiting));

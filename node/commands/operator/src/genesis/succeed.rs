@@ -1,4 +1,7 @@
 //! `quorate genesis succeed`, which creates the successor of a chain that has permanently lost its quorum.
+//!
+//! Each surviving validator reports its last blocks in a *final signed statement* (seal), from which the old chain's end follows.
+//! The successor inherits the state at that end. A `Card` is the signed descriptor of one of its validators.
 
 use super::files::publish;
 use super::inherited_state::InheritedState;
@@ -85,6 +88,7 @@ pub(super) fn succeed(args: &SucceedArgs, output: Output) -> Result<(), Error> {
     let mut old = OldChain::open(home, &inputs, &mut progress, &|text| output.progress(text))?;
     let outcome = ChainEnd::of(&mut old, &inputs, policy, &mut progress)?;
     let warnings = successor_warnings(&outcome, &inputs.cards);
+    // `above` has the blocks that the successor includes beyond the old ledger's last one.
     let ChainEnd { predecessor, inheritance, above, parameters, timestamp_ms, .. } = outcome;
     let time = args.timestamp_ms.map_or_else(|| now().max(timestamp_ms.next()), TimestampMs);
     check_time(time, timestamp_ms)?;
@@ -95,7 +99,7 @@ pub(super) fn succeed(args: &SucceedArgs, output: Output) -> Result<(), Error> {
         Genesis::succeed(inputs.cards, predecessor, changed.unwrap_or(parameters.clone()), name, time)?;
     check_new_chain(&genesis, &parameters, "Set a safe value for the new chain with --parameters FILE")?;
     inheritance.write(BufWriter::new(&state_file)).map_err(Error::file("write", &state_path))?;
-    // A member with an archive node makes the same document, and the history with it.
+    // A pruned ledger cannot supply the history file. A member with all blocks can create it, and gets the same document.
     let has_history = !old.opened.reader.snapshot_catalog().is_pruned();
     let found = InheritedState::of(&genesis, inheritance, true, has_history)?;
     if has_history {
@@ -112,7 +116,7 @@ pub(super) fn succeed(args: &SucceedArgs, output: Output) -> Result<(), Error> {
     report(&genesis, Some(&found), true, out, output)
 }
 
-/// Keeps the files of every ledger that the command opens with its node's user.
+/// Returns guards that give the new files in each opened ledger back to its node's user when they are dropped.
 pub(super) fn keep_owners(home: &Path, inputs: &Inputs) -> Vec<OwnerGuard> {
     inputs.homes().chain([home]).map(|home| OwnerGuard::new(home.join("data"))).collect()
 }

@@ -33,7 +33,7 @@ pub(crate) fn run(command: &Command, output: Output) -> Result<(), Error> {
     }
 }
 
-/// The governance proposals on the chain's board.
+/// The governance proposals whose approvals members have posted on the chain.
 struct BoardProposals;
 
 impl Proposals for BoardProposals {

@@ -1,4 +1,4 @@
-//! `quorate inbox serve`.
+//! `quorate inbox serve`, which serves a *board* (a directory of payment requests that await approval) over HTTP.
 
 use crate::error::{Error, reject};
 use clap::Args;

@@ -119,12 +119,12 @@ fn verify_json(verified: &Verified) -> Value {
     })
 }
 
-pub(super) fn stats(counted: &Stats, shelf: &SnapshotCatalog, output: Output) -> Result<(), Error> {
-    let bases: Vec<_> = shelf.status().bases.into_iter().map(|(id, _)| id).collect();
+pub(super) fn stats(counted: &Stats, catalog: &SnapshotCatalog, output: Output) -> Result<(), Error> {
+    let snapshots: Vec<_> = catalog.status().bases.into_iter().map(|(id, _)| id).collect();
     let mut json = stats_json(counted);
-    json["first_block"] = json!(shelf.first());
-    json["bases"] = bases.iter().map(|id| json!({ "height": id.height, "bytes": id.bytes })).collect();
-    output.answer(&stats_text(counted, shelf.first(), &bases), &json)?;
+    json["first_block"] = json!(catalog.first());
+    json["bases"] = snapshots.iter().map(|id| json!({ "height": id.height, "bytes": id.bytes })).collect();
+    output.answer(&stats_text(counted, catalog.first(), &snapshots), &json)?;
     if counted.damaged > 0 {
         return Err(Error::Usage(format!(
             "{} damaged records could not be read and are not counted. Run `quorate ledger verify` to list \
@@ -135,7 +135,7 @@ pub(super) fn stats(counted: &Stats, shelf: &SnapshotCatalog, output: Output) ->
     Ok(())
 }
 
-fn stats_text(stats: &Stats, first: Height, bases: &[SnapshotId]) -> String {
+fn stats_text(stats: &Stats, first: Height, snapshots: &[SnapshotId]) -> String {
     let time = |time: Option<_>| time.map_or_else(|| "none".to_owned(), |time| format!("{time} ms"));
     let each = |bytes: Option<u64>| bytes.map_or_else(|| "none".to_owned(), |bytes| format!("{bytes} bytes"));
     let checkpoint = stats.checkpoint.map_or_else(|| "none".to_owned(), |height| height.to_string());
@@ -164,9 +164,10 @@ fn stats_text(stats: &Stats, first: Height, bases: &[SnapshotId]) -> String {
         .map(|(name, sum)| (name, format!("{} entries, {}", sum.entries, format_bytes(sum.bytes))))
         .collect();
     let kinds = kinds.iter().map(|(name, sum)| (name.as_str(), sum.clone()));
-    let bases =
-        bases.iter().map(|id| ("snapshot", format!("at height {}, {}", id.height, format_bytes(id.bytes))));
-    table(&rows.into_iter().chain(bases).chain(kinds).collect::<Vec<_>>())
+    let snapshots = snapshots
+        .iter()
+        .map(|id| ("snapshot", format!("at height {}, {}", id.height, format_bytes(id.bytes))));
+    table(&rows.into_iter().chain(snapshots).chain(kinds).collect::<Vec<_>>())
 }
 
 /// Describes the compressed segments of the block journal, and their size in relation to the transactions in

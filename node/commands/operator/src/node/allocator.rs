@@ -1,4 +1,4 @@
-//! Adapts the memory allocator to a node's memory budget (ADR 39).
+//! Adapts the memory allocator to a node's memory budget.
 
 use crate::error::{Error, reject};
 use quorate_config::MemoryBudget;

@@ -61,7 +61,7 @@ fn clients_share(files: usize, peers: usize) -> usize {
 }
 
 /// Loads the configuration from which a node starts. It raises the process's limit on open files, and allows as many client
-/// connections as fit into it. `clean` is the directory with a supervisor's clean copies.
+/// connections as fit into it. Under a supervisor, `clean` is the directory with the trusted copies of the configuration files.
 pub(super) fn load_config(
     home: &Path,
     clean: Option<&Path>,

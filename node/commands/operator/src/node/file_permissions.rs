@@ -51,7 +51,8 @@ fn exposed(home: &Path, settings: &ConfigFile) -> impl Iterator<Item = Exposed> 
     })
 }
 
-/// Returns whether this process may correct a file. A compromised node could make root follow a link to a file of the system.
+/// Returns whether this process may correct a file. Root corrects only the files of the node directory's owner, because a
+/// compromised node could otherwise make it follow a link to a file of the system.
 fn is_own(file: &Metadata, home: &Path) -> bool {
     let user = rustix::process::geteuid();
     if user.is_root() {
@@ -73,7 +74,7 @@ pub(crate) fn restrict(home: &Path, settings: &ConfigFile) {
 }
 
 fn remove_bits(path: &Path, bits: u32, home: &Path) -> io::Result<()> {
-    // The path may lead elsewhere by now, even to a pipe.
+    // The path may lead elsewhere by now, so the open file is checked again. Without `NONBLOCK`, opening a pipe would hang.
     let file = File::options().read(true).custom_flags(OFlags::NONBLOCK.bits().cast_signed()).open(path)?;
     let found = file.metadata()?;
     if is_own(&found, home) {

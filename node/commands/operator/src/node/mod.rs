@@ -1,4 +1,4 @@
-//! `quorate node`.
+//! `quorate node`, which prepares the process and runs a node in it.
 
 mod allocator;
 pub(crate) mod arguments;
@@ -36,7 +36,8 @@ pub(crate) fn run(args: NodeArgs, commit: &'static str) -> Result<(), Error> {
     purge_at_once(&settings.memory()?)?;
     let (log, _written) = start_log(&settings)?;
     file_permissions::restrict(&home, &settings);
-    // A supervised node obeys the supervisor's copies, and an intruder must not be able to block its next start.
+    // A supervised node reads the supervisor's trusted copies in `clean`. It skips this check, so that an intruder cannot block
+    // its next start by changing a file's permissions.
     if clean.is_none() {
         file_permissions::check_foreign(&home, &settings)?;
     }
@@ -46,6 +47,7 @@ pub(crate) fn run(args: NodeArgs, commit: &'static str) -> Result<(), Error> {
     if !config.memory.huge_pages {
         quorate_platform::memory::avoid_huge_pages();
     }
+    // --peer overrides the setting `peers`, so changes of that setting are not reloaded.
     config.peer_watcher.take_if(|_| has_peer_option);
     let options = Options::default().dedicated_process().build(commit).on_set_log(log.setter());
     let runtime = Builder::new_current_thread().enable_all().build();
@@ -72,7 +74,8 @@ pub(crate) fn run(args: NodeArgs, commit: &'static str) -> Result<(), Error> {
     ended
 }
 
-/// Records each signal that reloads the log filter, which decides whether the audit log's heads are logged.
+/// Records in the audit log each signal that reloads the log filter, because a new filter could hide the audit log's hashes from
+/// the ordinary log.
 async fn record_reloads(mut signals: Signal, log: AuditLog) {
     while signals.recv().await.is_some() {
         log.note(Event::new("log_reload_requested"));

@@ -1,4 +1,5 @@
-//! `quorate validator apply`.
+//! `quorate validator apply`, which shows the members' approvals of a governance proposal and submits it. They come from files, or
+//! from the chain's *board*, where members post them.
 
 use super::approval::read_all;
 use super::collected::CollectedApprovals;
@@ -50,6 +51,7 @@ pub(super) fn apply(args: &ApplyArgs, output: Output) -> Result<(), Error> {
         // Validator set changes have their own commands, which check that the next set can commit.
         (Ok(instruction), Some(key)) if !matches!(instruction, Instruction::ChangeSeat { .. }) => {
             output.progress(&shown);
+            // This fails if a validator's program is too old for the proposal.
             decided.check_releases(&chain, &args.without)?;
             return Ok(send_alone(&session, &UnlockArgs::default().open(key)?, &instruction, output)?);
         }

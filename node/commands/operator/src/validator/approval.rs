@@ -1,4 +1,7 @@
 //! Approval files, each of which holds a governance proposal with the signature of one member's identity key.
+//!
+//! A `Subject` is a proposal without its signatures. A *seat* is a place in the validator set, and a `Card` is a validator's
+//! signed descriptor. Instead of exchanging files, members can post approvals on the chain's *board*.
 
 use super::review::review_online;
 use super::setting_approval::approve_setting;
@@ -100,8 +103,8 @@ pub(super) fn seat_change(instruction: &Instruction) -> Result<ValidatorSetChang
     }
 }
 
-/// Adds a fresh signature by the new consensus key to a validator set change, which proves that the key's
-/// holder is present (R46b).
+/// Adds a fresh signature by the new consensus key to a validator set change. The chain requires one from the last 60 seconds, as
+/// proof that the key's holder is present.
 pub(super) fn with_presence_proof(
     mut instruction: Instruction,
     chain: ChainId,
@@ -127,8 +130,9 @@ impl ApprovalFile {
         let approval = match subject {
             Subject::Decision(decision) => identity.approve(&decision, chain.id, index, time)?,
             Subject::Setting(setting) => {
-                // Mempools do not delay a setting whose approvals are dated in the future. In case this clock is fast, backdate
-                // the approval by up to APPROVAL_AHEAD_MS, but keep it after the last decision (V6).
+                // Mempools do not delay a setting whose approvals are dated in the future. In case this clock is fast, the
+                // approval is backdated by up to APPROVAL_AHEAD_MS. It must still be later than the last applied proposal, or it
+                // is invalid.
                 let earliest = chain.rules.decided_ms.0.saturating_add(1);
                 let time = earliest.clamp(
                     time.0.saturating_sub(APPROVAL_AHEAD_MS),
@@ -145,7 +149,7 @@ impl ApprovalFile {
     /// indices, which shift when a validator is removed.
     pub(super) fn approvals(&self, chain: &ChainState, path: &Path) -> Result<Vec<Approval>, Error> {
         let Some((subject, approvals)) = Subject::split(&self.instruction) else { return Ok(Vec::new()) };
-        let reseated = |approval: &Approval| {
+        let with_current_index = |approval: &Approval| {
             let seats = std::iter::once(approval.seat).chain(chain.set.enumerate().map(|(index, _)| index));
             let mut tries = seats.map(|seat| Approval { seat, ..approval.clone() });
             tries.find(|one| subject.is_approved_by(one, chain.id, &chain.set)).ok_or_else(|| {
@@ -160,7 +164,7 @@ impl ApprovalFile {
                 )
             })
         };
-        approvals.iter().map(reseated).collect()
+        approvals.iter().map(with_current_index).collect()
     }
 }
 
@@ -293,8 +297,7 @@ impl<'a> Member<'a> {
     }
 }
 
-/// Adds a new validator to the allowlist of the node in `home`, and returns a message that explains how it is
-/// admitted (R50).
+/// Adds a new validator to the allowlist of the node in `home`, and returns a message that explains how it is admitted.
 fn admit(card: &Card, home: Option<&Path>) -> Result<String, Error> {
     let Some(home) = home.filter(|home| home.join("data/chain").exists()) else {
         return Ok("not yet. To let the new node connect, copy its descriptor into your node's HOME/peers/. It counts \

@@ -1,4 +1,5 @@
-//! `quorate validator approve`.
+//! `quorate validator approve`, which signs a governance proposal with a member's identity key. The approval is written to a file,
+//! or posted on the chain's *board*, where the other members find it.
 
 use super::approval::{Member, SignedApproval, confirm, default_file};
 use super::collected::decision_json;
@@ -56,7 +57,7 @@ pub(super) fn approve(args: &ApproveArgs, output: Output) -> Result<(), Error> {
     }
     let key = args.key.as_ref().map(|path| UnlockArgs::default().open(path)).transpose()?;
     let out = args.out.clone().or_else(|| key.is_none().then(|| default_file(&member.seat)));
-    // An id does not tell the user what it stands for.
+    // Only a proposal that is given by its id needs confirmation, because the id does not show what it changes.
     let mut signed = member.approve(&chain, &proposal, out, &*session.user, |rows| {
         args.proposed.proposal.as_ref().map_or(Ok(()), |_| confirm(&*session.user, &member.seat, rows))
     })?;
@@ -118,8 +119,8 @@ pub(crate) fn verify_effect(
     verify_parameters(chain, home)
 }
 
-/// Verifies the node's chain parameters against the genesis document in `home`, because the proposal of a version repeats them.
-///
+/// Verifies the node's chain parameters against the genesis document in `home`. This also matters for a new protocol version,
+/// whose proposal contains all current parameters.
 /// A proof does not show that they are the latest ones.
 pub(super) fn verify_parameters(chain: &ChainState, home: &Path) -> Result<(), Error> {
     let genesis = chain.genesis_in(home)?;

@@ -1,5 +1,7 @@
-//! The loop in [`Change::make`], which `join`, `remove` and `renew` share. It checks the quorum, signs the change and submits it,
-//! and repeats until the change has taken effect.
+//! Commits a validator set change, for `join`, `remove` and `renew`. [`Change::make`] checks that a quorum of the next set is
+//! reachable, signs and submits the change, and repeats until it has taken effect.
+//!
+//! A *seat* is a validator in the set. A chain's `pin` is its trusted checkpoint: the epoch and the hash of its validator set.
 
 use super::collected::{CONNECT_TIMEOUT, POLL_INTERVAL};
 use crate::error::{Error, reject};
@@ -28,7 +30,7 @@ const RESTART_TIMEOUT: Duration = Duration::from_secs(300);
 /// The interval between two messages about what the command is waiting for.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(2);
 
-/// The error for any other node that has no peers.
+/// The error for a node without peers, unless it is a new validator's.
 const ISOLATED: &str = "the node has no peers, so its state may be outdated. Run `quorate why` to see the connection \
                         errors. Start the validators that are down, or pass another node with --rpc. If a quorum is \
                         permanently lost, see docs/operating/disaster-recovery.md";
@@ -80,7 +82,7 @@ pub(super) fn wait_until_caught_up(session: &Session) -> Result<ChainState, Erro
 }
 
 /// Waits until a node that has already responded has caught up, and queries the chain's state. It fails with the
-/// message `no_peers` if the node has no peer after `patience`.
+/// message `no_peers` if the node has no peer after `timeout`.
 pub(super) fn catch_up(session: &Session, timeout: Duration, no_peers: &str) -> Result<ChainState, Error> {
     let node = &session.node;
     let user = &*session.user;
@@ -105,7 +107,7 @@ pub(super) fn retry_while_unreachable<T>(
     retry_for(RESTART_TIMEOUT, user, query)
 }
 
-/// Repeats a query for up to `patience` while the node is unreachable, and reports the first failure.
+/// Repeats a query for up to `timeout` while the node is unreachable, and reports the first failure.
 pub(super) fn retry_for<T>(
     timeout: Duration,
     user: &dyn User,
@@ -126,7 +128,7 @@ pub(super) fn retry_for<T>(
     }
 }
 
-/// Polls `lacks` until it no longer names a missing condition, and prints that condition if the wait takes a
+/// Polls `missing_condition` until it returns `None`, and prints that condition if the wait takes a
 /// while.
 pub(super) fn wait(
     user: &dyn User,
@@ -185,8 +187,8 @@ impl Change<'_> {
         }
     }
 
-    /// Submits the change, and returns once the new validator set has committed a block. From then on, the previous set is no
-    /// longer needed (R46).
+    /// Submits the change, and returns once the new validator set has committed a block. Only from then on is the previous set no
+    /// longer needed.
     pub(super) fn make(
         &self,
         session: &Session,
@@ -196,17 +198,18 @@ impl Change<'_> {
         let node = &session.node;
         let user = &*session.user;
         let began = Instant::now();
-        let mut looking = Instant::now();
+        let mut search_began = Instant::now();
         let chain = loop {
             let asked = Instant::now();
             let (reachability, chain, next) = retry_while_unreachable(user, || {
-                // This comes first, because it checks the keys' age, and a rotation has the date of the next query.
+                // This runs before `Reachability::ask`. For a key rotation, it checks that the keys are old enough, and the
+                // rotation is then dated by that later query.
                 let (chain, next) = self.ask_next(session)?;
                 Ok((Reachability::ask(&chain)?, chain, next))
             })?;
             // A node that has restarted meanwhile needs time to connect again.
             if asked.elapsed() >= 5 * POLL_INTERVAL {
-                looking += asked.elapsed();
+                search_began += asked.elapsed();
             }
             let Some(next) = next else { break chain };
             match reachability.check(&chain.set, &next, |seat| (self.reply)(&reachability, seat)) {
@@ -217,7 +220,7 @@ impl Change<'_> {
                         user.progress(&format!("continuing although {}", reachability.explain_absence(seat)));
                     }
                 }
-                Err(why) if looking.elapsed() >= CONNECT_TIMEOUT => return reject(why),
+                Err(why) if search_began.elapsed() >= CONNECT_TIMEOUT => return reject(why),
                 Err(_) => {
                     sleep(5 * POLL_INTERVAL);
                     continue;
@@ -225,8 +228,8 @@ impl Change<'_> {
             }
             let instruction = retry_while_unreachable(user, || (self.sign)(&chain, &reachability))?;
             if let Err(error) = commit(session, key.public().into(), std::slice::from_ref(key), instruction) {
-                let is_overtaken = ChainState::ask(node).is_ok_and(|now| now.pin != chain.pin);
-                if !(is_overtaken || error.is_temporary()) || began.elapsed() >= SUBMIT_TIMEOUT {
+                let has_set_changed = ChainState::ask(node).is_ok_and(|now| now.pin != chain.pin);
+                if !(has_set_changed || error.is_temporary()) || began.elapsed() >= SUBMIT_TIMEOUT {
                     return Err(error.into());
                 }
                 user.progress(
@@ -234,14 +237,14 @@ impl Change<'_> {
                 );
                 sleep(5 * POLL_INTERVAL);
             }
-            looking = Instant::now();
+            search_began = Instant::now();
         };
         wait(user, || {
-            let is_open = chain.pin.epoch.0 == 0
+            let has_first_block = chain.pin.epoch.0 == 0
                 || node.ask(&Commit { height: At::Latest })?.commit.epoch >= chain.pin.epoch;
             let what = "the first block after the change. The change itself is committed. Do not stop any \
                         node, and run `quorate why` to see which validators are missing";
-            Ok((!is_open).then(|| what.to_owned()))
+            Ok((!has_first_block).then(|| what.to_owned()))
         })?;
         let after = retry_while_unreachable(user, || Ok(ChainState::ask(node)?))?;
         Ok(Changed { validator: self.member.clone(), before: before.set.clone(), after })

@@ -1,4 +1,7 @@
 //! Determines which validators have approved a governance proposal, and which have not.
+//!
+//! Approvals come from files, or from the chain's *board*, where members post them. A `Subject` is a proposal without its
+//! signatures, and a *seat* is a validator or its index in the set.
 
 use super::approval::{ApprovalFile, SignedApproval, read_all, seat_change};
 use super::posted::{as_file, pending};
@@ -53,7 +56,7 @@ impl CollectedApprovals {
             Vec::from_iter(own.map(|own| (own.file.clone().unwrap_or_default(), own.approved.clone())));
         files.extend(read_wanted(paths, chain, &*session.user, is_wanted)?);
         if files.is_empty() || Self::of(chain, &files)?.missing() > 0 {
-            // Files must keep working with a node whose index is missing or behind.
+            // Reading the board needs the node's index. Approval files must work even if that is missing or behind.
             let posted = pending(session).unwrap_or_else(|error| {
                 session.user.warn(&format!("cannot read the approvals on the chain's board: {error}"));
                 Vec::new()
@@ -155,8 +158,8 @@ impl CollectedApprovals {
         }
     }
 
-    /// Fails if the proposal would stop a validator that `without` does not name, or would wait in the mempool and take
-    /// effect at an unplanned time.
+    /// Fails if a validator's program release does not support the proposal, unless `without` names that validator. The proposal
+    /// would then stop it, or would wait in the mempool and take effect at an unplanned time.
     pub(super) fn check_releases(&self, chain: &ChainState, without: &[String]) -> Result<(), Error> {
         let obstacle = self.release_obstacle(chain, without)?;
         obstacle.map_or(Ok(()), |why| reject(format!("the proposal was not submitted, because {why}")))

@@ -1,4 +1,7 @@
-//! `quorate validator join`.
+//! `quorate validator join`, with which a new validator submits its own admission, once a quorum of members has approved it.
+//!
+//! `card` is the new validator's signed descriptor, and a *seat* is a validator in the set. Approvals come from files, or from the
+//! chain's *board*, where members post them.
 
 use super::approval::{seat_change, with_presence_proof};
 use super::change::{
@@ -94,7 +97,8 @@ pub(super) fn join(args: &JoinArgs, output: Output) -> Result<(), Error> {
         member: &card.validator,
         is_made: &is_made,
         next: &|chain| Ok(chain.after(seat_change(&CollectedApprovals::of(chain, &files)?.instruction)?)?),
-        // The queried node is the new validator's, so a validator counts only if it is connected to that node.
+        // The queried node is the new validator's, so a validator counts only if it is connected to that node. One that is not has
+        // reported no program, and is `Deaf` to the new validator.
         reply: &|reachability, seat| match reachability.reports.program(seat) {
             _ if *seat == card.validator => ValidatorState::Up,
             None if !excused.contains(&seat.identity) => ValidatorState::Deaf,

@@ -1,8 +1,8 @@
 //! `quorate validator`: governance proposals, which members sign with their identity keys, and changes of the validator set.
 //!
-//! Each member signs an `approval` of a proposal, in a file or on the chain's board. `collected` combines the approvals into an
-//! instruction that any account can submit. `join`, `remove` and `renew` submit a `change` of the validator set until it has taken
-//! effect. `offline` signs without a node.
+//! Each member signs an `approval` of a proposal. It is a file, or a post on the chain's *board*, where any account can publish
+//! messages. `collected` combines the approvals into an instruction that any account can submit. `join`, `remove` and `renew`
+//! submit a `change` of the validator set until it has taken effect. `offline` signs without a node.
 
 mod apply;
 pub(crate) mod approval;

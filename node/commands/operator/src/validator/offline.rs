@@ -159,6 +159,7 @@ pub(super) fn sign(args: &SignArgs, output: Output) -> Result<(), Error> {
     Ok(output.answer(&text, &json)?)
 }
 
+/// The file that `export` writes and `sign` reads.
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct ProposalFile {
@@ -227,6 +228,7 @@ impl Source for Recorder<'_> {
         let mut saved = json!(self.node.save_proof(C::METHOD, params_at(&call, self.height))?);
         let mut proofs = self.proofs.borrow_mut();
         if !proofs.is_empty() {
+            // `light` has the validator set changes, which only the first proof needs.
             saved["light"] = json!([]);
         }
         let saved: SavedProof = serde_json::from_value(saved).map_err(Error::other)?;

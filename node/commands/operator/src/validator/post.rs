@@ -1,4 +1,5 @@
-//! `quorate validator post`, and the posting of approvals on the chain's board.
+//! `quorate validator post`, and the posting of governance approvals on the chain's *board*, where any account can publish
+//! messages. A `Subject` is a proposal without its signatures, and a `Seat` proposal changes the validator set.
 
 use super::approval::{ApprovalFile, SignedApproval, read};
 use super::collected::CollectedApprovals;
@@ -124,7 +125,8 @@ impl Posting<'_> {
         file.approvals(self.chain, path)?.iter().try_for_each(|approval| self.post(subject, approval))
     }
 
-    /// Fails if the board may have the proposal's quorum after this post, although the proposal must not be submitted now.
+    /// Fails if this post may complete the proposal's quorum while submitting it would be unsafe, because anybody could then
+    /// submit it.
     fn check_quorum(&self, subject: Subject<'_>, path: &Path, file: &ApprovalFile) -> Result<(), Error> {
         let (proposals, is_whole_board) = read_board(self.session)?;
         let posted = proposals.into_iter().find(|one| Subject::of(&one.instruction) == Some(subject));

@@ -1,4 +1,5 @@
-//! Reads the approvals of governance proposals on the chain's board.
+//! Reads the approvals of governance proposals that members have posted on the chain's *board*, where any account can publish
+//! messages.
 
 use super::approval::ApprovalFile;
 use crate::error::{Error, reject};

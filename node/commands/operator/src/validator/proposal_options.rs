@@ -94,7 +94,7 @@ impl ProposedSetting {
     }
 }
 
-/// Builds the governance proposal that the arguments describe.
+/// Builds the governance proposal that the arguments describe. A `Seat` proposal changes the validator set.
 pub(super) fn proposed_instruction(
     args: &ProposalArgs,
     session: &Session,

@@ -1,4 +1,4 @@
-//! `quorate validator proposals`.
+//! `quorate validator proposals`, which lists the governance proposals whose approvals members have posted on the chain.
 
 use super::posted::{pending, pending_by_id};
 use super::submission::submit_command;

@@ -1,4 +1,4 @@
-//! `quorate validator remove`.
+//! `quorate validator remove`, which submits a validator's removal once a quorum of members has approved it.
 
 use super::change::{Change, SenderArgs, report, wait_until_caught_up};
 use super::collected::{CollectedApprovals, read_set_change_approvals};

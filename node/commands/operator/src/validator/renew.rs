@@ -1,4 +1,8 @@
 //! `quorate validator renew`, which rotates a validator's keys that have aged, were stolen, or were lost with their disk.
+//!
+//! Only the *hot* keys (the consensus key and the network key) change, and the offline *identity* key signs the change. Each
+//! consensus key has a *vote log* (`VoteJournal`), which prevents double signing. A `Card` is a validator's signed descriptor, and
+//! a *seat* is its entry in the validator set.
 
 use super::approval::{ApprovalFile, Member, with_presence_proof};
 use super::change;
@@ -47,7 +51,7 @@ pub struct RenewArgs {
     sender: SenderArgs,
 }
 
-/// Fails if the validator's current keys are too recent to be rotated again (R53).
+/// Fails if the validator's current keys are too recent for the chain to accept another rotation.
 fn check_age(chain: &ChainState, seat: &Validator) -> Result<(), Error> {
     let changed = chain.seat(seat.identity)?.changed_ms;
     let from = TimestampMs(changed.0.saturating_add(KEYS_KEPT_MS));
@@ -134,8 +138,9 @@ fn new_keys(
     Ok((consensus, card))
 }
 
-/// Checks whether keys will never vote, because their vote log is lost or damaged, or they come from earlier attempts that this
-/// one invalidates (R53). A key that can still vote is left for the node to erase, because the node has verified the chain.
+/// Checks whether keys will never vote, because their vote log is lost or damaged, or because they come from an earlier attempt
+/// that this rotation invalidates. A key that can still vote is left for the node to erase, because the node has verified the
+/// chain.
 fn is_useless(keys: &HotKeyFiles, is_current: bool, is_node_running: bool) -> bool {
     keys.is_lost()
         || !is_current && !VoteJournal::was_taken_up(keys)
@@ -174,8 +179,8 @@ pub(super) fn renew(args: &RenewArgs, output: Output) -> Result<(), Error> {
     if is_in_place && *address != *was_at {
         warn_if_unreachable(&address, user);
     }
-    // The new keys are created once all checks have passed. Keys from an earlier attempt are never reused, because an intruder
-    // may have seen them (R54).
+    // The new keys are created once all checks have passed. Keys from an earlier attempt are never reused, because an intruder may
+    // have seen them.
     let new = OnceCell::<(MemberKey, Card)>::new();
     let sign = |chain: &ChainState, reachability: &Reachability| -> Result<_, Error> {
         let time = reachability.check_clock(old).or_else(reject)?;

@@ -1,6 +1,7 @@
 //! Reviews a governance proposal before a member signs it.
 //!
-//! Collecting a quorum's approvals can take days, so a mistake must show at the first `quorate validator approve`.
+//! Collecting a quorum's approvals can take days, so a mistake must show at the first `quorate validator approve`. A `Subject` is
+//! a proposal without its signatures. A `Seat` proposal changes the validator set, and `rules` is the protocol version.
 
 use crate::chain_settings::missing_chain_id;
 use crate::error::{Error, reject};

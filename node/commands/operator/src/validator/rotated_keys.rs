@@ -1,4 +1,5 @@
-//! The two ends of a key rotation: where the new consensus key is created, and how the old keys are erased.
+//! Decides where a key rotation creates a validator's new consensus key, and erases the old keys afterwards. A key's *place* is a
+//! file, a PKCS#11 token or an external service. Its *vote log* (`VoteJournal`) prevents double signing.
 
 use crate::error::{Error, reject};
 use quorate_client_commands::User;
@@ -41,7 +42,7 @@ pub(super) fn place_for(
 }
 
 /// Rejects an existing key that the chain already knows. A former consensus key would get an empty vote log, and could then
-/// contradict its earlier votes (R47). Any other key would be exposed to the signer's host.
+/// contradict its earlier votes. Any other key would be exposed to the signer's host.
 fn check_unused(chain: &ChainState, path: &Path) -> Result<(), Error> {
     let key = AccountKeyFile::load(path)?.public;
     let exists = |name: StateKey| -> Result<bool, Error> {
@@ -93,7 +94,7 @@ pub(super) fn erasure(home: &Path, old: &HotKeyFiles, pin: &SecretSource) -> Opt
     let erased = if !is_there() {
         finish_erasing(home, pin)
     } else if NodeTicket::is_required(home) && !VoteJournal::is_open(old) {
-        // A supervised signer erases nothing at its node's request.
+        // A remote signer under a supervisor does not trust its node, so it erases nothing at that node's request.
         erase_hot_keys(old, pin)
     } else {
         match old.check_erasable() {

@@ -1,5 +1,6 @@
-//! `quorate validator seal`, which writes the final signed statement with which a surviving validator contributes to a
-//! disaster recovery.
+//! `quorate validator seal`, which writes the *final signed statement* (seal) with which a surviving validator contributes to a
+//! disaster recovery. It reports the validator's last blocks. The consensus key is then erased, so that it can never vote for
+//! more.
 
 use crate::error::{Error, reject};
 use clap::Args;
@@ -35,7 +36,7 @@ pub(super) fn seal(SealArgs { home, keys, out }: &SealArgs, output: Output) -> R
     if !kept_seal(keys, chain)?.is_some_and(|seal| contains_seal(out, &seal)) {
         check_output_path(out, |_| false)?;
     }
-    let left = seal_keys(&old, keys)?;
+    let unsealed = seal_keys(&old, keys)?;
     let not_destroyed = destroy_sealed_keys(keys, &SecretSource::default())?;
     let Some(seal) = kept_seal(keys, chain)? else {
         let none = || {
@@ -45,7 +46,7 @@ pub(super) fn seal(SealArgs { home, keys, out }: &SealArgs, output: Output) -> R
                 keys.display()
             )
         };
-        let why = if left.is_empty() { none() } else { left.join("; ") };
+        let why = if unsealed.is_empty() { none() } else { unsealed.join("; ") };
         return reject(format!(
             "{why}. No final signed statement was written. You can still pass this node's directory to \
              `quorate genesis succeed` as a source of blocks"
@@ -60,31 +61,34 @@ pub(super) fn seal(SealArgs { home, keys, out }: &SealArgs, output: Output) -> R
         })?;
     }
     let tip = old.opened.ledger.tip();
-    for why in &left {
+    for why in &unsealed {
         output.progress(&format!("warning: one consensus key could not sign a statement: {why}"));
     }
     not_destroyed.iter().for_each(|why| output.progress(&format!("warning: {why}")));
-    print_seal(&seal, tip, &left, &not_destroyed, out, output)
+    print_seal(&seal, tip, &unsealed, &not_destroyed, out, output)
 }
 
 fn print_seal(
     seal: &FinalStatement,
     tip: &Tip,
-    left: &[String],
+    unsealed: &[String],
     not_destroyed: &[String],
     out: &Path,
     output: Output,
 ) -> Result<(), Error> {
     let set = &tip.validators;
     let quorum = tip.validators.quorum();
+    // The statement has one entry in `words` for each consensus key that has signed.
     let keys: Vec<_> = seal.words.iter().map(|word| word.key).collect();
-    let seat = set.validators().iter().find(|seat| keys.contains(&seat.consensus));
+    let validator = set.validators().iter().find(|validator| keys.contains(&validator.consensus));
     let prepared =
         seal.words.iter().filter_map(|word| Some(word.view_change.claims.payload.prepared?.height)).max();
+    // Any set of this many validators shares a member with every quorum.
     let needed = quorum.n() - quorum.q() + 1;
-    let name = seat.map_or("NAME", |seat| &*seat.name);
-    let organisation = seat.map(|seat| format!(" --organisation {}", seat.organisation)).unwrap_or_default();
-    let signer = seat.map_or("a key that is not in the validator set", |_| name);
+    let name = validator.map_or("NAME", |validator| &*validator.name);
+    let organisation =
+        validator.map(|validator| format!(" --organisation {}", validator.organisation)).unwrap_or_default();
+    let signer = validator.map_or("a key that is not in the validator set", |_| name);
     let highest = prepared.unwrap_or_default().max(tip.height);
     let next = format!(
         "destroy every copy of that key, keep this directory, and create keys for the new \
@@ -103,15 +107,14 @@ fn print_seal(
         ("next", next),
     ];
     let json = json!({
-        "chain_id": seal.chain, "epoch": tip.epoch, "name": seat.map(|seat| &seat.name), "height": tip.height,
-        "prepared_height": prepared, "erased": keys, "not_sealed": left, "seals_needed": needed, "seal": out,
+        "chain_id": seal.chain, "epoch": tip.epoch, "name": validator.map(|validator| &validator.name), "height": tip.height,
+        "prepared_height": prepared, "erased": keys, "not_sealed": unsealed, "seals_needed": needed, "seal": out,
         "not_destroyed": not_destroyed,
     });
     Ok(output.answer(&table(&rows), &json)?)
 }
 
-/// Checks whether the file already holds this final signed statement (a validator's report of its last
-/// blocks, for disaster recovery) from an earlier run.
+/// Checks whether the file already holds this statement from an earlier run.
 fn contains_seal(path: &Path, seal: &FinalStatement) -> bool {
     let bytes = seal.to_bytes();
     path.metadata().is_ok_and(|file| file.len() == bytes.len() as u64)

@@ -1,4 +1,5 @@
-//! Approves a registry setting with an identity key that may be in a PKCS#11 token or behind a command.
+//! Approves a change of a chain setting with an identity key that may be in a PKCS#11 token or behind a command. Settings are
+//! changed by a call of the *registry*, a system contract.
 
 use crate::error::Error;
 use quorate_client_commands::invalid_value;
@@ -8,7 +9,7 @@ use quorate_types::decision::Approval;
 use quorate_types::registry::{RegistryCall, Setting};
 use quorate_types::{ChainId, TimestampMs, ValidatorIndex};
 
-/// The signing tag of a setting's approvals (V1).
+/// The domain separation tag that starts the signed bytes of a setting's approval.
 const SETTING_TAG: &[u8] = b"quorate/setting/1\0";
 
 /// The length of the function selector in a call's input.
@@ -17,7 +18,7 @@ const SELECTOR_BYTES: usize = 4;
 /// The length of a setting's name and value, which are the first two arguments of the call that changes it.
 const SETTING_BYTES: usize = 64;
 
-/// Signs the same bytes as [`Setting::approve`], which needs a secret key in memory.
+/// Signs the same bytes as [`Setting::approve`], which needs a secret key in memory. `seat` is the signer's validator index.
 pub(super) fn approve_setting(
     identity: &MemberKey,
     setting: Setting,

@@ -1,4 +1,4 @@
-//! `quorate validator status`.
+//! `quorate validator status`, which shows each validator (*seat*) of the set with the age of its keys.
 
 use crate::error::Error;
 use quorate_client_commands::{NodeAddress, age};
@@ -56,6 +56,7 @@ pub(super) fn run(node: &NodeAddress, output: Output) -> Result<(), Error> {
     let mut oldest = now();
     for (index, validator) in chain.set.enumerate() {
         let seat = chain.seat(validator.identity)?;
+        // These are the times at which the validator joined the set and got its current keys.
         let [taken, made] = [seat.taken_ms, seat.changed_ms].map(|time| time.max(genesis.timestamp_ms()));
         let address = validator_address(&seat, &genesis);
         let program = reachability.reports.program(validator);
@@ -76,7 +77,7 @@ pub(super) fn run(node: &NodeAddress, output: Output) -> Result<(), Error> {
         }));
         oldest = oldest.min(made);
     }
-    // R55: two break-ins that are further apart than twice the life of a key never meet in one set.
+    // Two break-ins that are further apart than twice the lifetime of a key never affect the same validator set.
     let window_ms = 2 * now().0.saturating_sub(oldest.0);
     let window = span(window_ms);
     let size = chain.set.quorum();

@@ -6,7 +6,8 @@ use quorate_platform::output::quoted;
 use quorate_rpc_client::types::proposals::Subject;
 use quorate_types::Instruction;
 
-/// Returns the command line that submits a proposal once a quorum has approved it, in files or else on the board.
+/// Returns the command line that submits a proposal once a quorum has approved it. The approvals are `in_files`, or else posted on
+/// the chain. `ChangeSeat` is a validator set change, whose `card` describes a joining validator.
 pub(super) fn submit_command(chain: &ChainState, proposal: &Instruction, in_files: bool) -> String {
     let files = if in_files { " *.yes" } else { "" };
     let command = match proposal {

@@ -1,7 +1,7 @@
-//! `quorate validator upgrade`, which takes a chain to protocol version 4 with the recommended settings, and to the latest
-//! version of its service.
+//! `quorate validator upgrade`, which takes a chain to protocol version 4 with the recommended settings, and to the latest version
+//! of its service (the replicated state machine that its nodes run, if any).
 //!
-//! Applying one proposal invalidates the approvals of the others (R53), so the members approve them one after another.
+//! Applying one governance proposal invalidates the approvals of the others, so the members approve them one after another.
 
 use super::approval::{Member, SignedApproval, default_file, proposal};
 use super::approve::verify_parameters;
@@ -51,7 +51,8 @@ pub struct UpgradeArgs {
 }
 
 pub(super) fn run(args: &UpgradeArgs, output: Output) -> Result<(), Error> {
-    // The command signs nothing but the upgrade that it was asked for, so only a person is shown each proposal first.
+    // Only a person at a terminal is asked for confirmation. A script need not be, because the command signs nothing but the
+    // upgrade.
     let yes = output.is_json() || !std::io::stdin().is_terminal() || !std::io::stdout().is_terminal();
     let session = args.node.checked_session()?.reporting(Terminal { output, yes });
     let key = args.key.as_ref().map(|path| UnlockArgs::default().open(path)).transpose()?;
@@ -162,7 +163,7 @@ fn remaining_upgrades(chain: &ChainState) -> Result<Vec<Instruction>, Error> {
     if chain.rules.version < 4 {
         proposals.push(proposal(GovernanceProposal::Parameters(&chain.parameters, 4))?);
     }
-    // Controls and holds need the EVM. With a chain id, the members have turned it off on purpose.
+    // The system contracts of version 4 need the EVM. If the chain has an EVM chain id, the members have chosen its mode already.
     if chain.contracts()?.evm_chain_id == 0 {
         let settings = ContractSettings::new(ContractMode::Deployers, evm_chain_id_for(chain.id));
         proposals.push(proposal(GovernanceProposal::Contracts(settings))?);

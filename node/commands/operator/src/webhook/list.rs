@@ -1,4 +1,5 @@
-//! `quorate webhook list`, which shows the delivery status that the node saves in its directory.
+//! `quorate webhook list`, which shows the delivery status that the node saves in its directory. A *target* is a configured
+//! receiver of events, and its *cursor* is the chain position up to which they are delivered.
 
 use crate::error::Error;
 use quorate_config::{load_genesis, webhooks};

@@ -1,4 +1,5 @@
-//! `quorate webhook`.
+//! `quorate webhook`, which edits a node's `webhooks.toml`. A *target* is a configured receiver of events, and its *cursor* is the
+//! chain position up to which they are delivered.
 
 mod list;
 mod target;
@@ -131,6 +132,7 @@ pub(crate) fn run(command: &WebhookCommand, output: Output) -> Result<(), Error>
             target.edit(|settings| {
                 settings.since = since;
                 settings.chain_id = Some(chain);
+                // A new revision makes the node discard its saved progress, and continue from `since`.
                 settings.revision = now().0.max(settings.revision.saturating_add(1));
             })?;
             let warning = saved_height_warning(&target.home, chain, since);

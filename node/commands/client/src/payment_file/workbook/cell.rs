@@ -1,6 +1,7 @@
-//! Turns a workbook's cell into text, and never takes the noise of floating point for a digit.
+//! Turns a workbook's cell into text, and never takes a floating-point rounding error (*noise*) for a digit.
 //!
-//! A spreadsheet stores a number in binary, and shows it through a format. A number counts only if both give the same decimal.
+//! A spreadsheet stores a number in binary, and shows it through a format. A number is accepted only if both give the same
+//! decimal. Otherwise the cell is marked as *doubtful*, so that it cannot be a part of a payment.
 
 use crate::payment_file::records::Kind;
 
@@ -96,7 +97,8 @@ fn round(value: f64, decimals: usize) -> f64 {
     format!("{value:.*}", decimals.min(2 * KEPT_DIGITS)).parse().unwrap_or(value)
 }
 
-/// Checks that no digit of a decimal can be noise. Large sums of money may use all digits, because noise does not end at the cents.
+/// Checks that no digit of a decimal can be noise. A number with at most two decimals may have more digits, because a rounding
+/// error would have left further decimals.
 fn is_certain(digits: &str) -> bool {
     let decimals = digits.split_once('.').map_or(0, |(_, fraction)| fraction.len());
     let significant = digits.trim_start_matches(['-', '0', '.']).bytes().filter(u8::is_ascii_digit).count();
@@ -108,16 +110,17 @@ fn is_certain(digits: &str) -> bool {
 impl Appearance {
     /// Derives the appearance of a number from the text that its cell shows, in any locale.
     pub(super) fn of_text(value: f64, text: &str) -> Self {
-        let is_digit = |sign: char| sign.is_ascii_digit();
+        let is_digit = |c: char| c.is_ascii_digit();
         let Some((first, last)) = text.find(is_digit).zip(text.rfind(is_digit)) else {
             return Self { is_disguised: true, ..Self::default() };
         };
-        let shown: String = text.chars().filter(|sign| is_digit(*sign)).collect();
+        let shown: String = text.chars().filter(|c| is_digit(*c)).collect();
         let whole_digits = format!("{:.0}", (value.abs() + NOISE).floor()).len();
         let decimals = shown.len().saturating_sub(whole_digits).min(2 * KEPT_DIGITS);
         let expected = format!("{:.decimals$}", value.abs()).replace('.', "");
         let before = if value < 0.0 { text[..first].replace('-', "") } else { text[..first].to_owned() };
-        // A tie can be rounded either way, and `Cell::number` rejects it for its further decimal.
+        // The shown digits may differ from the value by one in the last place, because a tie can be rounded either way.
+        // `Cell::number` rejects such a number anyway, for its hidden decimal. The factor 1e-14 allows for the precision of `f64`.
         let is_disguised = shown
             .parse::<f64>()
             .ok()

@@ -1,4 +1,5 @@
-//! Finds the cells of an `.xlsx` sheet that a merged cell covers. They can have content that nobody sees.
+//! Finds the cells of an `.xlsx` sheet that a merged cell covers. They can have content that nobody sees. The `start` and `end` of
+//! a range are pairs of a row and a column.
 
 use calamine::Dimensions;
 use std::cmp::Reverse;

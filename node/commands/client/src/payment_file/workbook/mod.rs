@@ -19,6 +19,7 @@ use archive::Archive;
 use sheets::Sheets;
 
 pub(super) fn is_workbook(bytes: &[u8]) -> bool {
+    // Both formats are ZIP archives, which start with these bytes.
     bytes.starts_with(b"PK\x03\x04")
 }
 

@@ -14,6 +14,7 @@ pub(super) struct NumberFormat {
 /// The part of a format for one kind of value.
 #[derive(Default)]
 struct Section {
+    /// The literal text before and after the digits.
     affixes: [String; 2],
     /// The placeholders and separators, such as `#,##0.00`.
     pattern: String,
@@ -27,7 +28,7 @@ impl NumberFormat {
             section.pattern.contains('@') && section.affixes.iter().any(|affix| !affix.trim().is_empty())
         };
         let changes_text = sections(code).iter().any(adds_text);
-        // Both placeholders show a number as it is.
+        // `General` and `@` both show a number as it is, so they are parsed alike.
         let code = code.replace("General", "@").replace("GENERAL", "@");
         Self { number: sections(&code).swap_remove(0).appearance(), changes_text }
     }
@@ -38,10 +39,10 @@ impl Section {
         self.affixes[usize::from(!self.pattern.is_empty())].push_str(text);
     }
 
-    fn add_placeholder(&mut self, sign: char) {
+    fn add_placeholder(&mut self, c: char) {
         self.is_irregular |= !self.affixes[1].trim().is_empty();
         self.affixes[1].clear();
-        self.pattern.push(sign);
+        self.pattern.push(c);
     }
 
     /// Adds the content of square brackets, which is a currency with a locale, a condition or a colour.
@@ -57,6 +58,7 @@ impl Section {
         let is_general = whole == "@";
         // A comma at the end divides by 1,000.
         let is_scaled = whole.ends_with(',') || fraction.contains(',');
+        // A format such as `0000` adds leading zeros.
         let is_padded = whole.matches('0').count() > 1;
         Appearance {
             decimals: (!is_general).then_some(fraction.len()),
@@ -70,18 +72,18 @@ impl Section {
 fn sections(code: &str) -> Vec<Section> {
     let mut sections = Vec::new();
     let mut section = Section::default();
-    let mut signs = code.chars();
-    while let Some(sign) = signs.next() {
-        let mut until = |end: char| signs.by_ref().take_while(|sign| *sign != end).collect::<String>();
-        match sign {
+    let mut chars = code.chars();
+    while let Some(c) = chars.next() {
+        let mut until = |end: char| chars.by_ref().take_while(|c| *c != end).collect::<String>();
+        match c {
             ';' => sections.push(std::mem::take(&mut section)),
             '"' => section.add_text(&until('"')),
             '[' => section.add_bracket(&until(']')),
-            '\\' => section.add_text(&String::from_iter(signs.next())),
+            '\\' => section.add_text(&String::from_iter(chars.next())),
             // The next character only sets the width of a gap, or fills one.
-            '_' | '*' => drop(signs.next()),
-            '0' | '#' | '?' | '.' | ',' | '@' => section.add_placeholder(sign),
-            _ => section.add_text(&sign.to_string()),
+            '_' | '*' => drop(chars.next()),
+            '0' | '#' | '?' | '.' | ',' | '@' => section.add_placeholder(c),
+            _ => section.add_text(&c.to_string()),
         }
     }
     sections.push(section);

@@ -1,7 +1,7 @@
-//! Reads the cells of an `.ods` workbook.
+//! Reads the cells of an `.ods` workbook, and whether each is hidden or struck through.
 //!
 //! `calamine` reports neither the shown text nor the hidden rows of this format, and expands its repeated cells without a useful
-//! bound. So this module reads the XML events itself.
+//! bound. So this module reads the XML events itself, and reports the memory that it uses with [`Sheets::charge`].
 
 use super::archive::{Archive, attribute, damaged};
 use super::cell::{Appearance, Cell};
@@ -15,7 +15,7 @@ use quick_xml::events::{BytesStart, Event};
 pub(super) const CONTENT: &str = "content.xml";
 /// The part that has the named styles.
 const STYLES: &str = "styles.xml";
-/// The number of spaces that one element can stand for. A longer run fits into no memo.
+/// The maximum number of spaces to which one `<text:s>` element is expanded. A longer run would not fit into a memo anyway.
 const SPACES: usize = 300;
 
 pub(super) fn read(archive: &mut Archive, sheets: &mut Sheets) -> Result<(), String> {

@@ -11,7 +11,7 @@ pub(super) struct Styles {
     current: String,
     hiding: BTreeSet<String>,
     striking: BTreeSet<String>,
-    /// The styles that turn off the line of their parent.
+    /// The styles that turn off the strikethrough of their parent.
     plain: BTreeSet<String>,
     /// The names or display names of the styles that a conditional format applies.
     conditional: BTreeSet<String>,
@@ -55,7 +55,7 @@ impl Styles {
         Ok(())
     }
 
-    /// Passes the line of each style on to its descendants. Call this once all styles are read.
+    /// Passes the strikethrough of each style on to its descendants. Call this once all styles are read.
     pub(super) fn inherit(&mut self) {
         let mut children = std::mem::take(&mut self.children);
         let mut parents: Vec<_> =

@@ -63,12 +63,14 @@ impl Sheets {
         let is_next = |record: &&mut Record| record.number == position.row && record.width <= position.column;
         let record =
             records.last_mut().filter(is_next).ok_or_else(|| damaged("its cells are out of order"))?;
+        // The empty cells before this one take a `String` each, and so does this one. One more is counted as a margin.
         bytes +=
             (position.column.min(COLUMNS_MAX) + 2).saturating_sub(record.cells.len()) * size_of::<String>();
         record.width = position.column;
         record.push(&cell.text);
         record.kinds.extend(cell.kind.map(|kind| (position.column, kind)));
         record.flags.extend(cell.is_struck.then_some((position.column, Flag::StruckThrough)));
+        // `into_payment_sheet` removes this flag again unless the workbook has a volatile formula.
         record.flags.extend(cell.has_formula.then_some((position.column, Flag::Volatile)));
         if position.is_row_hidden {
             record.damage = Some(
@@ -84,6 +86,7 @@ impl Sheets {
         self.is_volatile |= VOLATILE_CALLS.iter().any(|call| formula.contains(call));
     }
 
+    /// Counts memory against the workbook's limit, and fails once that is exceeded.
     pub(super) fn charge(&mut self, bytes: usize) -> Result<(), String> {
         self.bytes += bytes;
         if self.bytes > UNPACKED_BYTES_MAX { Err(too_large()) } else { Ok(()) }
@@ -127,7 +130,8 @@ impl Sheets {
         }
     }
 
-    /// Checks that no visible sheet has further payments. In other columns than those of `paid`, text counts only with decimals.
+    /// Checks that no other visible sheet has further payments. A row counts as one if it has a payee and an amount in the same
+    /// columns as `paid`, or an address anywhere together with a numeric cell or a text with decimals.
     fn check_continuations(&self, paid: &Sheet) -> Result<(), String> {
         let Some((payees, amount)) = paid.payment_columns() else { return Ok(()) };
         let has_payment = |record: &&Record| {

@@ -1,4 +1,8 @@
-//! Reads the cells of an `.xlsx` workbook with `calamine`, and the rows' visibility, which that library does not report with them.
+//! Reads the cells of an `.xlsx` workbook with `calamine`, and scans its XML for the hidden rows, formulas and strikethrough that
+//! this library does not report.
+//!
+//! In that XML, `c` is a cell, `f` its formula, and `v` or `is` its value. The cell type `s` refers to a shared string (`si`), and
+//! `str` is a formula's text result. `xf` is a cell style, and `dxf` the style of a conditional format.
 
 use super::archive::{Archive, attribute, damaged};
 use super::cell::{Cell, DISGUISED};
@@ -72,7 +76,8 @@ pub(super) fn read(bytes: &[u8], archive: &mut Archive, sheets: &mut Sheets) -> 
 fn scan_tables(archive: &mut Archive, sheets: &mut Sheets) -> Result<Strikes, String> {
     let mut strikes = Strikes::default();
     for path in archive.paths_ending_in("styles.xml") {
-        // Each cell style gets its own copy of a font's name, and two of a number format.
+        // `calamine` gives each cell style one copy of a font's name and two of a number format, so it takes up to three times the
+        // longest.
         let mut longest = 0;
         let mut find_strikes = strike_finder("dxf", &mut strikes.formats);
         archive.visit(&path, &mut |event| {

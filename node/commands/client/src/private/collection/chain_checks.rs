@@ -1,7 +1,8 @@
-//! Reads a private data collection from the chain, and checks proposed terms against it.
+//! Reads a private data collection from the chain, and checks proposed *terms* (its members and rules) against it.
 //!
-//! A proof shows only what the validators have agreed on. Whatever an identity key may sign again must therefore be checked
-//! against the identity signatures that it already has.
+//! A proof shows only that the validators have agreed on some terms, and members do not trust the validators with access to
+//! private data. So before a member signs anything that is based on the current terms, the members' own signatures on those are
+//! verified.
 
 use super::terms_file::{TermsFile, is_signed_by_all, unusable};
 use crate::error::Error;
@@ -15,9 +16,8 @@ use quorate_rpc_client::types::private::{CollectionOf, CollectionView};
 use quorate_types::{ChainId, CollectionId};
 use std::path::Path;
 
-/// Returns the ids of the chains for which a private data collection's terms (its members and rules) may
-/// have been signed: this chain, and its direct predecessor in a disaster recovery. The predecessor is
-/// omitted if neither `genesis` nor `node` provides the chain's genesis document.
+/// Returns the ids of the chains for which terms may have been signed: this chain, and its direct predecessor in a disaster
+/// recovery. The predecessor is omitted if neither `genesis` nor `node` provides the chain's genesis document.
 pub(super) fn lineage(
     chain: ChainId,
     genesis: Option<&Path>,
@@ -53,8 +53,7 @@ pub(super) fn read_collection(session: &Session, id: CollectionId) -> Result<Rea
     }
 }
 
-/// Fails unless the proposed terms (members and rules) of a private data collection are for the node's chain,
-/// follow its current terms, and have not expired.
+/// Fails unless the proposed terms are for the node's chain, follow the collection's current terms, and have not expired.
 pub(super) fn check_against_chain(file: &TermsFile, path: &Path, session: &Session) -> Result<(), Error> {
     session.chain_id(Some(file.chain_id), "the file")?;
     let current = session.find(CollectionOf::new(file.collection))?.map(|view| view.terms);

@@ -1,4 +1,5 @@
-//! `quorate private collection propose`, which writes a collection's first or next terms to a file.
+//! `quorate private collection propose`, which writes the first or next *terms* of a collection to a file. A collection is a set
+//! of private records that organisations share, and its terms are its members and rules.
 
 use super::chain_checks::chains_of;
 use super::sign::print_signers;
@@ -21,8 +22,7 @@ use quorate_types::{CollectionId, OrganisationId, TimestampMs};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
-/// The time that a private data collection's member organisations have to sign and submit proposed terms
-/// without `--until`, which is seven days.
+/// The time that the members have to sign and submit the terms without `--until`, which is seven days.
 const SIGNING_TIME_MS: u64 = 7 * 86_400_000;
 
 /// If the latest block is older than this (ten minutes), its time is not used as the default for `--since`,
@@ -203,8 +203,8 @@ fn terms(
     })
 }
 
-/// Applies the changes to a private data collection's previous member organisations, and returns
-/// the new members in ascending order.
+/// Applies the options to the previous members, and returns the new ones in ascending order. `joining` is the time from which a
+/// new member may read records.
 fn members(args: &ProposeArgs, previous: Option<&Terms>, joining: TimestampMs) -> Result<Vec<Member>, Error> {
     let mut named = BTreeSet::new();
     if let Some(id) =

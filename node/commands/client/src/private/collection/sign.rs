@@ -1,4 +1,5 @@
-//! `quorate private collection sign`.
+//! `quorate private collection sign`, with which a member organisation signs the proposed *terms* (members and rules) of a
+//! collection of private records.
 
 use super::chain_checks::{check_against_chain, lineage};
 use super::terms_file::TermsFile;

@@ -12,8 +12,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 
-/// The proposed terms (members and rules) of a private data collection, with the signatures that they have so
-/// far.
+/// The proposed terms of a private data collection, with the signatures that they have so far.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) struct TermsFile {
     /// The chain for which the terms are signed.
@@ -22,18 +21,15 @@ pub(super) struct TermsFile {
     pub collection: CollectionId,
     /// The proposed terms.
     pub terms: Terms,
-    /// The private data collection's current terms (members and rules), which the proposed ones replace. A
-    /// command compares them with the chain if it can.
+    /// The current terms, which the proposed ones replace. A command compares them with the chain if it can.
     pub(super) previous: Option<Terms>,
-    /// The member organisations' signatures with which the collection's previous terms (members and rules)
-    /// were adopted.
+    /// The members' signatures with which the previous terms were adopted.
     #[serde(default)]
     pub(super) previous_signatures: Vec<TermsSignature>,
     pub(super) signatures: Vec<TermsSignature>,
 }
 
-/// Returns whether every member organisation has signed a private data collection's terms (its members and
-/// rules), all for the same one of these chains.
+/// Returns whether every member has signed a collection's terms, all for the same one of these chains.
 pub(super) fn is_signed_by_all(
     terms: &Terms,
     collection: CollectionId,
@@ -54,9 +50,8 @@ pub(super) fn unusable(path: &Path, problem: &str) -> Error {
 }
 
 impl TermsFile {
-    /// Returns the private data collection's previous terms (its members and rules) if all their members have
-    /// signed them, and if `signer` is `None` or one of those members. Anybody could have invented other
-    /// terms, so a comparison with them would hide new members.
+    /// Returns the previous terms if all their members have signed them, and if `signer` is `None` or one of those members.
+    /// Anybody could have invented other terms, so a comparison with them would hide new members.
     pub(super) fn verified_previous(
         &self,
         chains: &[ChainId],
@@ -68,8 +63,7 @@ impl TermsFile {
         })
     }
 
-    /// Reads a file with a private data collection's proposed terms, and merges the signatures of other
-    /// copies into it.
+    /// Reads a terms file, and merges the signatures of other copies into it.
     pub(super) fn read(path: &Path, copies: &[PathBuf]) -> Result<Self, Error> {
         let mut file = Self::read_one(path)?;
         for other in copies {
@@ -94,9 +88,8 @@ impl TermsFile {
         Ok(file)
     }
 
-    /// Checks the proposed terms of a private data collection and the signatures that they have so far,
-    /// without a node or a clock. It does not check that enough members have signed, and does not verify
-    /// `previous_signatures`.
+    /// Checks the proposed terms and the signatures that they have so far, without a node or a clock. It does not check that
+    /// enough members have signed, and does not verify `previous_signatures`.
     pub(super) fn check(&self) -> Result<(), String> {
         self.terms.check(TimestampMs(u64::MAX)).map_err(|error| error.to_string())?;
         if self.previous.as_ref().map_or(0, |previous| previous.version) != self.terms.version - 1 {
@@ -124,14 +117,12 @@ impl TermsFile {
         Ok(())
     }
 
-    /// Returns whether an organisation is a member of the private data collection under its proposed or its
-    /// previous terms, and so may sign the proposal.
+    /// Returns whether an organisation is a member under the proposed or the previous terms, and so may sign the proposal.
     pub(super) fn may_sign(&self, organisation: OrganisationId) -> bool {
         self.previous.iter().chain([&self.terms]).any(|terms| terms.member(organisation).is_some())
     }
 
-    /// Adds an organisation's signature on the collection's proposed terms, unless that organisation has
-    /// already signed.
+    /// Adds an organisation's signature on the proposed terms, unless that organisation has already signed.
     pub(super) fn add(&mut self, signed: TermsSignature) {
         if let Err(index) = self.signatures.binary_search_by_key(&signed.organisation, |one| one.organisation)
         {
@@ -144,15 +135,13 @@ impl TermsFile {
         members.filter(|id| self.signatures.iter().all(|signed| signed.organisation != *id)).collect()
     }
 
-    /// Returns the organisations that the private data collection's proposed terms list as members and that
-    /// have not signed them. All of them must.
+    /// Returns the members under the proposed terms that have not signed them. All of them must.
     pub(super) fn missing_members(&self) -> Vec<OrganisationId> {
         self.unsigned(&self.terms)
     }
 
-    /// Returns how many organisations that leave the private data collection must still sign its new terms,
-    /// in addition to the members under those terms, so that a majority of the previous members has signed.
-    /// The list has the leaving members that have not signed.
+    /// Returns how many of the members that leave the collection must still sign, and the leaving members that have not signed. A
+    /// change needs a majority of the previous members, and those that stay count towards it because they must sign anyway.
     pub(super) fn missing_leavers(&self) -> (usize, Vec<OrganisationId>) {
         let Some(previous) = &self.previous else { return (0, Vec::new()) };
         let mut leavers = self.unsigned(previous);

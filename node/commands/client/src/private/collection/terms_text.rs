@@ -38,8 +38,7 @@ pub(super) fn rows(collection: CollectionId, terms: &Terms, names: Names<'_>) ->
     rows
 }
 
-/// Describes the proposed terms (members and rules) of a private data collection, with their changes and
-/// warnings. `verified` is the result of [`TermsFile::verified_previous`].
+/// Describes proposed terms, with their changes and warnings. `verified` is the result of [`TermsFile::verified_previous`].
 pub(super) fn proposal(file: &TermsFile, verified: Option<&Terms>, names: Names<'_>) -> String {
     let terms = &file.terms;
     let mut all = vec![("chain", file.chain_id.to_string())];
@@ -76,8 +75,7 @@ pub(super) fn proposal(file: &TermsFile, verified: Option<&Terms>, names: Names<
     table(&all)
 }
 
-/// Lists the organisations that have signed a private data collection's proposed terms, and those that still
-/// must.
+/// Lists the organisations that have signed the proposed terms, and those that still must.
 pub(super) fn signers(file: &TermsFile, names: Names<'_>) -> String {
     let mut rows: Vec<_> =
         file.signatures.iter().map(|signed| ("signed by", named(names, signed.organisation))).collect();
@@ -106,8 +104,9 @@ fn records_from(since: TimestampMs) -> String {
 
 fn lifetime(terms: &Terms) -> String {
     const DAY_MS: u64 = 86_400_000;
+    // `humantime` formats only the part below a day, because its months and years are approximate.
     let rest = humantime::format_duration(Duration::from_millis(terms.lifetime_ms % DAY_MS)).to_string();
-    // A reader could take `m` for months.
+    // `5m` becomes `5min`, because a reader could take `m` for months.
     let rest =
         rest.split(' ').map(|part| if part.ends_with('m') { format!("{part}in") } else { part.to_owned() });
     let days = terms.lifetime_ms / DAY_MS;
@@ -152,8 +151,7 @@ fn changes(old: &Terms, new: &Terms, names: Names<'_>) -> Vec<String> {
     changes
 }
 
-/// Names the organisations that gain access to private records which may exist before the collection's new
-/// terms (members and rules) are adopted.
+/// Names the organisations to which the new terms give access to records that may already exist.
 fn old_records(old: Option<&Terms>, new: &Terms, names: Names<'_>) -> Vec<String> {
     let gains = |member: &&Member| !old.is_some_and(|old| old.may_read(member.organisation, member.since_ms));
     let warning = |member: &Member| {
