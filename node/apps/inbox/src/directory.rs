@@ -206,16 +206,14 @@ impl DirectoryBoard {
 
 impl Copies {
     fn add_all(&mut self, id: Digest, paths: Vec<PathBuf>) {
-        paths.into_iter().take(COPIES_MAX).for_each(|path| self.add(id, path));
-    }
-
-    fn add(&mut self, id: Digest, path: PathBuf) {
-        match self.merge_file(id, &path) {
-            Ok(()) => self.sources.push(path),
-            Err(PlatformError::File { source, .. }) if source.kind() == ErrorKind::NotFound => {
-                self.is_outdated = true;
+        for path in paths.into_iter().take(COPIES_MAX) {
+            match self.merge_file(id, &path) {
+                Ok(()) => self.sources.push(path),
+                Err(PlatformError::File { source, .. }) if source.kind() == ErrorKind::NotFound => {
+                    self.is_outdated = true;
+                }
+                Err(error) => self.problems.push(format!("a file on the board was ignored: {error}")),
             }
-            Err(error) => self.problems.push(format!("a file on the board was ignored: {error}")),
         }
     }
 

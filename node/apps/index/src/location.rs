@@ -10,7 +10,8 @@ use std::sync::atomic::AtomicBool;
 use std::{env, fmt};
 
 /// An SQLite file or a PostgreSQL database. It is displayed without the password.
-#[derive(Clone)]
+#[derive(Clone, derive_more::Debug)]
+#[debug("{}", self)]
 pub struct Location(Kind);
 
 #[derive(Clone)]
@@ -66,12 +67,6 @@ impl fmt::Display for Location {
             Kind::Sqlite(path) => write!(f, "the SQLite database {}", path.display()),
             Kind::Postgres(server) => server.fmt(f),
         }
-    }
-}
-
-impl fmt::Debug for Location {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        fmt::Display::fmt(self, f)
     }
 }
 

@@ -18,6 +18,7 @@ type LinkTexts = [&'static str; 3];
 const PAGES: LinkTexts = ["First page", "← Previous page", "Next page →"];
 
 /// The links and the figures under one page of a list.
+#[derive(Default)]
 pub(crate) struct Pager {
     words: LinkTexts,
     first: Option<String>,
@@ -67,15 +68,7 @@ impl Pager {
             filters.without_cursor().with(name, cursor).with(PAGE, number).with(TRAIL, trail).url(path)
         };
         let first = filters.without_cursor().url(path);
-        let mut pager = Self {
-            words,
-            first: None,
-            previous: None,
-            next: None,
-            number: Some(1),
-            pages: None,
-            total: None,
-        };
+        let mut pager = Self { words, number: Some(1), ..Self::default() };
         let mut trail = String::new();
         if let Some(cursor) = filters.cursor() {
             let earlier = filters.raw(TRAIL);

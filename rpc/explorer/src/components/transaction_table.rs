@@ -23,10 +23,11 @@ const PARTIES: [Column; 4] = [text("From"), text("To"), number("Amount"), text("
 const COUNTERPARTY: [Column; 4] = [text("Direction"), text("Counterparty"), number("Amount"), text("Memo")];
 
 /// A committed or pending transaction in a list.
+#[derive(Default)]
 pub(crate) struct Summary {
     id: TransactionId,
-    /// The URL path under which the transaction's page is found.
-    pub(crate) directory: &'static str,
+    /// Whether the transaction belongs to the chain that this one replaced in a disaster recovery.
+    pub(crate) is_of_previous_chain: bool,
     /// The transaction's block, unless it is pending or the list belongs to one block.
     block: Option<(Height, TimestampMs)>,
     /// The sender, or the payer if the sender only submits a payment request for it.
@@ -63,17 +64,10 @@ impl Summary {
         };
         let mut summary = Self {
             id: transaction.id,
-            directory: "/explorer/transactions",
-            block: None,
             sender: transaction.account,
-            kinds: Vec::new(),
             status: html! { span.warn { "pending" } ", nonce " (transaction.nonce) },
-            error: None,
-            movements: Vec::new(),
-            call: None,
-            first_reference: None,
             documents: steps.iter().filter_map(digest).collect(),
-            actions: Vec::new(),
+            ..Self::default()
         };
         if let Some(body) = body {
             summary.read_steps(body);
@@ -122,7 +116,8 @@ impl Summary {
     }
 
     fn link(&self, label: &Html) -> Html {
-        html! { a href={ (self.directory) "/" (self.id) } { (label) } }
+        let chain = if self.is_of_previous_chain { "/before" } else { "" };
+        html! { a href={ "/explorer" (chain) "/transactions/" (self.id) } { (label) } }
     }
 
     fn leading_cells(&self, labels: &Labels<'_>) -> [Html; 2] {
@@ -219,17 +214,14 @@ impl From<&TransactionRow> for Summary {
     fn from(row: &TransactionRow) -> Self {
         Self {
             id: row.id,
-            directory: "/explorer/transactions",
             block: Some((row.height, row.timestamp_ms)),
             sender: row.sender,
             kinds: row.instructions.iter().map(|name| kind_of_type(name)).collect(),
             status: outcome(row.success),
-            error: None,
             movements: row.movements.clone(),
-            call: None,
-            first_reference: None,
             documents: row.documents.clone(),
             actions: row.actions.clone(),
+            ..Self::default()
         }
     }
 }

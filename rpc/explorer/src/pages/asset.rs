@@ -77,10 +77,7 @@ async fn details(explorer: &Explorer, answer: &StateAnswer<AssetView>) -> Result
     let rows: Vec<_> = contracts::asset_facts(&labels, asset.id).into_iter().chain(rows).collect();
     Ok(html! {
         (layout::facts(&rows))
-        p.neighbours {
-            a href={ "/v1/assets/" (asset.id) } { "JSON" }
-            (verify::links("asset", &format!("id={}", asset.id)))
-        }
+        (verify::json_and_proof(&format!("/v1/assets/{}", asset.id), "asset", &format!("id={}", asset.id)))
         (controls.unwrap_or_default())
     })
 }

@@ -34,6 +34,7 @@ pub(super) async fn section(explorer: &Explorer, id: AssetId) -> Result<Option<H
 }
 
 fn render(labels: &Labels<'_>, controls: &AssetControlsView) -> Html {
+    let id = controls.id;
     let successor = html! {
         @if let Some(successor) = controls.successor {
             (party(labels, successor)) ", who has not accepted the office yet"
@@ -58,10 +59,7 @@ fn render(labels: &Labels<'_>, controls: &AssetControlsView) -> Html {
             (facts(&rows))
             p.note { "The holder of the issuer's office has all these powers. It can delegate or renounce them, but never add one." }
             (delegates(labels, controls))
-            p.neighbours {
-                a href={ "/v1/assets/" (controls.id) "/controls" } { "JSON" }
-                (verify::links("asset_controls", &format!("id={}", controls.id)))
-            }
+            (verify::json_and_proof(&format!("/v1/assets/{id}/controls"), "asset_controls", &format!("id={id}")))
         }
     }
 }

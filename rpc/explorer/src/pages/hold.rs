@@ -42,10 +42,7 @@ pub(crate) async fn page(
         h1 { "Hold" }
         p { (full(&id.to_string())) }
         (content)
-        p.neighbours {
-            a href={ "/v1/holds/" (id) } { "JSON" }
-            (verify::links("hold", &format!("id={id}")))
-        }
+        (verify::json_and_proof(&format!("/v1/holds/{id}"), "hold", &format!("id={id}")))
         h2 #history { "Transaction history" }
         (past)
     };

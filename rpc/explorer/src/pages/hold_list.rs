@@ -77,12 +77,10 @@ fn links(answer: &StateAnswer<HoldsView>) -> Html {
     let path = format!("/explorer/accounts/{address}/holds");
     let at = |offset: u64| Filters::default().with("height", answer.height).with("offset", offset);
     let url = |offset| if offset == 0 { path.clone() } else { at(offset).url(&path) };
+    let json = at(offset).url(&format!("/v1/accounts/{address}/holds"));
     html! {
         (Pager::by_position(offset, HOLDS_MAX, total, url))
-        p.neighbours {
-            a href=(at(offset).url(&format!("/v1/accounts/{address}/holds"))) { "JSON" }
-            (verify::links("holds", &at(offset).with("address", address).query_string()))
-        }
+        (verify::json_and_proof(&json, "holds", &at(offset).with("address", address).query_string()))
     }
 }
 

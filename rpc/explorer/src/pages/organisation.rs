@@ -55,10 +55,7 @@ pub(crate) async fn page(explorer: Explorer, Segment(id): Segment, filters: Filt
         &html! {
             h1 { "Organisation · " bdi { (shown(&organisation.name)) } }
             (layout::facts(&rows))
-            p.neighbours {
-                a href={ "/v1/organisations/" (id) } { "JSON" }
-                (verify::links("organisation", &format!("id={id}")))
-            }
+            (verify::json_and_proof(&format!("/v1/organisations/{id}"), "organisation", &format!("id={id}")))
             h2 { "Activity" }
             (form(&path, "Show activity", &period_fields(&filters)))
             (section("Cannot show the activity", activity))

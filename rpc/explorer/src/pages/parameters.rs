@@ -40,10 +40,7 @@ pub(crate) async fn page(explorer: Explorer) -> Result<Html> {
             }
             (settings)
             (table("Chain parameters", columns, parameter_descriptions().map(row)))
-            p.neighbours {
-                a href="/v1/consensus_params" { "JSON" }
-                (verify::links("consensus_params", ""))
-            }
+            (verify::json_and_proof("/v1/consensus_params", "consensus_params", ""))
         },
     ))
 }

@@ -203,7 +203,7 @@ fn block_body(labels: &Labels<'_>, past: &PastBlock, last: Height, from: usize) 
     ]);
     let row = |((transaction, receipt), index)| {
         let mut summary = Summary::in_block(&TransactionAnswer::new(header, index, transaction, receipt));
-        summary.directory = "/explorer/before/transactions";
+        summary.is_of_previous_chain = true;
         summary
     };
     let rows = block.transactions.iter().zip(receipts).zip(0..).skip(from).take(ROWS).map(row);

@@ -42,10 +42,7 @@ pub(crate) async fn page(explorer: &Explorer, id: TransactionId, filters: &Filte
     let body = html! {
         h1 { "Transaction" }
         (content)
-        p.neighbours {
-            a href={ "/v1/transactions/" (id) } { "JSON" }
-            (verify::links("tx", &format!("id={id}")))
-        }
+        (verify::json_and_proof(&format!("/v1/transactions/{id}"), "tx", &format!("id={id}")))
     };
     Ok(layout::page("Transaction", &body).into_response())
 }

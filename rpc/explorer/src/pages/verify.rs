@@ -48,6 +48,11 @@ pub(crate) fn links(method: &str, query: &str) -> Html {
     }
 }
 
+/// Renders a paragraph that links to an item's JSON at the API path `json`, and to its proof.
+pub(crate) fn json_and_proof(json: &str, method: &str, query: &str) -> Html {
+    html! { p.neighbours { a href=(json) { "JSON" } (links(method, query)) } }
+}
+
 /// Serves `GET /explorer/proofs/{method}?…`, a proof file with a call's response and everything needed to
 /// verify it except the genesis document.
 pub(crate) async fn proof(

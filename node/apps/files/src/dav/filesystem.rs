@@ -110,8 +110,7 @@ impl DavFileSystem for Request {
         self.named(path, move |request, place| {
             let relay = &request.relay;
             let conditions = request.conditions()?;
-            match (relay.number(place.directory, &place.name)?.is_some(), options.create, options.create_new)
-            {
+            match (relay.number(place)?.is_some(), options.create, options.create_new) {
                 (true, _, true) => return Err(FileError::Exists),
                 (false, false, _) => return Err(FileError::NotFound),
                 _ if options.size.is_some_and(|size| size > FILE_BYTES_MAX) => return Err(FileError::TooBig),

@@ -287,8 +287,8 @@ impl Folder {
     }
 
     /// Returns the directory entry of a name, which is cheaper than [`Self::lookup`].
-    pub(crate) fn child(&self, directory: InodeNumber, name: &Name) -> Result<Option<Child>> {
-        self.reading(|attempt| attempt.child(directory, name))
+    pub(crate) fn child(&self, place: &NameInDirectory) -> Result<Option<Child>> {
+        self.reading(|attempt| attempt.child(place.directory, &place.name))
     }
 
     pub(crate) fn list(&self, directory: InodeNumber) -> Result<Vec<Child>> {

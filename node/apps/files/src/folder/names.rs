@@ -187,6 +187,7 @@ impl Move {
         let conditions = Conditions::default();
         Self { from: from.clone(), to: to.clone(), moved, may_replace: false, aside: None, conditions }
     }
+
     fn apply(&self, attempt: &mut Attempt<'_>) -> Result<Orphans> {
         let Self { from, to, .. } = self;
         let moved = attempt.child(from.directory, &from.name)?.filter(|child| child.inode == self.moved);

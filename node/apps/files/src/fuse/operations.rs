@@ -166,7 +166,7 @@ impl Mount {
         if self.is_repeated(process, Some(to)) {
             return Err(FileError::Stale);
         }
-        let moved = self.relay.rename((from.directory, &from.name), (to.directory, &to.name), may_replace);
+        let moved = self.relay.rename(from, to, may_replace);
         if moved == Err(FileError::Conflict) {
             self.expect_repetition(process, Some(to.clone()));
         }

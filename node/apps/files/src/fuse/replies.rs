@@ -88,9 +88,7 @@ impl Requests {
     ) {
         let place = place(parent, text);
         let work = move |mount: &Mount, _: &_| {
-            place
-                .and_then(|place| mount.relay.remove(place.directory, &place.name, is_directory))
-                .map_err(errno)
+            place.and_then(|place| mount.relay.remove(&place, is_directory)).map_err(errno)
         };
         self.0.defer(request, &[parent.0], reply, work, ok);
     }

@@ -248,7 +248,7 @@ mod tests {
         let id = create(&files, "f");
         files.write(id, 0, b"bytes", false).unwrap();
         let file = Arc::downgrade(&files.get(id).unwrap());
-        files.relay.remove(InodeNumber::ROOT, &name("f"), false).unwrap();
+        files.relay.remove(&crate::tests::place(InodeNumber::ROOT, "f"), false).unwrap();
         files.drop_removed();
         assert_eq!(file.strong_count(), 0);
     }

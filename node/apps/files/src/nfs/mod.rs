@@ -308,9 +308,9 @@ impl NfsFileSystem for Server {
     }
 
     async fn remove(&self, id: &SecretHandle, text: &filename3<'_>) -> Answer<()> {
-        let remove = |server: &Self, NameInDirectory { directory, name }: &NameInDirectory| {
-            let is_directory = server.relay.lookup(*directory, name)?.kind == Kind::Directory;
-            server.relay.remove(*directory, name, is_directory).inspect(|()| server.files.drop_removed())
+        let remove = |server: &Self, place: &NameInDirectory| {
+            let is_directory = server.relay.lookup(place.directory, &place.name)?.kind == Kind::Directory;
+            server.relay.remove(place, is_directory).inspect(|()| server.files.drop_removed())
         };
         self.at(id, text, remove).await
     }
@@ -323,11 +323,7 @@ impl NfsFileSystem for Server {
         new: &filename3<'a>,
     ) -> Answer<()> {
         let to = place(self.access.id(to)?, new);
-        let rename = move |server: &Self, from: &NameInDirectory| {
-            to.and_then(|to| {
-                server.relay.rename((from.directory, &from.name), (to.directory, &to.name), true)
-            })
-        };
+        let rename = move |server: &Self, from: &NameInDirectory| server.relay.rename(from, &to?, true);
         // After `NFS3ERR_STALE`, the client would repeat the request and might replace the other version after all.
         let conflict = |status| if status == nfsstat3::NFS3ERR_STALE { nfsstat3::NFS3ERR_IO } else { status };
         self.at(from, old, rename).await.map_err(conflict)

@@ -126,13 +126,11 @@ impl Relay {
         self.drafted(found.number).map_or(Ok(found), |handle| handle.attributes())
     }
 
-    /// Returns the inode number of a name in `directory`, or `None` if the name does not exist.
-    pub fn number(&self, directory: InodeNumber, name: &Name) -> Result<Option<InodeNumber>> {
-        let place = NameInDirectory::new(directory, name);
-        let own = self.shared.files.lock().named(&place);
-        let number =
-            if own.is_some() { own } else { self.folder.child(directory, name)?.map(|child| child.inode) };
-        Ok(number.inspect(|number| self.found(*number, &place)))
+    /// Returns the inode number of a name, or `None` if the name does not exist.
+    pub(crate) fn number(&self, place: &NameInDirectory) -> Result<Option<InodeNumber>> {
+        let own = self.shared.files.lock().named(place);
+        let number = if own.is_some() { own } else { self.folder.child(place)?.map(|child| child.inode) };
+        Ok(number.inspect(|number| self.found(*number, place)))
     }
 
     /// Runs `work` on the inode of a name. If another member replaces that inode by a rename in the meantime,
@@ -144,7 +142,7 @@ impl Relay {
     ) -> Result<T> {
         let mut failed = None;
         for _ in 0..ATTEMPTS_MAX {
-            let number = self.number(place.directory, &place.name)?.filter(|number| Some(*number) != failed);
+            let number = self.number(place)?.filter(|number| Some(*number) != failed);
             match work(number.ok_or(FileError::NotFound)?) {
                 Err(FileError::NotFound) => failed = number,
                 done => return done,
@@ -156,7 +154,9 @@ impl Relay {
 
     /// Resolves a path from the root to its inode number.
     pub fn walk(&self, path: &[Name]) -> Result<InodeNumber> {
-        path.iter().try_fold(InodeNumber::ROOT, |at, name| self.number(at, name)?.ok_or(FileError::NotFound))
+        path.iter().try_fold(InodeNumber::ROOT, |at, name| {
+            self.number(&NameInDirectory::new(at, name))?.ok_or(FileError::NotFound)
+        })
     }
 
     /// Lists a directory's entries sorted by name, including this machine's new files that are not committed
@@ -241,7 +241,7 @@ impl Relay {
         }
         let mut verdict = Ok(());
         for (number, place) in path {
-            match self.number(place.directory, &place.name) {
+            match self.number(&place) {
                 Ok(found) if found == Some(number) => {}
                 Ok(_) | Err(FileError::NotFound) => {
                     self.shared.seen_names.lock().places.remove(&number);

@@ -15,7 +15,7 @@ use std::sync::Arc;
 #[allow(clippy::missing_errors_doc, reason = "documented once, at the type")]
 impl Relay {
     pub(super) fn check_free(&self, place: &NameInDirectory) -> Result<()> {
-        self.number(place.directory, &place.name)?.map_or(Ok(()), |_| Err(FileError::Exists))
+        self.number(place)?.map_or(Ok(()), |_| Err(FileError::Exists))
     }
 
     /// Creates a directory. Returns once it is committed, unless the file relay uses write-behind.
@@ -59,8 +59,8 @@ impl Relay {
 
     /// Removes a file, symbolic link or empty directory. Returns once that is committed, unless the file
     /// relay uses write-behind.
-    pub fn remove(&self, directory: InodeNumber, name: &Name, is_directory: bool) -> Result<()> {
-        self.remove_if(&NameInDirectory::new(directory, name), is_directory, &Conditions::default())
+    pub(crate) fn remove(&self, place: &NameInDirectory, is_directory: bool) -> Result<()> {
+        self.remove_if(place, is_directory, &Conditions::default())
     }
 
     pub(crate) fn remove_if(
@@ -69,7 +69,7 @@ impl Relay {
         is_directory: bool,
         conditions: &Conditions,
     ) -> Result<()> {
-        let number = self.number(place.directory, &place.name)?.ok_or(FileError::NotFound)?;
+        let number = self.number(place)?.ok_or(FileError::NotFound)?;
         self.check_nothing_is_written_in(number)?;
         let handles = self.handles_of([number]);
         let _editing: Vec<_> = handles.iter().map(|handle| handle.file.edit_lock.lock()).collect();
@@ -126,9 +126,7 @@ impl Relay {
             }
             next += 1;
         }
-        found.iter().rev().try_for_each(|(place, one)| {
-            self.remove(place.directory, &place.name, one.kind == Kind::Directory)
-        })
+        found.iter().rev().try_for_each(|(place, one)| self.remove(place, one.kind == Kind::Directory))
     }
 
     /// Renames a file or directory. Returns once that is committed, unless the file relay uses write-behind.
@@ -136,16 +134,14 @@ impl Relay {
     ///
     /// It fails with a conflict if it would replace a version that is newer than the one that this relay has read. The moved
     /// file is then also kept as a conflict copy, because programs delete their temporary file after such an error.
-    pub fn rename(
+    pub(crate) fn rename(
         &self,
-        from: (InodeNumber, &Name),
-        to: (InodeNumber, &Name),
+        from: &NameInDirectory,
+        to: &NameInDirectory,
         may_replace: bool,
     ) -> Result<()> {
-        let from = NameInDirectory::new(from.0, from.1);
-        let to = NameInDirectory::new(to.0, to.1);
-        self.with_inode(&from, |moved| {
-            self.move_or_keep_copy(Move { may_replace, ..Move::new(&from, &to, moved) })
+        self.with_inode(from, |moved| {
+            self.move_or_keep_copy(Move { may_replace, ..Move::new(from, to, moved) })
         })
     }
 

@@ -386,7 +386,7 @@ impl Handle {
         let own = &draft.target;
         let number = match &own.place {
             None => own.number,
-            Some(place) => match folder.child(place.directory, &place.name)? {
+            Some(place) => match folder.child(place)? {
                 Some(child) if child.kind == Kind::File => child.inode,
                 Some(_) => return Ok(None),
                 None if own.old.is_none() && draft.merged == 0 => return Ok(Some(own.clone())),

@@ -19,9 +19,9 @@ impl Relay {
     pub fn upload(&self, directory: InodeNumber, name: &Name, keeps: bool) -> Result<Upload> {
         let place = NameInDirectory::new(directory, name);
         self.folder.may_write()?;
-        let own = self.number(directory, name)?.and_then(|number| self.shared(number));
+        let own = self.number(&place)?.and_then(|number| self.shared(number));
         own.map_or(Ok(()), |handle| handle.publish(false))?;
-        let file = match self.folder.child(directory, name)? {
+        let file = match self.folder.child(&place)? {
             None => self.new_file(&place, 0o644)?,
             Some(child) if child.kind == Kind::Link => return Err(FileError::Exists),
             Some(child) => self.stored_file(child.inode)?,

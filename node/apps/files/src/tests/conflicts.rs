@@ -45,7 +45,7 @@ fn an_append_is_applied_again_on_whatever_has_the_name() {
         .into_iter()
         .for_each(|(to, line)| append(to, line));
     assert_eq!(get(&own, ROOT, "f").unwrap(), b"0xxba");
-    other.rename((ROOT, &name("f")), (ROOT, &name("f.1")), false).unwrap();
+    other.rename(&place(ROOT, "f"), &place(ROOT, "f.1"), false).unwrap();
     append(&mine, b"new");
     assert_eq!([get(&other, ROOT, "f.1").unwrap(), get(&other, ROOT, "f").unwrap()], [&b"0xxba"[..], b"new"]);
     assert_sound(&store);
@@ -55,7 +55,7 @@ fn an_append_is_applied_again_on_whatever_has_the_name() {
 fn a_write_does_not_land_in_a_file_that_another_member_has_renamed() {
     let (_, own, other) = two_members(b"signed");
     let writer = open(&own, "f", Access::Overwrite);
-    other.rename((ROOT, &name("f")), (ROOT, &name("g")), false).unwrap();
+    other.rename(&place(ROOT, "f"), &place(ROOT, "g"), false).unwrap();
     assert_eq!(writer.write(None, b"draft").and_then(|()| writer.sync()), Err(FileError::Conflict));
     assert_eq!(
         (get(&own, ROOT, "g").unwrap(), copies(&own, ROOT)),
@@ -63,7 +63,7 @@ fn a_write_does_not_land_in_a_file_that_another_member_has_renamed() {
     );
 
     let writer = open(&own, "g", Access::Overwrite);
-    own.rename((ROOT, &name("g")), (ROOT, &name("h")), false).unwrap();
+    own.rename(&place(ROOT, "g"), &place(ROOT, "h"), false).unwrap();
     writer.write(None, b"follows").and_then(|()| writer.sync()).unwrap();
     assert_eq!(
         get(&other, ROOT, "h").unwrap(),
@@ -76,8 +76,8 @@ fn a_write_does_not_land_in_a_file_that_another_member_has_renamed() {
 fn a_rename_moves_the_file_that_has_replaced_its_source() {
     let (store, _, other) = two_members(b"replaced");
     put(&other, ROOT, "new", b"replacement").unwrap();
-    let own = overtaken(&store, 0, |by| by.rename((ROOT, &name("new")), (ROOT, &name("f")), true).unwrap());
-    own.rename((ROOT, &name("f")), (ROOT, &name("g")), false).unwrap();
+    let own = overtaken(&store, 0, |by| by.rename(&place(ROOT, "new"), &place(ROOT, "f"), true).unwrap());
+    own.rename(&place(ROOT, "f"), &place(ROOT, "g"), false).unwrap();
     assert_eq!(get(&other, ROOT, "g").unwrap(), b"replacement");
     assert_eq!(other.list(ROOT).unwrap().len(), 1);
     assert_sound(&store);
@@ -86,8 +86,8 @@ fn a_rename_moves_the_file_that_has_replaced_its_source() {
 #[test]
 fn a_rename_fails_if_another_member_has_removed_its_source() {
     let (store, ..) = two_members(b"removed");
-    let own = overtaken(&store, 0, |by| by.remove(ROOT, &name("f"), false).unwrap());
-    assert_eq!(own.rename((ROOT, &name("f")), (ROOT, &name("g")), false), Err(FileError::NotFound));
+    let own = overtaken(&store, 0, |by| by.remove(&place(ROOT, "f"), false).unwrap());
+    assert_eq!(own.rename(&place(ROOT, "f"), &place(ROOT, "g"), false), Err(FileError::NotFound));
 }
 
 #[test]
@@ -95,7 +95,7 @@ fn a_version_that_is_newer_than_the_one_that_was_read_is_never_lost() {
     let (_, own, other) = two_members(b"read");
     get(&own, ROOT, "f").and_then(|_| put(&other, ROOT, "f", b"unseen")).unwrap();
     put(&own, ROOT, "f.tmp", b"saved").unwrap();
-    assert_eq!(own.rename((ROOT, &name("f.tmp")), (ROOT, &name("f")), true), Err(FileError::Conflict));
+    assert_eq!(own.rename(&place(ROOT, "f.tmp"), &place(ROOT, "f"), true), Err(FileError::Conflict));
     assert_eq!(
         (get(&other, ROOT, "f").unwrap(), copies(&own, ROOT)),
         (b"unseen".to_vec(), vec![b"saved".to_vec()])
@@ -115,7 +115,7 @@ fn an_open_file_can_be_read_after_this_machine_has_replaced_it() {
     let (_, own, _) = two_members(&noise(1, 3 * CHUNK_BYTES));
     let reader = open(&own, "f", Access::Read);
     put(&own, ROOT, "new", b"new")
-        .and_then(|()| own.rename((ROOT, &name("new")), (ROOT, &name("f")), true))
+        .and_then(|()| own.rename(&place(ROOT, "new"), &place(ROOT, "f"), true))
         .unwrap();
     assert!(reader.read(0, usize::MAX).unwrap() == noise(1, 3 * CHUNK_BYTES));
 }
@@ -159,11 +159,7 @@ fn a_lease_keeps_other_members_out_until_it_is_released_or_ends() {
     assert_eq!(own.folder().take_lease(&lease(4, "/dd", false, 1)), Ok(None), "the other has ended");
     let remove = |tokens| {
         let unlocked = vec![Unlocked { path: "/d/f".to_owned(), is_deep: false, tokens }];
-        other.remove_if(
-            &crate::folder::NameInDirectory::new(ROOT, &name("f")),
-            false,
-            &Conditions { unlocked, names: Vec::new() },
-        )
+        other.remove_if(&place(ROOT, "f"), false, &Conditions { unlocked, names: Vec::new() })
     };
     assert_eq!((remove(vec![2]), remove(vec![1])), (Err(FileError::Conflict), Ok(())));
     [tree, lease(4, "/dd", false, 1)].iter().for_each(|lease| own.folder().release_lease(lease).unwrap());
@@ -173,13 +169,13 @@ fn a_lease_keeps_other_members_out_until_it_is_released_or_ends() {
 #[test]
 fn every_common_way_of_saving_keeps_a_version_that_the_program_has_not_seen() {
     fn rename(relay: &Relay, from: &str, to: &str) {
-        relay.rename((ROOT, &name(from)), (ROOT, &name(to)), true).unwrap();
+        relay.rename(&place(ROOT, from), &place(ROOT, to), true).unwrap();
     }
     let moves_aside: fn(&Relay) = |own| {
         put(own, ROOT, "f.new", b"saved").unwrap();
         rename(own, "f", "f.old");
         rename(own, "f.new", "f");
-        own.remove(ROOT, &name("f.old"), false).unwrap();
+        own.remove(&place(ROOT, "f.old"), false).unwrap();
     };
     let writes_then_truncates: fn(&Relay) = |own| {
         let file = open(own, "f", Access::Write);

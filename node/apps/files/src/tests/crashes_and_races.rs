@@ -49,9 +49,9 @@ fn no_file_lands_in_a_removed_directory_and_no_moves_make_a_circle() {
     let store = empty();
     let [a, b] = ["a", "b"].map(|text| mkdir(&relay(&store), ROOT, text));
     let remover = overtaken(&store, 0, move |other| put(other, a, "f", b"f").unwrap());
-    assert_eq!(remover.remove(ROOT, &name("a"), true), Err(FileError::NotEmpty));
+    assert_eq!(remover.remove(&place(ROOT, "a"), true), Err(FileError::NotEmpty));
     let gone = mkdir(&remover, ROOT, "gone");
-    let writer = overtaken(&store, 0, |other| other.remove(ROOT, &name("gone"), true).unwrap());
+    let writer = overtaken(&store, 0, |other| other.remove(&place(ROOT, "gone"), true).unwrap());
     assert_eq!(put(&writer, gone, "f", b"f"), Err(FileError::Conflict));
 
     // Use four different directories, so that the two moves do not conflict on any bucket.
@@ -60,7 +60,7 @@ fn no_file_lands_in_a_removed_directory_and_no_moves_make_a_circle() {
     let in_x = mkdir(&writer, x, "in");
     let in_y = mkdir(&writer, y, "in");
     let mover =
-        overtaken(&store, 0, move |other| other.rename((b, &name("y")), (in_x, &name("y")), true).unwrap());
-    assert_eq!(mover.rename((a, &name("x")), (in_y, &name("x")), true), Err(FileError::IntoItself));
+        overtaken(&store, 0, move |other| other.rename(&place(b, "y"), &place(in_x, "y"), true).unwrap());
+    assert_eq!(mover.rename(&place(a, "x"), &place(in_y, "x"), true), Err(FileError::IntoItself));
     assert_sound(&store);
 }

@@ -15,7 +15,7 @@ fn fsck_names_what_a_writer_has_spoilt_and_it_can_be_removed() {
             assert_eq!(get(&relay, ROOT, "f"), Err(FileError::Damaged(key)));
             let damage = relay.folder().check(|_| ()).unwrap().damage;
             assert!(matches!(&damage[..], [one] if one.starts_with("/f: ")), "{damage:?}");
-            relay.remove(ROOT, &name("f"), false).unwrap();
+            relay.remove(&place(ROOT, "f"), false).unwrap();
             assert_eq!(relay.folder().check(|_| ()).unwrap().damage, [""; 0]);
         }
     }
@@ -50,7 +50,7 @@ fn no_bytes_of_a_writer_make_a_relay_panic_or_give_a_reader_other_contents() {
         assert!(get(&relay, ROOT, "f").map_or(true, |read| read == large), "round {round}");
         if entries[round / 3].0 != Key::Mark {
             let _ = relay.folder().sweep(Duration::ZERO);
-            let _ = relay.rename((ROOT, &name("f")), (directory, &name("f")), true);
+            let _ = relay.rename(&place(ROOT, "f"), &place(directory, "f"), true);
         }
     }
     assert!(noticed > entries.len(), "{noticed}");

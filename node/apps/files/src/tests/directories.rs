@@ -10,8 +10,8 @@ fn a_directory_is_moved_so_deep_and_no_deeper() {
     let deep = (0..MOVE_DEPTH_MAX).fold(ROOT, |parent, _| mkdir(&relay, parent, "d"));
     let deeper = mkdir(&relay, deep, "d");
     mkdir(&relay, ROOT, "m");
-    assert_eq!(relay.rename((ROOT, &name("m")), (deeper, &name("m")), true), Err(FileError::TooLong));
-    assert_eq!(relay.rename((ROOT, &name("m")), (deep, &name("m")), true), Ok(()));
+    assert_eq!(relay.rename(&place(ROOT, "m"), &place(deeper, "m"), true), Err(FileError::TooLong));
+    assert_eq!(relay.rename(&place(ROOT, "m"), &place(deep, "m"), true), Ok(()));
     assert_sound(&store);
 }
 
@@ -24,7 +24,7 @@ fn a_large_directory_splits_and_shrinks_again() {
     (0..600).for_each(|number| put(&relay, directory, &text(number), b"").unwrap());
     assert!(store.keys().iter().filter(|key| matches!(key, Key::Bucket(..))).count() > 60);
     let before = relay.attributes(directory).unwrap().tag;
-    relay.rename((directory, &name(&text(7))), (directory, &name(&text(600))), false).unwrap();
+    relay.rename(&place(directory, &text(7)), &place(directory, &text(600)), false).unwrap();
     assert!(relay.attributes(directory).unwrap().tag > before, "its time follows its names");
     let listed: Vec<_> =
         relay.list(directory).unwrap().iter().map(|child| child.name.as_str().to_owned()).collect();

@@ -13,16 +13,16 @@ fn two_relays_that_take_turns_do_as_one_disk_would() {
         let directories = [ROOT, mkdir(&relays[0], ROOT, "d")];
         let mut disk = BTreeMap::<(InodeNumber, String), Vec<u8>>::new();
         for step in 0..120 {
-            let mut place =
+            let mut pick =
                 || (directories[random.random_range(0..2)], format!("f{}", random.random_range(0..4)));
-            let one = place();
-            let other = place();
+            let one = pick();
+            let other = pick();
             let relay = &relays[step % 2];
             let bytes = noise(random.random(), SIZES[random.random_range(0..8)]);
             match (random.random_range(0..5), disk.remove(&one)) {
-                (0, found) => assert_eq!(relay.remove(one.0, &name(&one.1), false).is_ok(), found.is_some()),
+                (0, found) => assert_eq!(relay.remove(&place(one.0, &one.1), false).is_ok(), found.is_some()),
                 (1, Some(found)) => {
-                    relay.rename((one.0, &name(&one.1)), (other.0, &name(&other.1)), true).unwrap();
+                    relay.rename(&place(one.0, &one.1), &place(other.0, &other.1), true).unwrap();
                     disk.insert(other, found);
                 }
                 (2 | 3, Some(mut found)) => {
@@ -111,7 +111,7 @@ fn files_with_the_names_of_editors_and_systems_are_stored_like_all_others() {
     let store = empty();
     for text in ["._a", "~$a.docx", ".DS_Store", "thumbs.db", ".~lock.a.odt#", ".a.swp"] {
         put(&relay(&store), ROOT, text, b"bytes").unwrap();
-        relay(&store).rename((ROOT, &name(text)), (ROOT, &name("a")), true).unwrap();
+        relay(&store).rename(&place(ROOT, text), &place(ROOT, "a"), true).unwrap();
         assert_eq!(get(&relay(&store), ROOT, "a").unwrap(), b"bytes");
     }
     assert_sound(&store);
@@ -124,7 +124,7 @@ fn a_file_that_is_removed_while_it_is_written_stays_removed() {
     for is_published in [false, true] {
         let handle = relay.create(ROOT, &name("f"), 0o644).unwrap();
         is_published.then(|| handle.sync().unwrap());
-        relay.remove(ROOT, &name("f"), false).unwrap();
+        relay.remove(&place(ROOT, "f"), false).unwrap();
         handle.write(None, b"late").and_then(|()| handle.sync()).unwrap();
         assert_eq!((handle.read(0, 9).unwrap(), store.keys()), (b"late".to_vec(), empty().keys()));
     }

@@ -9,7 +9,7 @@ mod files;
 mod pipeline;
 
 use crate::error::Result;
-use crate::folder::{Conditions, Durability};
+use crate::folder::{Conditions, Durability, NameInDirectory};
 use crate::{Access, Amendment, Change, FileError, Folder, Plain, Relay, Space, Step, Store};
 use parking_lot::Mutex;
 use quorate_rpc_types::folder::{
@@ -139,6 +139,10 @@ pub(crate) fn name(text: &str) -> Name {
     Name::new(text).unwrap()
 }
 
+pub(crate) fn place(directory: InodeNumber, text: &str) -> NameInDirectory {
+    NameInDirectory::new(directory, &name(text))
+}
+
 fn noise(seed: u64, length: usize) -> Vec<u8> {
     let mut bytes = vec![0; length];
     blake3::Hasher::new().update(&seed.to_le_bytes()).finalize_xof().fill(&mut bytes);
@@ -176,7 +180,7 @@ fn clear(relay: &Relay, directory: InodeNumber) {
         if child.kind == Kind::Directory {
             clear(relay, child.inode);
         }
-        relay.remove(directory, &child.name, child.kind == Kind::Directory).unwrap();
+        relay.remove(&place(directory, child.name.as_str()), child.kind == Kind::Directory).unwrap();
     }
 }
 

@@ -35,7 +35,7 @@ fn write_behind_shows_changes_at_once_and_folds_them_into_few_transactions() {
         write_and_close(&own, directory, "tmp", text.as_bytes());
         let number = own.walk(&[name("d"), name("tmp")]).unwrap();
         own.amend(number, Amendment { mode: Some(0o600), ..Amendment::default() }).unwrap();
-        own.rename((directory, &name("tmp")), (directory, &name(text)), true).unwrap();
+        own.rename(&place(directory, "tmp"), &place(directory, text), true).unwrap();
     }
     assert_eq!(
         (get(&own, directory, "b").unwrap(), relay(&store).list(ROOT).unwrap()),
@@ -63,7 +63,7 @@ fn acknowledged_changes_that_lose_a_race_are_kept_and_the_barrier_reports_it() {
     write_and_close(&own, mkdir(&own, ROOT, "d"), "inner", b"inner");
     write_and_close(&own, ROOT, "f", b"own");
     write_and_close(&own, ROOT, "alone", b"alone");
-    own.remove(ROOT, &name("removed"), false).unwrap();
+    own.remove(&place(ROOT, "removed"), false).unwrap();
     mkdir(&other, ROOT, "d");
     put(&other, ROOT, "f", b"theirs").and_then(|()| put(&other, ROOT, "removed", b"new")).unwrap();
     drop(release);

@@ -44,13 +44,11 @@ pub(crate) async fn page(
         Ok(page) => Ok(transaction_list::results(&explorer, &path, &filters, page, None).await),
         Err(error) => Err(error),
     };
+    let json = format!("/v1/collections/{collection}/records/{commitment}");
     let body = html! {
         h1 { "Private record" }
         (facts(&explorer.labels(), &record))
-        p.neighbours {
-            a href={ "/v1/collections/" (collection) "/records/" (commitment) } { "JSON" }
-            (verify::links("collection_record", &format!("collection={collection}&commitment={commitment}")))
-        }
+        (verify::json_and_proof(&json, "collection_record", &format!("collection={collection}&commitment={commitment}")))
         p.note {
             "The contents are not on the chain, and the explorer never shows them. "
             @if record.entry.erased || record.entry.is_expired(record.time_ms) { "The members' vaults no longer serve them." }
