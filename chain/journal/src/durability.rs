@@ -103,7 +103,8 @@ impl PendingSync {
             return Err(self.describe(failure));
         }
         self.durability.keep_in_place(&self.shared, &mut held)?;
-        // Records that were appended after `prepare_sync` may have missed this sync, so they do not count as durable (R61).
+        // Records that were appended after `prepare_sync` may have missed this sync, so they do not count as durable (rule
+        // R61 in `docs/internals/protocol.md`).
         self.durability.synced.store(self.sequence, Ordering::Release);
         Ok(())
     }

@@ -21,7 +21,7 @@ pub enum Error {
         source: io::Error,
     },
     /// Synced data differs from what was written. Repair it from peers, or retire the consensus key if this
-    /// journal is its vote log, which prevents double signing (R47).
+    /// journal is its vote log, which prevents double signing (rule R47 in `docs/internals/protocol.md`).
     #[error("{} is corrupt at byte {offset}: {what}", path.display())]
     Corrupt {
         /// The segment's file.

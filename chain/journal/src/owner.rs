@@ -17,8 +17,8 @@ pub enum Owner {
     /// The journal holds this chain's blocks. Blocks are certified, so any node's journal of the chain is
     /// acceptable.
     Chain(ChainId),
-    /// The journal is the vote log (a validator's double-sign protection) with this id (R47). The id is all
-    /// zeros on a node without a consensus key.
+    /// The journal is the vote log (a validator's double-sign protection) with this id (rule R47 in
+    /// `docs/internals/protocol.md`). The id is all zeros on a node without a consensus key.
     Votes([u8; 16]),
 }
 

@@ -355,7 +355,7 @@ impl Journal {
     }
 
     /// Durably replaces all records with one summary record, even if the files are damaged or deleted. A validator
-    /// restores its vote log this way (R47).
+    /// restores its vote log this way (rule R47 in `docs/internals/protocol.md`).
     ///
     /// The record's segment appears in one rename, above every other, and the others are then removed from the oldest on. After
     /// a failure or a power loss, the files are therefore unchanged, or end with this record. Only files whose end was read

@@ -74,11 +74,11 @@ fn format_of(data: &Path, chain: ChainId) -> Result<Option<u32>, LedgerError> {
 ///
 /// # Errors
 /// Returns [`LedgerError::OtherChain`], [`LedgerError::OtherFormat`], [`LedgerError::ChainFile`].
-pub(super) fn is_of(data: &Path, chain: ChainId) -> Result<bool, LedgerError> {
+pub(super) fn check_chain_file(data: &Path, chain: ChainId) -> Result<bool, LedgerError> {
     Ok(format_of(data, chain)?.is_some())
 }
 
-/// Returns whether an error of [`is_of`] comes from a damaged `chain` file, and not from another chain or release.
+/// Returns whether an error of [`check_chain_file`] comes from a damaged `chain` file, and not from another chain or release.
 pub(super) fn is_damage(data: &Path, error: &LedgerError) -> bool {
     match error {
         LedgerError::OtherChain { expected, found, .. } => {
@@ -96,7 +96,7 @@ pub(super) fn is_damage(data: &Path, error: &LedgerError) -> bool {
 }
 
 /// Durably and atomically writes the `chain` file with the latest data format, unless it has that already. Releases that
-/// lack the format then refuse the directory instead of misreading it (R69).
+/// lack the format then refuse the directory instead of misreading it (rule R69 in `docs/internals/protocol.md`).
 pub(super) fn claim(data: &Path, chain: ChainId) -> Result<(), LedgerError> {
     if matches!(format_of(data, chain), Ok(Some(FORMAT_LATEST))) {
         return Ok(());

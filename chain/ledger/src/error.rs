@@ -110,7 +110,8 @@ pub enum LedgerError {
     /// The caller tried to commit a block that it has not executed.
     #[error("block {0} has not been executed on top of the latest committed block")]
     NotExecuted(BlockHash),
-    /// The parent block ends its epoch, so it must be committed before a child can be executed (R45).
+    /// The parent block ends its epoch, so it must be committed before a child can be executed (rule R45 in
+    /// `docs/internals/protocol.md`).
     #[error("block {0} ends an epoch and must be committed before its child can be executed")]
     EpochEnd(BlockHash),
     /// The commit certificate, or the chain of headers that leads to the certified block, does not match the
@@ -247,16 +248,16 @@ pub enum StoreError {
 
 /// Describes a failure of the block journal or of a vote log, whose directory is named `votes` or `votes-ID`.
 fn journal_failure(error: &journal::Error) -> String {
-    let is_of_votes = |segment: &Path| {
+    let is_vote_log = |segment: &Path| {
         let directory = segment.parent().and_then(Path::file_name);
         directory.is_some_and(|name| name.as_encoded_bytes().starts_with(b"votes"))
     };
     match error {
-        journal::Error::Corrupt { path, .. } if is_of_votes(path) => format!(
+        journal::Error::Corrupt { path, .. } if is_vote_log(path) => format!(
             "cannot use the vote log: {error}. Its key must not vote again. Give the validator new keys with \
              `quorate validator renew`"
         ),
-        journal::Error::Io { path, .. } if is_of_votes(path) && error.is_damage() => format!(
+        journal::Error::Io { path, .. } if is_vote_log(path) && error.is_damage() => format!(
             "cannot use the vote log: {error}. If it stays unreadable, give the validator new keys with \
              `quorate validator renew`"
         ),

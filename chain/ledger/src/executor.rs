@@ -48,7 +48,8 @@ use std::sync::Arc;
 /// }
 /// ```
 pub trait BlockExecutor: fmt::Debug + Send + Sync {
-    /// Checks whether a validator may vote for a proposed block (R6). The default applies the native rules.
+    /// Checks whether a validator may vote for a proposed block (rule R6 in `docs/internals/protocol.md`). The default
+    /// applies the native rules.
     ///
     /// `authentic` returns true for the transactions whose signatures the caller has already verified. Blocks that come
     /// with a commit certificate may be executed without this check.
@@ -62,6 +63,7 @@ pub trait BlockExecutor: fmt::Debug + Send + Sync {
         block: &Block,
         authentic: &dyn Fn(TransactionId) -> bool,
     ) -> Result<(), BlockError> {
+        // From protocol version 4 on, a chain can name a service (custom logic), which this executor must have.
         if block.header.version >= 4 {
             self.services().of_chain(state)?;
         }

@@ -110,7 +110,7 @@ impl LongCommit {
             (!self.references.is_empty()).then_some(self.commit.body).into_iter().map(|position| {
                 let (kind, body) = journal.read(position)?;
                 let is_own = kind == BODY
-                    && front::<Header>(&body, position)
+                    && decode_front::<Header>(&body, position)
                         .is_ok_and(|header| header.hash() == self.commit.block);
                 let changes = is_own.then(|| references::resolve(&self.references, &body)).flatten();
                 changes.ok_or_else(|| another_record(journal, position, "block"))
@@ -166,9 +166,9 @@ pub(super) fn write_commit(
         return Ok((append(COMMIT, &bytes)?, bytes.len() as u64));
     }
     let none = Changes::default();
-    let front = length(&CommitRef { changes: &none, ..*commit }) + length(&references);
+    let fixed_bytes = length(&CommitRef { changes: &none, ..*commit }) + length(&references);
     // References cannot move to other records, so they must never make the last record too long.
-    if !references.is_empty() && front > bytes_max / 2 {
+    if !references.is_empty() && fixed_bytes > bytes_max / 2 {
         return write_commit(append, bytes_max, commit, &[]);
     }
     let is_referenced = |entry: &Entry| references.binary_search_by(|one| one.key.cmp(&entry.key)).is_ok();
@@ -176,16 +176,17 @@ pub(super) fn write_commit(
     let mut own: Vec<Change<'_>> = entries.map(|entry| (&entry.key, &entry.value)).collect();
     let mut others = Vec::new();
     let mut written: u64 = references.iter().map(|reference| u64::from(reference.bytes)).sum();
-    // The count of the empty changes in `front` stands for the count of the empty `others`.
-    if references.is_empty() || front + length(&own) > bytes_max {
+    // `fixed_bytes` includes the length prefix of an empty list of changes, which accounts for that of an empty `others`.
+    if references.is_empty() || fixed_bytes + length(&own) > bytes_max {
+        // The keys up to `Validators`, such as the parameters, always stay in the commit record.
         let moved = own.split_off(own.partition_point(|(key, _)| **key <= StateKey::Validators));
         let mut rest = &moved[..];
         while !rest.is_empty() {
-            let (next, behind) = rest.split_at(fitting(rest, bytes_max.min(CHANGES_BYTES_MAX)));
+            let (next, later) = rest.split_at(fitting(rest, bytes_max.min(CHANGES_BYTES_MAX)));
             let bytes = encode(next);
             others.push(append(CHANGES, &bytes)?);
             written += bytes.len() as u64;
-            rest = behind;
+            rest = later;
         }
     }
     let CommitRef { height, block, body, certificate, path, result, receipts, .. } = commit;
@@ -283,7 +284,10 @@ pub(super) fn read_body_of(
 
 /// Decodes only the start of a record's payload, which is the header of a block body or the height of a
 /// commit.
-pub(super) fn front<T: BorshDeserialize>(mut payload: &[u8], position: Position) -> Result<T, LedgerError> {
+pub(super) fn decode_front<T: BorshDeserialize>(
+    mut payload: &[u8],
+    position: Position,
+) -> Result<T, LedgerError> {
     T::deserialize(&mut payload).map_err(|_| missing(position, "block"))
 }
 
@@ -297,7 +301,7 @@ pub(super) fn first_commit(journal: &journal::Reader) -> Result<Option<Height>, 
     for entry in journal.scan(journal.first()) {
         let entry = entry?;
         if is_commit(entry.kind) {
-            return front(&entry.payload, entry.position).map(Some);
+            return decode_front(&entry.payload, entry.position).map(Some);
         }
     }
     Ok(None)
@@ -375,9 +379,9 @@ mod tests {
         assert_eq!((BODY, COMMIT, CHANGES, LONG_COMMIT, COMPACT_COMMIT), (1, 2, 3, 4, 5));
         let places = [Position { segment: 3, offset: 8 }, Position { segment: 4, offset: 512 }];
         let long = LongCommit { commit: commit(), others: places.to_vec(), references: Vec::new() };
-        let behind = "02000000 0300000000000000 0800000000000000 0400000000000000 0002000000000000";
-        let behind = hex::decode(behind.replace(' ', "")).unwrap();
-        let bytes = [encode(&commit()), behind].concat();
+        let later = "02000000 0300000000000000 0800000000000000 0400000000000000 0002000000000000";
+        let later = hex::decode(later.replace(' ', "")).unwrap();
+        let bytes = [encode(&commit()), later].concat();
         assert_eq!(decode_commit(COMPACT_COMMIT, &[&bytes[..], &[0; 4]].concat()).as_ref(), Ok(&long));
         assert_eq!(bytes, encode(&(commit().as_ref(), &long.others)));
         assert_eq!(decode_commit(LONG_COMMIT, &bytes), Ok(long));

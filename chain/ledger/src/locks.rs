@@ -17,7 +17,7 @@ pub(super) enum Rank {
     ConsumerFiles,
     /// The lock on the position of the scrub, the background check of stored data. It is held while the scrub
     /// reads a Merkle tree leaf or a block.
-    Walk,
+    ScrubPosition,
     /// The right to write into the state store. It is held while one slice of a batch is written.
     WriteState,
     /// The right to write state entries into sled, and to fold recently written ones into pages, which pack

@@ -94,7 +94,7 @@ pub(super) fn catch_up(
     if sources.catalog.is_pruned() && applied.scan_from < journal.first() {
         return Err(damaged(applied.height, "the state store needs blocks that have been pruned"));
     }
-    let kept = store.saved_tree().filter(|kept| kept.applied.scan_from >= journal.first());
+    let saved = store.saved_tree().filter(|saved| saved.applied.scan_from >= journal.first());
     let manifest = store.manifest();
     manifest.check(applied.index, applied.height)?;
     let level = level.min(applied.index);
@@ -111,9 +111,10 @@ pub(super) fn catch_up(
         runs: Writer::new(store, manifest, level)?,
         // Verify the leaves that opening reads, so that damage near the parameters is found during replay and
         // not later.
-        touched: kept.as_ref().map(|_| READ_FIRST.iter().map(StateKey::hash).collect()),
+        touched: saved.as_ref().map(|_| READ_FIRST.iter().map(StateKey::hash).collect()),
     };
-    let from = kept.as_ref().map_or(applied.scan_from, |kept| kept.applied.scan_from.min(applied.scan_from));
+    let from =
+        saved.as_ref().map_or(applied.scan_from, |saved| saved.applied.scan_from.min(applied.scan_from));
     for entry in journal.scan(from) {
         let entry = entry?;
         let undecoded = |error: quorate_types::codec::DecodeError| damaged(replay.tip.height, &error.0);
@@ -126,7 +127,7 @@ pub(super) fn catch_up(
             journal_records::CHANGES => {}
             kind if journal_records::is_commit(kind) => {
                 let found = journal_records::decode_commit(kind, &entry.payload).map_err(undecoded)?;
-                replay.touch(kept.as_ref(), &found)?;
+                replay.record_changed_keys(saved.as_ref(), &found)?;
                 if found.commit.height > applied.height {
                     replay.commit(&found, entry.position)?;
                 }
@@ -140,14 +141,18 @@ pub(super) fn catch_up(
     replay.write()?;
     let tip = replay.tip.height;
     replay.bodies.retain(|_, (height, _)| *height > tip);
-    let (tree, from_kept_tree) = replay.tree(kept)?;
+    let (tree, from_kept_tree) = replay.tree(saved)?;
     let Replay { tip, runs, bodies, replayed, .. } = replay;
     Ok(Replayed { tip, tree, runs, bodies, replayed, from_kept_tree })
 }
 
 impl Replay<'_> {
-    fn touch(&mut self, kept: Option<&TreeFile>, found: &LongCommit) -> Result<(), LedgerError> {
-        let later = kept.is_some_and(|kept| found.commit.height > kept.applied.height);
+    fn record_changed_keys(
+        &mut self,
+        saved: Option<&TreeFile>,
+        found: &LongCommit,
+    ) -> Result<(), LedgerError> {
+        let later = saved.is_some_and(|saved| found.commit.height > saved.applied.height);
         if let Some(touched) = self.touched.as_mut().filter(|_| later) {
             touched.extend(found.commit.changes.iter().map(|entry| entry.key.hash()));
             for changes in found.others(&self.journal.reader()) {
@@ -212,10 +217,10 @@ impl Replay<'_> {
 
     /// Restores the Merkle tree of the stored state, and checks its root against the tip's certified root.
     /// Also returns whether the saved tree could be used.
-    fn tree(&mut self, kept: Option<TreeFile>) -> Result<(Tree, bool), LedgerError> {
+    fn tree(&mut self, saved: Option<TreeFile>) -> Result<(Tree, bool), LedgerError> {
         let certified = self.tip.result.state_root.0;
-        if let (Some(kept), Some(touched)) = (kept, self.touched.take()) {
-            match kept.tree.refreshed(&StoredLeaves(self.store), touched) {
+        if let (Some(saved), Some(touched)) = (saved, self.touched.take()) {
+            match saved.tree.refreshed(&StoredLeaves(self.store), touched) {
                 Ok(tree) if tree.root() == certified => return Ok((tree, true)),
                 Ok(_) => {
                     tracing::warn!(
@@ -319,7 +324,7 @@ pub(super) fn reindex(
         let block = read_body_of(&journal.reader(), place.hash, place.body)?;
         let commit = Commit { record: record.as_ref(), position: place.commit, block: &block };
         let entries = commit.run_entries(level).into_iter();
-        next.enter(entries.filter(|(entry, _)| !entry.index.is_kept(indexed)));
+        next.add_run_entries(entries.filter(|(entry, _)| !entry.index.is_kept(indexed)));
         next.applied.height = Height(height);
         if next.bytes >= REPLAY_BATCH_BYTES || height == tip.0 {
             write(store, runs, &std::mem::replace(&mut next, batch(height)))?;

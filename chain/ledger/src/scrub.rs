@@ -81,7 +81,7 @@ impl Scrub {
     pub(super) fn new(shared: Arc<Shared>, store_directory: Option<&Path>) -> Self {
         Self {
             shared,
-            position: Mutex::new(Rank::Walk, Position::default()),
+            position: Mutex::new(Rank::ScrubPosition, Position::default()),
             status: Mutex::new(Rank::Progress, ScrubStatus::default()),
             file: store_directory.map(|directory| directory.join(SCRUB_POSITION)),
         }
@@ -104,7 +104,7 @@ impl Scrub {
             Err(error) => self.handle_error(error),
             Ok(()) => {}
         }
-        self.show(position.place);
+        self.publish_progress(position.place);
         match checked {
             Err(error) if !error.is_index_rebuilding() => Err(error),
             _ => Ok(position.place != Place::Start),
@@ -150,7 +150,7 @@ impl Scrub {
     }
 
     /// Publishes the progress of a pass that continues at `place`.
-    fn show(&self, place: Place) {
+    fn publish_progress(&self, place: Place) {
         let mut status = self.status.lock();
         status.running = place != Place::Start;
         match place {

@@ -82,7 +82,7 @@ pub(super) struct EpochStart {
     pub(super) validators: ValidatorSet,
 }
 
-/// Returns the next epoch and its validator set, if these changes end an epoch (R45).
+/// Returns the next epoch and its validator set, if these changes end an epoch (rule R45 in `docs/internals/protocol.md`).
 pub(super) fn next_epoch(changes: &Changes) -> Option<(Epoch, &ValidatorSet)> {
     match changes.value(&StateKey::Validators) {
         Some(StateValue::Validators(epoch, validators)) => Some((*epoch, validators)),

@@ -22,7 +22,8 @@ pub struct Tip {
     pub timestamp_ms: TimestampMs,
     /// The result of executing the block, including the state root.
     pub result: BlockResult,
-    /// The commit certificate of the block or of a descendant (R22). It is `None` at height 0.
+    /// The commit certificate of the block or of a descendant (rule R22 in `docs/internals/protocol.md`). It is `None` at
+    /// height 0.
     pub certificate: Option<CommitCertificate>,
     /// Whether the block is the last of its epoch (R45).
     pub ends_epoch: bool,

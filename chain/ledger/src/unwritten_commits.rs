@@ -133,11 +133,11 @@ impl Batch {
     /// sorted files.
     pub(super) fn index(&mut self, commit: &Commit<'_>, runs: Vec<Row>) {
         index_entries(commit).into_iter().for_each(|(key, value)| self.put(key, value));
-        self.enter(runs);
+        self.add_run_entries(runs);
     }
 
     /// Adds the sorted entries that one block contributes to the index files.
-    pub(super) fn enter(&mut self, entries: impl IntoIterator<Item = (RunKey, RunValue)>) {
+    pub(super) fn add_run_entries(&mut self, entries: impl IntoIterator<Item = (RunKey, RunValue)>) {
         let rows: Vec<Row> = entries.into_iter().collect();
         self.bytes += size_of_val(&*rows);
         self.runs.add(rows);
@@ -168,7 +168,7 @@ impl Batch {
         self.index.range(first.clone()..=last.clone())
     }
 
-    pub(super) fn entered(&self, key: &RunKey) -> Option<&RunValue> {
+    pub(super) fn run_value(&self, key: &RunKey) -> Option<&RunValue> {
         self.runs.get(key)
     }
 

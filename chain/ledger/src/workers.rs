@@ -9,7 +9,8 @@ use std::sync::Arc;
 /// The number of entries or receipts from which hashing them on the workers saves more time than waking the workers costs.
 pub(crate) const PARALLEL_FROM: usize = 256;
 
-/// A pool of threads that compute hashes and subtrees. Results do not depend on their number (R63).
+/// A pool of threads that compute hashes and subtrees. Results do not depend on their number (rule R63 in
+/// `docs/internals/protocol.md`).
 ///
 /// The default has no threads, and runs all jobs on the calling thread. Clones share the threads.
 #[derive(Clone, Debug, Default)]
@@ -24,16 +25,15 @@ impl Workers {
         if count < 2 {
             return Ok(Self::default());
         }
-        let mempool =
-            ThreadPoolBuilder::new().num_threads(count).thread_name(|index| format!("block-{index}"));
+        let pool = ThreadPoolBuilder::new().num_threads(count).thread_name(|index| format!("block-{index}"));
         let failed = |error| LedgerError::Failed(format!("cannot start a worker thread: {error}"));
-        Ok(Self(Some(Arc::new(mempool.build().map_err(failed)?))))
+        Ok(Self(Some(Arc::new(pool.build().map_err(failed)?))))
     }
 
     /// Returns the number of jobs that can run at the same time.
     #[must_use]
     pub fn count(&self) -> usize {
-        self.0.as_ref().map_or(1, |mempool| mempool.current_num_threads())
+        self.0.as_ref().map_or(1, |pool| pool.current_num_threads())
     }
 
     /// Returns these workers for a job with many items, and no threads for a job with few.
@@ -47,9 +47,9 @@ impl Workers {
         job: impl FnOnce() -> A + Send,
         own: impl FnOnce() -> B,
     ) -> (A, B) {
-        let Some(mempool) = &self.0 else { return (job(), own()) };
+        let Some(pool) = &self.0 else { return (job(), own()) };
         let mut result = A::default();
-        let own = mempool.in_place_scope(|scope| {
+        let own = pool.in_place_scope(|scope| {
             scope.spawn(|_| result = job());
             own()
         });
@@ -60,7 +60,7 @@ impl Workers {
 impl Parallel for Workers {
     fn map<T: Sync, R: Send>(&self, items: &[T], job: impl Fn(&T) -> R + Sync + Send) -> Vec<R> {
         match &self.0 {
-            Some(mempool) if items.len() > 1 => mempool.install(|| items.par_iter().map(job).collect()),
+            Some(pool) if items.len() > 1 => pool.install(|| items.par_iter().map(job).collect()),
             _ => items.iter().map(job).collect(),
         }
     }

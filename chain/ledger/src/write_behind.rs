@@ -1,4 +1,4 @@
-//! Writes committed blocks (the tail) into the state store in the background, in small slices. Between
+//! Writes committed blocks into the state store in the background, in small slices. Between
 //! slices, it merges index files, rebuilds damaged ones, and looks for deleted files.
 
 mod index_repair;
@@ -154,8 +154,8 @@ impl WriteBehind {
     /// Advances each merge of index files by at most `max` entries, and publishes the current files to
     /// readers. Returns whether files remain to be merged or removed.
     fn merge(&self, write_state: &mut WriteState, max: usize) -> Result<bool, LedgerError> {
-        let show = |runs: &Arc<_>| self.shared.show_runs(runs);
-        self.run_or_stop(|| write_state.runs.work(max, show))?;
+        let publish = |runs: &Arc<_>| self.shared.publish_runs(runs);
+        self.run_or_stop(|| write_state.runs.work(max, publish))?;
         let busy = write_state.runs.is_busy();
         self.merging.store(busy, Ordering::Relaxed);
         Ok(busy)

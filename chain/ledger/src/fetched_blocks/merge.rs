@@ -4,7 +4,7 @@ use super::{Batch, FetchedBlock, MERGED, MERGING, abandon};
 use crate::error::{LedgerError, damaged};
 use crate::file_io::{failed, remove_directory};
 use crate::journal_records::{
-    BODY, CommitRecord, Reference, append_commit, front, is_commit, read_body_of, read_long_commit,
+    BODY, CommitRecord, Reference, append_commit, decode_front, is_commit, read_body_of, read_long_commit,
 };
 use crate::snapshot::{Kind, SnapshotCatalog};
 use quorate_journal::{Disk, FsDisk, Journal, Options, Owner, Position, Reader};
@@ -105,13 +105,14 @@ impl Successor {
         Ok(())
     }
 
-    /// Appends the later blocks of the old journal, and its uncommitted bodies (R43).
+    /// Appends the later blocks of the old journal, and its uncommitted bodies (rule R43 in `docs/internals/protocol.md`).
     fn copy(&mut self, own: &Reader) -> Result<(), LedgerError> {
         let mut uncommitted = BTreeMap::new();
         for entry in own.scan(own.first()) {
             let entry = entry?;
             if entry.kind == BODY {
-                uncommitted.insert(entry.position, front::<Header>(&entry.payload, entry.position)?.height);
+                uncommitted
+                    .insert(entry.position, decode_front::<Header>(&entry.payload, entry.position)?.height);
             } else if is_commit(entry.kind) {
                 self.copy_block(own, entry.position)?;
             }

@@ -1,4 +1,5 @@
-//! The blocks below the ledger's first one that a [`Backfill`](crate::Backfill) has fetched, until they join the journal (R77).
+//! The blocks below the ledger's first one that a [`Backfill`](crate::Backfill) has fetched, until they join the journal
+//! (rule R77 in `docs/internals/protocol.md`).
 //!
 //! ```text
 //!  bases/N.blocks ──┬─► merging/ ─► merged/ ─► moving/ ─► the journal
@@ -50,7 +51,7 @@ pub(crate) type Batch = Vec<FetchedBlock>;
 /// Durably stores a batch under the height of its lowest block. An empty batch needs no file.
 pub(crate) fn save(catalog: &SnapshotCatalog, batch: &Batch) -> Result<(), LedgerError> {
     let Some(lowest) = batch.last() else { return Ok(()) };
-    catalog.directory.keep(Kind::Blocks, lowest.block.header.height.0, batch)?;
+    catalog.directory.write_once(Kind::Blocks, lowest.block.header.height.0, batch)?;
     catalog.directory.sync()
 }
 

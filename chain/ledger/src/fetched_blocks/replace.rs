@@ -5,7 +5,7 @@ use super::{MERGED, MOVING, abandon, discard};
 use crate::data_directory::{journal_directory, store_directory};
 use crate::error::{LedgerError, damaged};
 use crate::file_io::{failed, remove_directory};
-use crate::journal_records::{first_commit, front, is_commit, starts_above};
+use crate::journal_records::{decode_front, first_commit, is_commit, starts_above};
 use crate::snapshot::{Kind, SnapshotCatalog};
 use crate::store::SledStore;
 use quorate_journal::{DamageScan, Disk, FsDisk, Owner, Position, Reader, segment_number};
@@ -117,7 +117,7 @@ fn last_commit_from(journal: &Reader, from: Position) -> Result<Option<Commit>, 
     for entry in journal.scan(from) {
         let entry = entry?;
         if is_commit(entry.kind) {
-            last = Some(front(&entry.payload, entry.position)?);
+            last = Some(decode_front(&entry.payload, entry.position)?);
         }
     }
     Ok(last)

@@ -4,7 +4,7 @@
 //! A row of that table is one page. Its key is the run's name, followed by the page's first key except in the first page.
 //! Its value is 1 and the first key of the next page, or 0 in the last page, followed by the keys and values.
 //!
-//! R66: the rows are given up only after all run files are durable.
+//! The rows are removed only after all run files are durable (rule R66 in `docs/internals/protocol.md`).
 
 use super::build::RunBuilder;
 use super::file::{EntryVisitor, RunFile};

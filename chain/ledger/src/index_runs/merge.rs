@@ -30,12 +30,13 @@ impl Merge {
         need: RequiredSpace,
     ) -> Result<Self, RunError> {
         let cursors = files.iter().map(|file| ForwardCursor::seek(Arc::clone(file), &[]));
-        let entries = Merged::new(cursors.collect::<Result<_, _>>()?, false)?;
+        let reverse = false;
+        let entries = Merged::new(cursors.collect::<Result<_, _>>()?, reverse)?;
         Ok(Self { inputs, output: RunBuilder::new(directory, output), need, entries })
     }
 
     /// Checks whether this merge's inputs belong to the same index and merge level as `run`.
-    pub(super) fn is_of(&self, run: &Run) -> bool {
+    pub(super) fn is_at_level_of(&self, run: &Run) -> bool {
         self.inputs.first().is_some_and(|input| (input.index, input.level) == (run.index, run.level))
     }
 
@@ -56,6 +57,7 @@ impl Merge {
 
 /// Returns the height of the block that added an entry (see `state_and_index_updates.rs`).
 fn height_of(index: Index, key: &[u8], value: &[u8]) -> u64 {
+    // A history key has the height after a 32-byte account id. The other indexes have it at the start of the value.
     let height = match index {
         Index::Hashes | Index::Transactions => value.first_chunk().copied().map(u64::from_le_bytes),
         Index::History => key[32..].first_chunk().copied().map(u64::from_be_bytes),

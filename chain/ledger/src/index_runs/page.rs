@@ -87,6 +87,7 @@ impl Encoder {
 
     /// Returns the first key of a page that is not empty.
     pub(super) fn first_key(&self) -> &[u8] {
+        // The first entry starts with one byte for its shared prefix, which is empty, so its whole key follows.
         &self.entries[1..=self.last_key.len()]
     }
 

@@ -1,7 +1,8 @@
 //! Writes the index runs, which are the sorted, immutable files that hold the indexes.
 //!
-//! R64: a checkpoint lists a run only after its file and its name are durable. A file is removed only after a checkpoint
-//! without it is durable, and when no reader has it open.
+//! A checkpoint of the store lists a run only after its file and its name are durable (rule R64 in
+//! `docs/internals/protocol.md`). A file is removed only after a checkpoint without it is durable, and when no reader has it
+//! open.
 
 use super::build::{FinishedRun, RunBuilder};
 use super::file::{RunError, RunFile};
@@ -123,7 +124,7 @@ impl Writer {
     }
 
     fn is_level_full(&self, merge: &Merge) -> bool {
-        self.runs.manifest.runs().iter().filter(|run| merge.is_of(run)).count() > RUNS_A_LEVEL_MAX
+        self.runs.manifest.runs().iter().filter(|run| merge.is_at_level_of(run)).count() > RUNS_A_LEVEL_MAX
     }
 
     fn add(&mut self, (run, file): FinishedRun) {
@@ -264,7 +265,7 @@ impl Writer {
         damaged: Run,
         (run, file): FinishedRun,
     ) -> Result<(), StoreError> {
-        // R64: the last checkpoint may already list this name, so the next one would not sync it.
+        // Sync now, because the last checkpoint may already list this name, so that the next one would not sync it (R64).
         file.as_ref().map_or(Ok(()), |file| file.sync())?;
         self.directory.sync()?;
         let has_same_name = file.is_some() && run.first == damaged.first;
@@ -362,8 +363,8 @@ impl Writer {
     }
 }
 
-/// Divides consecutive index runs into their merge levels, the oldest first. A run that newer ones have
-/// overtaken while it was damaged counts as one of their level.
+/// Divides consecutive index runs into their merge levels, the oldest first. A damaged run is not merged, so newer
+/// runs can reach a higher level than it has. It then counts as a run of their level.
 fn levels(mut runs: &[Run]) -> Vec<&[Run]> {
     let mut levels = Vec::new();
     while let Some(newest) = runs.last() {

@@ -1,7 +1,8 @@
-//! Fetches the blocks below the ledger's first one that the retention settings cover, from the newest to the oldest (R77).
+//! Fetches the blocks below the ledger's first one that the retention settings cover, from the newest to the oldest (rule
+//! R77 in `docs/internals/protocol.md`).
 //!
 //! Each block has the hashes of its parent and of the parent's result, so the ledger's own first block authenticates all earlier
-//! ones. The work can therefore end at any height, and needs no peer's word on which blocks exist.
+//! ones. The work can therefore end at any height, and trusts no peer's claim about which blocks exist.
 
 use super::downloads::{Fetch, ProvenBlock};
 use super::outcomes::{FetchOutcome, Outcome, OutcomeSources};
@@ -10,7 +11,7 @@ use crate::fetched_blocks::{self, Batch, FetchedBlock};
 use crate::journal_records::length;
 use crate::reader::Reader;
 use crate::shared::JournalDamage;
-use crate::snapshot::{Kind, MISSING_BLOCKS_PREFIX, SnapshotCatalog, Throttle, rest};
+use crate::snapshot::{Kind, MISSING_BLOCKS_PREFIX, SnapshotCatalog, Throttle, pause_or_cancel};
 use crate::snapshots_and_pruning::UpkeepOptions;
 use quorate_types::block::Header;
 use quorate_types::execution::Executed;
@@ -205,8 +206,8 @@ impl Backfill {
         outcome: FetchOutcome<'_>,
         pace: Throttle<'_>,
     ) -> Result<BackfillStep, LedgerError> {
-        let enough = self.reader.tip().validators.quorum().one_honest();
-        let step = self.advance(OutcomeSources::new(peers, enough, outcome), fetch, pace);
+        let agreeing_min = self.reader.tip().validators.quorum().one_honest();
+        let step = self.advance(OutcomeSources::new(peers, agreeing_min, outcome), fetch, pace);
         if step.is_err() {
             self.report_obstacle("its own disk or ledger has failed, and its log gives the cause");
         }
@@ -222,7 +223,7 @@ impl Backfill {
         if !self.is_retained(self.newest) {
             return Self::give_up(self.reader.snapshot_catalog()).map(|()| BackfillStep::Expired);
         }
-        // Without its marker, the next start would take the gap for the operator's choice.
+        // Without the marker file, the next start would assume that the operator has chosen to drop the missing blocks.
         if !self.reader.snapshot_catalog().directory.has(Kind::Gap)? {
             self.reader.snapshot_catalog().directory.mark(Kind::Gap, 0)?;
         }
@@ -246,7 +247,7 @@ impl Backfill {
         let Some(fetched) = self.download(&mut outcome_sources, fetch, pace)? else {
             return self.block(&format!(
                 "fewer than {} other validators supply it. They may be unreachable, have pruned it or run release 0.6.0",
-                outcome_sources.enough
+                outcome_sources.agreeing_min
             ));
         };
         self.report(&format!("It is fetching them, and has reached block {}", self.next.height));
@@ -300,7 +301,7 @@ impl Backfill {
             return Ok(None);
         };
         for peer in 0..outcome_sources.order.len() {
-            rest(pace)?;
+            pause_or_cancel(pace)?;
             let Some((block, path, certificate)) = fetch(peer, self.next.height).into_iter().next() else {
                 continue;
             };

@@ -1,4 +1,4 @@
-//! Encodes a commit so that it fits where the damaged one was.
+//! Encodes a block's commit record so that it fits into the place of a damaged one in the journal.
 //!
 //! Nodes store different certificates for the same block, and may or may not refer to long values in its body. The longest
 //! encoding that fits is used, which is the length of the original whenever the peer's certificate allows that.
@@ -127,6 +127,7 @@ impl Encoder<'_> {
         let mut positions = Vec::new();
         let mut at = self.missing.place.commit;
         for (.., payload) in records.iter().rev().skip(1) {
+            // The journal pads each record to a multiple of 8 bytes.
             let bytes = (RECORD_HEADER_BYTES + payload.len() as u64).next_multiple_of(8);
             at = match at.offset.checked_sub(bytes).filter(|offset| *offset >= SEGMENT_HEADER_BYTES) {
                 Some(offset) => Position { offset, ..at },

@@ -4,14 +4,14 @@ use super::missing::DamagedBlock;
 use super::outcomes::{FetchOutcome, OutcomeSources};
 use crate::error::LedgerError;
 use crate::reader::Reader;
-use crate::snapshot::{Throttle, rest};
+use crate::snapshot::{Throttle, pause_or_cancel};
 use quorate_types::block::{Block, Header, transactions_root};
 use quorate_types::certificate::{CommitCertificate, PATH_HEADERS_MAX, check_path};
 use quorate_types::codec::List;
 use quorate_types::ids::{BlockHash, Height, ResultHash};
 use std::collections::VecDeque;
 
-/// The headers that lead from a block to a certified descendant (R22).
+/// The headers that lead from a block to a certified descendant (rule R22 in `docs/internals/protocol.md`).
 pub(super) type Path = List<Header, 0, PATH_HEADERS_MAX>;
 
 /// A block, the headers that lead from it to a certified descendant, and a commit certificate. Nothing in it has been
@@ -73,7 +73,7 @@ impl<'a> Downloads<'a> {
         pace: Throttle<'_>,
     ) -> Result<Option<ProvenBlock>, LedgerError> {
         while *asked < self.peers {
-            rest(pace)?;
+            pause_or_cancel(pace)?;
             self.received.retain(|(block, ..)| block.header.height >= missing.height);
             let is_received =
                 self.received.front().is_some_and(|(block, ..)| block.header.height == missing.height);

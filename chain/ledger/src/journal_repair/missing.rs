@@ -1,9 +1,9 @@
 //! Finds the committed blocks whose records a damaged segment lacks, from the store's index of blocks.
 
 use crate::error::LedgerError;
-use crate::journal_records::{BODY, CHANGES, LongCommit, front, is_commit, read_commit_of};
+use crate::journal_records::{BODY, CHANGES, LongCommit, decode_front, is_commit, read_commit_of};
 use crate::shared::Shared;
-use crate::snapshot::{Throttle, rest};
+use crate::snapshot::{Throttle, pause_or_cancel};
 use crate::state_and_index_updates::BlockPlace;
 use quorate_journal::{Position, SegmentRepair};
 use quorate_types::Height;
@@ -25,7 +25,7 @@ pub(super) struct DamagedBlock {
 pub(super) fn belongs(shared: &Shared, position: Position, kind: u8, payload: &[u8]) -> bool {
     let place = |height: Height| shared.block_place(height).ok().flatten();
     match kind {
-        BODY => front::<Header>(payload, position).is_ok_and(|header| {
+        BODY => decode_front::<Header>(payload, position).is_ok_and(|header| {
             place(header.height).is_some_and(|place| place.body == position && place.hash == header.hash())
         }),
         // Changes directly precede their commit, so they need their own confirmation only if it is in a later segment.
@@ -40,13 +40,13 @@ pub(super) fn belongs(shared: &Shared, position: Position, kind: u8, payload: &[
             })
         }
         _ => {
-            let height = front::<Height>(payload, position).ok().filter(|_| is_commit(kind));
+            let height = decode_front::<Height>(payload, position).ok().filter(|_| is_commit(kind));
             height.and_then(place).is_some_and(|place| place.commit == position)
         }
     }
 }
 
-/// Returns the blocks that segment `number` lacks, in ascending order, and requires their records.
+/// Returns the blocks that segment `number` lacks, in ascending order, and reserves their records with [`SegmentRepair::require`].
 pub(super) fn blocks(
     shared: &Shared,
     number: u64,
@@ -61,7 +61,7 @@ pub(super) fn blocks(
         if segment.knows_all_records() {
             break;
         }
-        rest(pace)?;
+        pause_or_cancel(pace)?;
         let Some(place) = shared.block_place(height)? else { continue };
         let lacks_body = segment.require(place.body);
         let mut lacks_commit = segment.require(place.commit);
@@ -87,8 +87,9 @@ pub(super) fn blocks(
     Ok(missing)
 }
 
-/// Returns the height below which restoring a state for segment `number` is in vain, because the last commit before it is known to
-/// be damaged. New damage is left for the execution to report.
+/// Returns the lowest height from whose state the blocks of segment `number` can be reached by replaying the journal. That is the
+/// height of the last commit before the segment if this commit is known to be damaged, and otherwise 0. Damage that is not known
+/// yet is reported by the replay.
 pub(super) fn lowest_usable_state(shared: &Shared, number: u64) -> Result<Height, LedgerError> {
     let last = first_committed_from(shared, number, shared.tip().height)?.previous();
     let damaged = shared.journal.damaged_segments();

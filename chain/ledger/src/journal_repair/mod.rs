@@ -1,4 +1,5 @@
-//! Repairs the journal with blocks from peers, beside the writer and on a thread that the caller provides (R70).
+//! Repairs the journal with blocks from peers, beside the writer and on a thread that the caller provides (rule R70 in
+//! `docs/internals/protocol.md`).
 //!
 //! ```text
 //!  damaged segment ─► missing blocks ─► verified copy from a peer ─► body ──────────────────────┬─► repaired segment
@@ -67,7 +68,8 @@ pub struct JournalRepair {
     kept_bodies: KeptBodies,
 }
 
-/// Records the last block that the segments which were set aside are known to hold, and the bounds of their blocks.
+/// Reports on the journal segments that opening has set aside because of damage. `last` is the last block that they are known to
+/// hold, and `bounds` has upper bounds for the height and time of their blocks.
 fn report_set_aside(shared: &Shared, last: Height, bounds: (Height, TimestampMs)) {
     let mut status = shared.repair.lock();
     (status.set_aside_up_to, status.set_aside_bounds) = (last, bounds);

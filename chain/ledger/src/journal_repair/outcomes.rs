@@ -1,11 +1,12 @@
-//! Obtains a block's receipts and state changes from peers, if the state before the block cannot be restored (R70).
+//! Obtains a block's receipts and state changes from peers, if the state before the block cannot be restored (rule R70 in
+//! `docs/internals/protocol.md`).
 //!
 //! The certified result proves the receipts. Only the earlier state could prove the changes, so f + 1 validators must send
 //! the same bytes. One of them is honest, which also bounds the length of the download.
 
 use crate::error::LedgerError;
 use crate::reader::outcome_upload::{OutcomePart, PART_BYTES_MAX};
-use crate::snapshot::{Throttle, rest};
+use crate::snapshot::{Throttle, pause_or_cancel};
 use quorate_types::block::BlockResult;
 use quorate_types::codec::decode;
 use quorate_types::execution::Executed;
@@ -28,13 +29,13 @@ pub(super) struct OutcomeSources<'a> {
     /// The peers in the order in which they are asked. One that fails goes last, so that each block does not wait for it again.
     pub(super) order: Vec<usize>,
     /// The number of validators among which one is honest.
-    pub(super) enough: usize,
+    pub(super) agreeing_min: usize,
     fetch: FetchOutcome<'a>,
 }
 
 impl<'a> OutcomeSources<'a> {
-    pub(super) fn new(peers: usize, enough: usize, fetch: FetchOutcome<'a>) -> Self {
-        Self { order: (0..peers).collect(), enough, fetch }
+    pub(super) fn new(peers: usize, agreeing_min: usize, fetch: FetchOutcome<'a>) -> Self {
+        Self { order: (0..peers).collect(), agreeing_min, fetch }
     }
 
     /// Returns the outcome of a block whose result has the hash `certified`, or `None` if too few validators agree on one.
@@ -46,14 +47,14 @@ impl<'a> OutcomeSources<'a> {
     ) -> Result<Option<Outcome>, LedgerError> {
         let mut senders = BTreeMap::<_, Vec<_>>::new();
         for peer in self.order.clone() {
-            rest(pace)?;
+            pause_or_cancel(pace)?;
             let Some(first) = (self.fetch)(peer, height, 0) else {
                 self.order.sort_by_key(|other| *other == peer);
                 continue;
             };
             let agreeing = senders.entry((first.digest, first.total_bytes)).or_default();
             agreeing.push((peer, first));
-            if agreeing.len() < self.enough {
+            if agreeing.len() < self.agreeing_min {
                 continue;
             }
             for (sender, first) in agreeing {
@@ -77,7 +78,7 @@ impl<'a> OutcomeSources<'a> {
         let mut whole = first.bytes.to_vec();
         // Short parts cannot prolong the download.
         for _ in 1..first.total_bytes.div_ceil(PART_BYTES_MAX as u64) {
-            rest(pace)?;
+            pause_or_cancel(pace)?;
             let Some(part) = (self.fetch)(peer, height, whole.len() as u64) else { return Ok(None) };
             whole.extend_from_slice(&part.bytes);
         }

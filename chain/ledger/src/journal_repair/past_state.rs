@@ -12,7 +12,7 @@ use crate::journal_records::read_commit_of;
 use crate::reader::Reader;
 use crate::replay::{StoredLeaves, pairs_below};
 use crate::shared::Shared;
-use crate::snapshot::{Snapshot, Throttle, rest};
+use crate::snapshot::{Snapshot, Throttle, pause_or_cancel};
 use crate::state_and_index_updates::{state_entry, state_value};
 use crate::store::{SledStore, Store, Table};
 use quorate_types::block::{Block, BlockResult};
@@ -61,7 +61,7 @@ impl<'a> PastStates<'a> {
         let catalog = &self.shared.catalog;
         self.state.as_ref().is_some_and(|state| (lowest..height).contains(&state.height))
             || (lowest == Height::ZERO && self.genesis.is_some() && !catalog.is_pruned())
-            || catalog.good().iter().any(|snapshot| (lowest..height).contains(&snapshot.id.height))
+            || catalog.intact().iter().any(|snapshot| (lowest..height).contains(&snapshot.id.height))
     }
 
     /// Executes a committed block, and checks that its result has the hash `certified`.
@@ -89,7 +89,7 @@ impl<'a> PastStates<'a> {
 
     /// Returns the latest state below `height` that is at hand.
     fn state_below(&mut self, height: Height, pace: Throttle<'_>) -> Result<State, Obstacle> {
-        let snapshot = self.shared.catalog.good().into_iter().rfind(|snapshot| snapshot.id.height < height);
+        let snapshot = self.shared.catalog.intact().into_iter().rfind(|snapshot| snapshot.id.height < height);
         let from = snapshot.as_ref().map_or(Height::ZERO, |snapshot| snapshot.id.height);
         if let Some(state) = self.state.take().filter(|state| (from..height).contains(&state.height)) {
             return Ok(state);
@@ -159,9 +159,9 @@ impl State {
         snapshot: &Snapshot,
         pace: Throttle<'_>,
     ) -> Result<Self, Obstacle> {
-        let file = snapshot.note_damage(shared.catalog.file(snapshot))?;
-        for row in snapshot.note_damage(file.table())? {
-            for item in snapshot.note_damage(file.items(&row))? {
+        let file = snapshot.mark_if_damaged(shared.catalog.file(snapshot))?;
+        for row in snapshot.mark_if_damaged(file.table())? {
+            for item in snapshot.mark_if_damaged(file.items(&row))? {
                 self.set(item.pair.0, Some(item.bytes), pace)?;
             }
         }
@@ -170,7 +170,7 @@ impl State {
 
     /// Applies the next block's changes from the journal. They are absolute values, so a failed call can be repeated.
     fn follow_journal(&mut self, shared: &Shared, pace: Throttle<'_>) -> Result<(), Obstacle> {
-        rest(pace)?;
+        pause_or_cancel(pace)?;
         let height = self.height.next();
         let found =
             shared.read_block(height, |place| read_commit_of(&shared.journal, place.hash, place.commit))?;
@@ -185,6 +185,7 @@ impl State {
 
     fn execute(&mut self, reader: &Reader, block: &Block, pace: Throttle<'_>) -> Result<Outcome, Obstacle> {
         self.write(pace)?;
+        // A chain can name a service (custom logic) only from protocol version 4 on.
         if block.header.version >= 4 {
             check_service(&*self, reader.executor().services(), block.header.height)?;
         }
@@ -223,7 +224,7 @@ impl State {
     fn write(&mut self, pace: Throttle<'_>) -> Result<(), Obstacle> {
         for (key, entry) in &self.batch {
             self.store.set(Table::State, &key.0, entry.as_deref())?;
-            rest(pace)?;
+            pause_or_cancel(pace)?;
         }
         if let Some(tree) = &mut self.tree {
             *tree = tree

@@ -1,4 +1,6 @@
-//! Reads the blocks in the segments that opening has set aside (R71). Some of them may be the last good copies.
+//! Reads the blocks in journal segments that were *set aside*. If the state cannot be restored past a damaged segment, opening the
+//! ledger takes that segment and all later ones out of the journal (rule R71 in `docs/internals/protocol.md`). They may hold
+//! the last intact copies of their blocks.
 
 use super::downloads::UnverifiedBlock;
 use crate::error::LedgerError;

@@ -1,6 +1,6 @@
 //! Verifies all stored data against the genesis document and the commit certificates while the ledger is in
-//! use (R54). The scrub finds accidental damage. This audit also finds deliberate changes that have valid
-//! checksums.
+//! use (rule R54 in `docs/internals/protocol.md`). The scrub finds accidental damage. This audit also finds deliberate
+//! changes that have valid checksums.
 //!
 //! Each block names its parent and the parent's result, so the tip's certificate proves all blocks. The other
 //! blocks' certificates are needed only by peers and clients, and take longer than everything else, so a
@@ -96,9 +96,9 @@ impl Reader {
 
     fn audit_epochs(&self, tip: &Tip, progress: Progress<'_>) -> Result<LightClient, LedgerError> {
         let first = &self.snapshot_catalog().first_validators;
-        let begins_so = self.validators_of(Epoch::ZERO)?.as_ref() == Some(first);
+        let matches_genesis = self.validators_of(Epoch::ZERO)?.as_ref() == Some(first);
         require(
-            begins_so,
+            matches_genesis,
             Height::ZERO,
             "the stored validator set of epoch 0 differs from the genesis document",
         )?;
@@ -126,15 +126,17 @@ impl Reader {
     /// that epoch.
     fn audit_snapshots(&self, light: &LightClient) -> Result<(), LedgerError> {
         for snapshot in
-            self.snapshot_catalog().good().iter().filter(|snapshot| snapshot.id.epoch <= light.epoch())
+            self.snapshot_catalog().intact().iter().filter(|snapshot| snapshot.id.epoch <= light.epoch())
         {
             let height = snapshot.id.height;
-            let note = &snapshot.note;
-            verify(light, &note.certified)?;
-            let follow =
-                note.headers().zip(note.earlier.iter()).all(|(child, parent)| child.parent == parent.hash());
+            let manifest = &snapshot.manifest;
+            verify(light, &manifest.certified)?;
+            let follow = manifest
+                .headers()
+                .zip(manifest.earlier.iter())
+                .all(|(child, parent)| child.parent == parent.hash());
             require(
-                follow && note.certified.header.height == height,
+                follow && manifest.certified.header.height == height,
                 height,
                 "the headers that are stored with a state snapshot do not belong to it",
             )?;
@@ -142,9 +144,9 @@ impl Reader {
                 let (last, next) = self.snapshot_catalog().needed_end(epoch)?;
                 verify(light, &last)?;
                 let is_end = last.header.epoch == epoch && last.result.next_set_hash == next.hash();
-                let leads_on = light.validators(epoch.next()).is_ok_and(|set| *set == next);
+                let is_next_set = light.validators(epoch.next()).is_ok_and(|set| *set == next);
                 require(
-                    is_end && leads_on,
+                    is_end && is_next_set,
                     height,
                     "a validator set change that is stored with a state snapshot does not match the chain",
                 )?;

@@ -1,4 +1,5 @@
-//! R54: verifies the state changes that the journal records for each block.
+//! Verifies the state changes that the journal records for each block, as part of the audit of stored data (rule R54 in
+//! `docs/internals/protocol.md`).
 //!
 //! No certificate covers these records, but state snapshots, a rebuilt store and the block stream are made from them. The
 //! audit applies them to a Merkle tree of hashes, block by block, and compares each root with the block's certified one.
@@ -6,7 +7,7 @@
 use super::Reader;
 use crate::error::{LedgerError, damaged, missing_block};
 use crate::journal_records::{LongCommit, read_long_commit};
-use crate::snapshot::{Snapshot, Throttle, rest};
+use crate::snapshot::{Snapshot, Throttle, pause_or_cancel};
 use quorate_types::Height;
 use quorate_types::genesis::GenesisState;
 use quorate_types::state::tree::{self, KeyHash, LeafSource, Pair, Prefix, Tree, ValueHash};
@@ -42,7 +43,7 @@ impl Reader {
     /// Returns [`LedgerError::Damaged`] for the first block with false changes, and otherwise fails as [`Self::audit`].
     pub fn audit_changes(&self, genesis: &GenesisState, pace: Throttle<'_>) -> Result<bool, LedgerError> {
         let tip = self.tip().height;
-        // Each further round follows a pruning run that has overtaken the audit.
+        // If pruning removes a block before the audit reaches it, the audit starts again from a later snapshot.
         'start: loop {
             let Some((start, mut tree)) = self.oldest_state(genesis, pace)? else {
                 tracing::warn!(
@@ -51,7 +52,7 @@ impl Reader {
                 return Ok(false);
             };
             for height in (start.0 + 1..=tip.0).map(Height) {
-                rest(pace)?;
+                pause_or_cancel(pace)?;
                 if self.is_too_large(&tree) {
                     tracing::warn!(
                         from = height.0,
@@ -96,7 +97,7 @@ impl Reader {
         }
         for snapshot in self
             .snapshot_catalog()
-            .good()
+            .intact()
             .iter()
             .filter(|snapshot| snapshot.id.height.next() >= self.first_block())
         {
@@ -119,7 +120,7 @@ impl Reader {
             }
             let hashes = file.items(&row)?.into_iter().map(|item| (item.pair.0, Some(item.pair.1)));
             tree = update(&tree, &hashes.collect())?;
-            rest(pace)?;
+            pause_or_cancel(pace)?;
         }
         Ok(tree)
     }
@@ -132,7 +133,8 @@ impl Reader {
     ) -> Result<(tree::Digest, Hashes), LedgerError> {
         let found: LongCommit = read_long_commit(&self.shared.journal, position)?;
         let mut hashes = Hashes::new();
-        // Readers apply the records in different orders, and take parameters and validators from the commit alone.
+        // No key may occur twice, because readers apply the records in different orders. The keys up to `Validators`, such as
+        // the parameters, must be in the commit record itself, because readers look for them only there.
         let mut add = |changes: &Changes, is_commit: bool| {
             for entry in changes.iter() {
                 let value = entry.value.as_ref().map(|value| value_hash(&entry.key, value));

@@ -19,7 +19,7 @@ struct Entry<T> {
 
 impl<T> Keyed for Entry<T> {
     type Key = Height;
-    // The constant is for the slot, the hash table, the reference counts and the allocator's rounding.
+    // The 128 bytes are for the slot, the hash table, the reference counts and the allocator's rounding.
     const OVERHEAD_BYTES: usize = size_of::<T>() + 128;
 
     fn key(&self) -> &Height {

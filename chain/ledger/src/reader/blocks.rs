@@ -27,7 +27,8 @@ pub struct CommittedBlock {
     pub result: BlockResult,
     /// The commit certificate of this block, or of the last header in `path` if that is not empty.
     pub certificate: CommitCertificate,
-    /// The headers that lead from this block to a certified descendant (R22). It is usually empty.
+    /// The headers that lead from this block to a certified descendant (rule R22 in `docs/internals/protocol.md`). It is
+    /// usually empty.
     pub path: List<Header, 0, PATH_HEADERS_MAX>,
     /// The receipts of the block's transactions, in block order.
     pub receipts: Vec<Receipt>,

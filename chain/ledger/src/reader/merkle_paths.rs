@@ -67,6 +67,7 @@ impl Tree {
         }
         let mut siblings = Vec::new();
         for size in (0..).map(|level| 1 << level).take_while(|size| *size < count) {
+            // At each level, the sibling is the other subtree of the pair, whose number differs in the lowest bit.
             let start = ((index as usize / size) ^ 1) * size;
             // The last subtree of a level can be incomplete, or have no sibling.
             if start < count {

@@ -184,8 +184,8 @@ impl Reader {
         Ok(self.validators_of(epoch)?.map(|validators| (epoch, validators)))
     }
 
-    /// Returns the last block of an epoch, whose certificate ended it (R46). Returns `None` if the epoch has
-    /// not ended or the block is pruned. [`Self::end_of`] also works after pruning.
+    /// Returns the last block of an epoch, whose certificate ended it (rule R46 in `docs/internals/protocol.md`). Returns
+    /// `None` if the epoch has not ended or the block is pruned. [`Self::end_of`] also works after pruning.
     ///
     /// # Errors
     /// Fails if the journal or the store cannot be read.

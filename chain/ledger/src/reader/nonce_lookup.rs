@@ -16,11 +16,12 @@ const PAGE: usize = 64;
 enum SearchResult {
     /// The account's last block in the range contains the transaction with the requested nonce.
     Found(Box<TransactionRecord>),
+    /// The account's last block in the range lacks that nonce. The values are its height and the highest nonce in it.
     Other(Height, Nonce),
     /// The account sent no transaction in the range.
     Nothing,
     /// The search gave up, because too many blocks had only other accounts' transactions.
-    Hidden,
+    GaveUp,
 }
 
 impl Reader {
@@ -40,7 +41,7 @@ impl Reader {
         while low.next() < high {
             match self.search_range(account, nonce, low.next()..below)? {
                 SearchResult::Found(found) => return Ok(Some(*found)),
-                SearchResult::Hidden => return Ok(None),
+                SearchResult::GaveUp => return Ok(None),
                 SearchResult::Other(height, other) if other > nonce => high = height,
                 SearchResult::Other(..) | SearchResult::Nothing => low = below.previous(),
             }
@@ -82,7 +83,7 @@ impl Reader {
                 }
                 passed += 1;
                 if passed > PASSED_MAX {
-                    return Ok(SearchResult::Hidden);
+                    return Ok(SearchResult::GaveUp);
                 }
             }
             below = last;

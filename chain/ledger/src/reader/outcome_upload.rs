@@ -1,4 +1,5 @@
-//! Supplies a block's result, receipts and state changes in parts, to a peer that cannot compute them (R70).
+//! Supplies a block's *outcome* (its result, receipts and state changes) in parts, to a peer that needs it to repair its journal
+//! and cannot compute it (rule R70 in `docs/internals/protocol.md`).
 
 use super::Reader;
 use crate::locks::{Mutex, Rank};

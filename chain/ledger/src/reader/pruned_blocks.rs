@@ -3,7 +3,7 @@
 
 use super::{Reader, another_block};
 use crate::error::{LedgerError, missing_block};
-use crate::journal_records::front;
+use crate::journal_records::decode_front;
 use crate::snapshot::SnapshotCatalog;
 use quorate_types::certificate::CertifiedHeader;
 use quorate_types::proof::EpochEnd;
@@ -55,18 +55,18 @@ impl Reader {
             return Ok(Some(header));
         }
         let kept = self.shared.read_block(height, |place| {
-            let header: Header = front(&self.shared.journal.read(place.body)?.1, place.body)?;
+            let header: Header = decode_front(&self.shared.journal.read(place.body)?.1, place.body)?;
             if header.hash() == place.hash { Ok(header) } else { Err(another_block(height, place.hash)) }
         })?;
-        let noted = || {
+        let from_snapshot = || {
             let snapshots = self.snapshot_catalog().snapshots();
             snapshots
                 .iter()
-                .flat_map(|snapshot| snapshot.note.headers())
+                .flat_map(|snapshot| snapshot.manifest.headers())
                 .find(|one| one.height == height)
                 .cloned()
         };
-        Ok(kept.or_else(noted).filter(|_| height <= self.tip().height))
+        Ok(kept.or_else(from_snapshot).filter(|_| height <= self.tip().height))
     }
 
     /// Returns the header, result and certificate of a stored block, or of the block at a state snapshot's
@@ -75,13 +75,13 @@ impl Reader {
     /// # Errors
     /// Fails if the journal or the store cannot be read.
     pub fn certified(&self, height: Height) -> Result<Option<CertifiedHeader>, LedgerError> {
-        let noted = || self.snapshot_catalog().at(height).filter(|_| height <= self.tip().height);
+        let from_snapshot = || self.snapshot_catalog().at(height).filter(|_| height <= self.tip().height);
         let kept = self.block(height)?.map(|block| block.certified());
-        Ok(kept.or_else(|| noted().map(|snapshot| snapshot.note.certified.clone())))
+        Ok(kept.or_else(|| from_snapshot().map(|snapshot| snapshot.manifest.certified.clone())))
     }
 
-    /// Returns the certified last header of an epoch and the next validator set (R46), even if the block is
-    /// pruned. Returns `None` if the epoch has not ended.
+    /// Returns the certified last header of an epoch and the next validator set (rule R46 in `docs/internals/protocol.md`),
+    /// even if the block is pruned. Returns `None` if the epoch has not ended.
     ///
     /// # Errors
     /// Fails if the journal or the store cannot be read, or if the file that records the epoch's end is

@@ -11,9 +11,9 @@ impl Reader {
     #[must_use]
     pub fn snapshot_headers(&self) -> Vec<Header> {
         let heights = self.first_block().previous()..=self.tip().height;
-        let intact = self.snapshot_catalog().good();
+        let intact = self.snapshot_catalog().intact();
         let usable = intact.iter().filter(|snapshot| heights.contains(&snapshot.id.height));
-        usable.map(|snapshot| snapshot.note.certified.header.clone()).collect()
+        usable.map(|snapshot| snapshot.manifest.certified.header.clone()).collect()
     }
 
     /// Opens the state snapshot at `height`, and returns its entries in batches of at most 1 MiB. Each batch is verified
@@ -29,10 +29,10 @@ impl Reader {
         let pruned = || LedgerError::Pruned { first: self.first_block(), last: self.tip().height };
         let snapshot = self.snapshot_catalog().at(height).ok_or_else(pruned)?;
         let file = self.snapshot_catalog().file(&snapshot)?;
-        let rows = snapshot.note_damage(file.table())?;
+        let rows = snapshot.mark_if_damaged(file.table())?;
         Ok(rows.into_iter().map(move |row| {
             let undecodable = |_| damaged(height, "a snapshot entry cannot be decoded");
-            let items = snapshot.note_damage(file.items(&row))?;
+            let items = snapshot.mark_if_damaged(file.items(&row))?;
             items.iter().map(|item| decode(&item.bytes).map_err(undecodable)).collect()
         }))
     }

@@ -3,7 +3,7 @@
 use super::{PROGRESS_HEIGHTS, REPLAY_BATCH_BYTES, ReplayCallback, Sources, report_height, write};
 use crate::error::{LedgerError, StoreError, damaged};
 use crate::index_runs::Writer;
-use crate::journal_records::{self, front, read_body_of};
+use crate::journal_records::{self, decode_front, read_body_of};
 use crate::options::IndexLevel;
 use crate::snapshot::{Row, Snapshot, SnapshotCatalog, Task};
 use crate::state_and_index_updates::{Commit, epoch_entry, holding, state_entry};
@@ -23,7 +23,7 @@ pub(super) fn begin(
     level: IndexLevel,
     watch: ReplayCallback<'_>,
 ) -> Result<StoreCheckpoint, LedgerError> {
-    for snapshot in sources.catalog.good().iter().rev() {
+    for snapshot in sources.catalog.intact().iter().rev() {
         match at_snapshot(sources, snapshot, store, level, watch) {
             Ok(Some(applied)) => return Ok(applied),
             Err(error) if snapshot.is_intact() => return Err(error),
@@ -38,7 +38,7 @@ pub(super) fn begin(
     }
     // Any intact snapshot that remains lies above the journal's end. It is the only source of a state, so
     // complete its interrupted transfer now.
-    let above = sources.catalog.good().pop().ok_or_else(|| sources.catalog.no_snapshot())?;
+    let above = sources.catalog.intact().pop().ok_or_else(|| sources.catalog.no_snapshot())?;
     sources.catalog.skip_to(above.id.height.next())?;
     at_snapshot(sources, &above, store, level, watch)?.ok_or_else(|| sources.catalog.no_snapshot())
 }
@@ -88,7 +88,7 @@ fn at_snapshot(
 ) -> Result<Option<StoreCheckpoint>, LedgerError> {
     store.clear()?;
     set_epoch(store, Epoch::ZERO, Height::ZERO, &sources.genesis.validators)?;
-    for (last, set) in snapshot.note_damage(sources.catalog.ends(&snapshot.id))? {
+    for (last, set) in snapshot.mark_if_damaged(sources.catalog.ends(&snapshot.id))? {
         set_epoch(store, last.header.epoch.next(), last.header.height, &set)?;
     }
     let tree = load(sources.catalog, snapshot, store, watch)?;
@@ -107,17 +107,17 @@ fn load(
     store: &dyn Store,
     watch: ReplayCallback<'_>,
 ) -> Result<Tree, LedgerError> {
-    let file = snapshot.note_damage(catalog.file(snapshot))?;
-    let working = catalog.begin(Task::Loading, snapshot.id.height, snapshot.id.bytes);
+    let file = snapshot.mark_if_damaged(catalog.file(snapshot))?;
+    let progress = catalog.begin(Task::Loading, snapshot.id.height, snapshot.id.bytes);
     let mut load = |row: &Row| -> Result<Vec<Pair>, LedgerError> {
         report_height(watch, catalog.first().previous())?;
-        let items = snapshot.note_damage(file.items(row))?;
+        let items = snapshot.mark_if_damaged(file.items(row))?;
         let pairs = items.iter().map(|item| item.pair).collect();
         fill(store, items.into_iter().map(|item| (item.pair.0, item.bytes)))?;
-        working.advance(row.length.into());
+        progress.advance(row.length.into());
         Ok(pairs)
     };
-    let rows = snapshot.note_damage(file.table())?;
+    let rows = snapshot.mark_if_damaged(file.table())?;
     let mut failed = None;
     let ranges = rows.iter().map_while(|row| load(row).map_err(|error| failed = Some(error)).ok());
     let tree = Tree::build(ranges.fuse().flatten()).map_err(StateError::from)?;
@@ -144,12 +144,12 @@ fn index(
         let position = entry.position;
         let next = applied.height.next();
         if entry.kind == journal_records::BODY
-            && front::<Header>(&entry.payload, position)?.height > snapshot.id.height
+            && decode_front::<Header>(&entry.payload, position)?.height > snapshot.id.height
         {
             body_above.get_or_insert(position);
         }
         if !journal_records::is_commit(entry.kind)
-            || front::<Height>(&entry.payload, position)? < catalog.first()
+            || decode_front::<Height>(&entry.payload, position)? < catalog.first()
         {
             continue;
         }

@@ -60,7 +60,7 @@ impl Scrub {
             let _ = self.check_segment(segment);
         }
         *self.position.lock() = position;
-        self.show(position.place);
+        self.publish_progress(position.place);
         position.place != Place::Start
     }
 }

@@ -45,6 +45,7 @@ pub(crate) struct Cache<V> {
     places: HashTable<usize>,
     hashes: DefaultHashBuilder,
     slots: Slots<Slot<V>>,
+    /// The hand of the CLOCK algorithm, which is the next slot to consider for eviction.
     hand: usize,
     bytes: usize,
     bytes_max: usize,
@@ -117,6 +118,7 @@ impl<V: Keyed> Cache<V> {
         self.make_room(0);
     }
 
+    /// Removes the hash table's entry for a slot.
     fn unlist(&mut self, at: usize) {
         if let Ok(place) = self.places.find_entry(self.slots[at].hash, |place| *place == at) {
             place.remove();

@@ -41,6 +41,7 @@ impl RetainedState {
         Self { tip, tree, before, removed: Vec::new(), bytes }
     }
 
+    /// Records the balances that the block removed.
     pub(super) fn removing(mut self, mut removed: Vec<(AccountId, AssetId)>) -> Self {
         removed.sort_unstable();
         self.removed = removed;
@@ -57,6 +58,7 @@ impl RetainedState {
 /// Estimates the memory that a tree version does not share with its parent, which is the inner nodes on the
 /// paths to its changed keys.
 fn tree_bytes(keys: u64, changes: usize) -> usize {
+    // An inner node has 16 children, so `width` is the number of nodes in a level. Each change copies one node per level.
     let mut nodes = 0;
     let mut width = 1u64;
     while width * 16 < keys && width < 1 << 40 {
@@ -68,8 +70,8 @@ fn tree_bytes(keys: u64, changes: usize) -> usize {
 
 /// Estimates the memory of all inner nodes of a tree with the given number of keys.
 pub(super) fn whole_tree_bytes(keys: u64) -> u64 {
-    // Keys are hashes, so the nodes of a level split at about the same time: while their mean size goes from three quarters to
-    // five quarters of a full leaf.
+    // A level has `width` subtrees, and a leaf becomes an inner node when it overflows. Keys are hashes, so this happens to all
+    // leaves of a level while their mean size grows from three quarters to five quarters of a full leaf.
     let first = LEAF_KEYS_MAX as u64 * 3 / 4;
     let span = LEAF_KEYS_MAX as u64 / 2;
     let widths = std::iter::successors(Some(1u64), |width| width.checked_mul(16));

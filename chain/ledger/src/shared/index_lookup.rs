@@ -42,7 +42,7 @@ impl Shared {
     }
 
     /// Publishes the current index runs (files of sorted index entries) to readers.
-    pub(crate) fn show_runs(&self, runs: &Arc<RunSet>) {
+    pub(crate) fn publish_runs(&self, runs: &Arc<RunSet>) {
         if !Arc::ptr_eq(&self.runs(), runs) {
             *self.runs.write() = Arc::clone(runs);
         }
@@ -62,7 +62,7 @@ impl Shared {
 
     /// Returns the value at a key of an index that is stored in sorted files (runs), including unwritten
     /// entries.
-    fn entered<T: borsh::BorshDeserialize>(
+    fn run_value<T: borsh::BorshDeserialize>(
         &self,
         index: Index,
         key: &[u8],
@@ -107,7 +107,7 @@ impl Shared {
     }
 
     pub(crate) fn block_height(&self, hash: BlockHash) -> Result<Option<Height>, LedgerError> {
-        self.entered(Index::Hashes, &hash.0)
+        self.run_value(Index::Hashes, &hash.0)
     }
 
     pub(crate) fn transaction_place(
@@ -115,7 +115,7 @@ impl Shared {
         id: TransactionId,
     ) -> Result<Option<TransactionPlace>, LedgerError> {
         self.needs(IndexLevel::Tx, "transactions by id")?;
-        self.entered(Index::Transactions, &id.0)
+        self.run_value(Index::Transactions, &id.0)
     }
 
     /// Returns the ids that the transaction index does not have, in their given order.

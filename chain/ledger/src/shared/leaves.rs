@@ -16,12 +16,12 @@ const LEAF_READS_MAX: usize = 64;
 
 impl Shared {
     /// Returns the key hashes and value hashes under a prefix of the Merkle tree at `height`, or at the tip
-    /// for `None`. Each entry that is read from the store is also passed to `show`.
+    /// for `None`. Each entry that is read from the store is also passed to `on_read`.
     fn pairs(
         &self,
         height: Option<Height>,
         prefix: &Prefix,
-        mut show: impl FnMut(KeyHash, Vec<u8>),
+        mut on_read: impl FnMut(KeyHash, Vec<u8>),
     ) -> Result<Vec<Pair>, StateError> {
         let (first, last) = prefix.range();
         for _ in 0..LEAF_READS_MAX {
@@ -44,9 +44,10 @@ impl Shared {
             let stored = self.store.range(Table::State, &first.0, &last.0, max);
             for (key, entry) in stored.map_err(|error| self.failed(error))? {
                 let (hash, value) = pair(&key, &entry).map_err(|error| self.failed(error))?;
-                show(hash, entry);
+                on_read(hash, entry);
                 entries.entry(hash).or_insert(Some(value));
             }
+            // The result is valid only if no block has changed these keys while the store was read.
             let inner = self.inner();
             if seen < inner.history.first() {
                 return Err(inner.history.pruned());

@@ -88,8 +88,8 @@ pub(super) struct Shared {
     /// The reason why the rebuild of a damaged index file has to wait, if one does.
     pub(super) index_obstacle: Mutex<Option<String>>,
     failure: OnceLock<String>,
-    /// Held from a failure of the store until the store is marked as damaged. It has no rank, because a failure can
-    /// come under any lock. Its holder takes only locks under which no other lock is taken.
+    /// Held from a failure of the store until the store is marked as damaged. It is outside the lock order
+    /// (`locks.rs`), because a failure can occur under any lock. Its holder takes only locks under which no other lock is taken.
     marking: parking_lot::Mutex<()>,
 }
 
@@ -237,6 +237,7 @@ impl Shared {
         first
     }
 
+    /// Stops the ledger because the store has failed, and returns the error for the state read that met the failure.
     pub(super) fn failed(&self, error: StoreError) -> StateError {
         self.fail(&error.to_string());
         StateError::Store(error.to_string())
@@ -265,7 +266,7 @@ impl Shared {
             }
             let hash = hash.unwrap_or_else(|| key.hash());
             if let Some(entry) = inner.unwritten(&hash).cloned() {
-                inner.keep(&entry);
+                inner.cache_value(&entry);
                 return Ok(entry.value);
             }
             (hash, last, inner.history.at(last)?.tree.clone())
@@ -282,7 +283,7 @@ impl Shared {
                 return Err(self.failed(StoreError::Failed(what)));
             }
         };
-        inner.keep(&entry);
+        inner.cache_value(&entry);
         Ok(entry.value)
     }
 
@@ -409,10 +410,10 @@ impl Inner {
     }
 
     pub(super) fn unwritten_entry(&self, key: &RunKey) -> Option<&RunValue> {
-        self.batches().rev().find_map(|batch| batch.entered(key))
+        self.batches().rev().find_map(|batch| batch.run_value(key))
     }
 
-    fn keep(&mut self, entry: &Entry) {
+    fn cache_value(&mut self, entry: &Entry) {
         self.values.insert(entry.clone(), weight(entry));
     }
 }

@@ -35,7 +35,7 @@ pub(crate) struct RepairStatus {
     /// See [`JournalDamage::failed_attempts`].
     pub(crate) failed_attempts: u64,
     /// The height of the state store's last checkpoint before the ledger was opened, or of the next block if the vote log
-    /// shows a loss.
+    /// names a block body that the journal has lost.
     pub(crate) stored_up_to: Height,
     /// The last committed block that the segments which were set aside are known to hold.
     pub(crate) set_aside_up_to: Height,

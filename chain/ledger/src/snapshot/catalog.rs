@@ -5,7 +5,7 @@ use super::file::SnapshotFile;
 use super::files::{Kind, SnapshotDirectory, Throttle};
 use super::manifest_file::{EpochBoundary, SnapshotHeaders, SnapshotId, ends_digest};
 use super::status::{SnapshotStatus, Task, TaskProgress};
-use crate::data_directory::{is_of, journal_directory};
+use crate::data_directory::{check_chain_file, journal_directory};
 use crate::error::LedgerError;
 use crate::locks::{Mutex, Rank};
 use crate::tip::Tip;
@@ -27,7 +27,7 @@ const LOG_INTERVAL: Duration = Duration::from_secs(5);
 /// The first words of every report in [`SnapshotStatus::missing_blocks`], by which a client finds it among a node's health notes.
 pub const MISSING_BLOCKS_PREFIX: &str = "This node lacks blocks below";
 
-/// Returns the report on a gap below `first` that no [`Backfill`](crate::Backfill) has examined yet.
+/// Returns the report on missing blocks below `first`, until a [`Backfill`](crate::Backfill) decides whether to fetch them.
 fn unexamined_gap(first: Height) -> String {
     format!(
         "{MISSING_BLOCKS_PREFIX} {first}, and has not yet checked whether its retention settings cover them."
@@ -38,13 +38,14 @@ fn unexamined_gap(first: Height) -> String {
 #[derive(Debug)]
 pub(crate) struct Snapshot {
     pub(crate) id: SnapshotId,
-    pub(crate) note: SnapshotHeaders,
+    /// The certified headers that prove the snapshot, from its manifest file ([`Kind::Note`]).
+    pub(crate) manifest: SnapshotHeaders,
     damage: OnceLock<String>,
 }
 
 impl Snapshot {
-    fn new(id: SnapshotId, note: SnapshotHeaders) -> Arc<Self> {
-        Arc::new(Self { id, note, damage: OnceLock::new() })
+    fn new(id: SnapshotId, manifest: SnapshotHeaders) -> Arc<Self> {
+        Arc::new(Self { id, manifest, damage: OnceLock::new() })
     }
 
     pub(crate) fn is_intact(&self) -> bool {
@@ -53,7 +54,7 @@ impl Snapshot {
 
     /// Passes on the result of reading this snapshot, and marks the snapshot as damaged if the error reports
     /// damage.
-    pub(crate) fn note_damage<T>(&self, read: Result<T, LedgerError>) -> Result<T, LedgerError> {
+    pub(crate) fn mark_if_damaged<T>(&self, read: Result<T, LedgerError>) -> Result<T, LedgerError> {
         if let Err(LedgerError::Damaged { what, .. }) = &read
             && self.damage.set(what.clone()).is_ok()
         {
@@ -68,12 +69,13 @@ impl Snapshot {
 #[derive(Debug)]
 pub struct SnapshotCatalog {
     pub(crate) directory: SnapshotDirectory,
+    /// The validator set of the genesis document.
     pub(crate) first_validators: ValidatorSet,
     first: AtomicU64,
     snapshots: Mutex<BTreeMap<Height, Arc<Snapshot>>>,
     /// The status of the state snapshots that is reported to operators, except for the list of snapshots,
     /// which `status` adds.
-    shown: Mutex<SnapshotStatus>,
+    reported: Mutex<SnapshotStatus>,
 }
 
 impl SnapshotCatalog {
@@ -92,8 +94,8 @@ impl SnapshotCatalog {
         let mut snapshots = BTreeMap::new();
         // An older snapshot is useless, because the blocks between it and the tip are pruned.
         for height in directory.list(Kind::Note)?.into_iter().filter(|height| *height >= first - 1) {
-            if let Some((id, note)) = directory.read(Kind::Note, height)? {
-                snapshots.insert(Height(height), Snapshot::new(id, note));
+            if let Some((id, manifest)) = directory.read(Kind::Note, height)? {
+                snapshots.insert(Height(height), Snapshot::new(id, manifest));
             }
         }
         let missing_blocks = directory.has_gap()?.then(|| unexamined_gap(Height(first)));
@@ -102,7 +104,7 @@ impl SnapshotCatalog {
             first_validators: genesis.validators.clone(),
             first: AtomicU64::new(first),
             snapshots: Mutex::new(Rank::Snapshots, snapshots),
-            shown: Mutex::new(
+            reported: Mutex::new(
                 Rank::Snapshots,
                 SnapshotStatus { missing_blocks, ..SnapshotStatus::default() },
             ),
@@ -115,15 +117,19 @@ impl SnapshotCatalog {
     /// # Errors
     /// Fails like [`Self::open_with`], or if the directory has another chain or an unsupported format.
     pub fn open(data: &Path, genesis: &GenesisState) -> Result<Self, LedgerError> {
-        is_of(data, genesis.chain)?;
+        check_chain_file(data, genesis.chain)?;
         Self::open_with(Arc::new(quorate_journal::FsDisk), &journal_directory(data), genesis)
     }
 
     /// Syncs the state snapshots' manifest files before anything relies on them, because a killed process may
     /// have left them unsynced.
-    pub(crate) fn settle(&self) -> Result<(), LedgerError> {
+    pub(crate) fn sync_manifests(&self) -> Result<(), LedgerError> {
         for snapshot in self.snapshots() {
-            self.directory.keep(Kind::Note, snapshot.id.height.0, &(snapshot.id, snapshot.note.clone()))?;
+            self.directory.write_once(
+                Kind::Note,
+                snapshot.id.height.0,
+                &(snapshot.id, snapshot.manifest.clone()),
+            )?;
             self.directory.sync()?;
         }
         Ok(())
@@ -145,7 +151,7 @@ impl SnapshotCatalog {
     pub fn first_retained(&self) -> Height {
         // A gap is reported before the first block rises, so this order cannot miss it.
         let first = self.first();
-        if self.shown.lock().missing_blocks.is_some() { Height(1) } else { first }
+        if self.reported.lock().missing_blocks.is_some() { Height(1) } else { first }
     }
 
     /// Returns whether the first blocks are pruned, so that the state cannot be rebuilt from genesis.
@@ -158,7 +164,7 @@ impl SnapshotCatalog {
     /// intact. A snapshot must then come from peers.
     #[must_use]
     pub fn cannot_rebuild_state(&self) -> bool {
-        self.is_pruned() && self.good().is_empty()
+        self.is_pruned() && self.intact().is_empty()
     }
 
     pub(crate) fn no_snapshot(&self) -> LedgerError {
@@ -175,7 +181,7 @@ impl SnapshotCatalog {
     }
 
     /// Returns the state snapshots in which no damage has been found, in ascending order of height.
-    pub(crate) fn good(&self) -> Vec<Arc<Snapshot>> {
+    pub(crate) fn intact(&self) -> Vec<Arc<Snapshot>> {
         self.snapshots().into_iter().filter(|snapshot| snapshot.is_intact()).collect()
     }
 
@@ -188,12 +194,13 @@ impl SnapshotCatalog {
         LedgerError::Damaged { height, what }
     }
 
-    pub(crate) fn file(&self, Snapshot { id, note, .. }: &Snapshot) -> Result<SnapshotFile, LedgerError> {
+    pub(crate) fn file(&self, Snapshot { id, manifest, .. }: &Snapshot) -> Result<SnapshotFile, LedgerError> {
         let file = self.directory.open(Kind::Snapshot, id.height.0)?;
         let file = file.ok_or_else(|| self.missing(id.height, Kind::Snapshot, id.height.0))?;
-        Ok(SnapshotFile { file, chain: self.chain(), id: *id, root: note.certified.result.state_root })
+        Ok(SnapshotFile { file, chain: self.chain(), id: *id, root: manifest.certified.result.state_root })
     }
 
+    /// Reads the certified last header of an epoch and the next validator set, unless their file is missing or damaged.
     pub(crate) fn end(&self, epoch: Epoch) -> Result<Option<EpochBoundary>, LedgerError> {
         self.directory.read(Kind::End, epoch.0)
     }
@@ -205,7 +212,7 @@ impl SnapshotCatalog {
         self.snapshots()
             .iter()
             .filter(|snapshot| snapshot.id.epoch > epoch)
-            .fold(end, |end, snapshot| snapshot.note_damage(end))
+            .fold(end, |end, snapshot| snapshot.mark_if_damaged(end))
     }
 
     /// Reads the certified last headers of all epochs before a state snapshot. Fails if one of them or the
@@ -213,8 +220,8 @@ impl SnapshotCatalog {
     pub(crate) fn ends(&self, id: &SnapshotId) -> Result<Vec<EpochBoundary>, LedgerError> {
         let ends: Vec<_> =
             (0..id.epoch.0).map(|epoch| self.needed_end(Epoch(epoch))).collect::<Result<_, _>>()?;
-        let noted = self.directory.read::<(SnapshotId, SnapshotHeaders)>(Kind::Note, id.height.0)?;
-        let is_whole = noted.is_some() && ends_digest(&ends) == id.ends;
+        let manifest = self.directory.read::<(SnapshotId, SnapshotHeaders)>(Kind::Note, id.height.0)?;
+        let is_whole = manifest.is_some() && ends_digest(&ends) == id.ends;
         if is_whole { Ok(ends) } else { Err(self.missing(id.height, Kind::Note, id.height.0)) }
     }
 
@@ -233,8 +240,8 @@ impl SnapshotCatalog {
     }
 
     /// Returns the tip that the ledger has at a snapshot's height.
-    pub(crate) fn tip(&self, Snapshot { id, note, .. }: &Snapshot) -> Result<Tip, LedgerError> {
-        let header = &note.certified.header;
+    pub(crate) fn tip(&self, Snapshot { id, manifest, .. }: &Snapshot) -> Result<Tip, LedgerError> {
+        let header = &manifest.certified.header;
         let validators = match id.epoch {
             Epoch::ZERO => self.first_validators.clone(),
             epoch => self.needed_end(epoch.previous())?.1,
@@ -243,8 +250,8 @@ impl SnapshotCatalog {
             height: id.height,
             block: header.hash(),
             timestamp_ms: header.timestamp_ms,
-            result: note.certified.result,
-            certificate: Some(note.certified.commit.clone()),
+            result: manifest.certified.result,
+            certificate: Some(manifest.certified.commit.clone()),
             ends_epoch: header.epoch != id.epoch,
             epoch: id.epoch,
             validators: Arc::new(validators),
@@ -253,7 +260,7 @@ impl SnapshotCatalog {
 
     /// Reads and verifies a whole snapshot, and marks it if it is damaged.
     pub(crate) fn read(&self, snapshot: &Snapshot, pace: Throttle<'_>) -> Result<(), LedgerError> {
-        snapshot.note_damage(self.ends(&snapshot.id).and_then(|_| self.file(snapshot)?.check(drop, pace)))
+        snapshot.mark_if_damaged(self.ends(&snapshot.id).and_then(|_| self.file(snapshot)?.check(drop, pace)))
     }
 
     /// Reads and verifies all snapshots. Afterwards, [`Self::status`] reports which ones are damaged.
@@ -262,7 +269,7 @@ impl SnapshotCatalog {
     /// Fails on an I/O error that is not damage, or if `pace` cancels the check.
     pub fn check(&self, pace: Throttle<'_>) -> Result<(), LedgerError> {
         // Damage is recorded in the snapshot, so only other errors end the check.
-        self.good().iter().try_for_each(|snapshot| match self.read(snapshot, pace) {
+        self.intact().iter().try_for_each(|snapshot| match self.read(snapshot, pace) {
             Err(error) if snapshot.is_intact() => Err(error),
             _ => Ok(()),
         })
@@ -276,9 +283,9 @@ impl SnapshotCatalog {
     pub fn look_for_deleted_files(&self) -> Result<(), LedgerError> {
         for kind in [Kind::Snapshot, Kind::Note] {
             let present = self.directory.list(kind)?;
-            for snapshot in self.good().iter().filter(|snapshot| !present.contains(&snapshot.id.height.0)) {
+            for snapshot in self.intact().iter().filter(|snapshot| !present.contains(&snapshot.id.height.0)) {
                 let height = snapshot.id.height;
-                let _ = snapshot.note_damage::<()>(Err(self.missing(height, kind, height.0)));
+                let _ = snapshot.mark_if_damaged::<()>(Err(self.missing(height, kind, height.0)));
             }
         }
         self.restore_first()
@@ -288,7 +295,7 @@ impl SnapshotCatalog {
     pub(crate) fn restore_end(&self, end: &EpochBoundary) -> Result<(), LedgerError> {
         let epoch = end.0.header.epoch;
         if self.end(epoch)?.is_none() {
-            self.directory.keep(Kind::End, epoch.0, end)?;
+            self.directory.write_once(Kind::End, epoch.0, end)?;
             self.directory.sync()?;
         }
         Ok(())
@@ -303,35 +310,37 @@ impl SnapshotCatalog {
     }
 
     /// Adds a snapshot to the catalog. It counts only once it is durable and has been read back, together
-    /// with the last headers of all earlier epochs (R56).
+    /// with the last headers of all earlier epochs (rule R56 in `docs/internals/protocol.md`).
     pub(crate) fn add(
         &self,
         file: &SnapshotFile,
-        note: SnapshotHeaders,
+        manifest: SnapshotHeaders,
         ends: &[EpochBoundary],
         pace: Throttle<'_>,
     ) -> Result<(), LedgerError> {
         let id = file.id;
         if !InjectedBug::PruneBeforeReadBack.is_injected() {
-            let working = self.begin(Task::Checking, id.height, id.bytes);
-            file.check(|bytes| working.advance(bytes), pace)?;
+            let progress = self.begin(Task::Checking, id.height, id.bytes);
+            file.check(|bytes| progress.advance(bytes), pace)?;
         }
         for (epoch, end) in (0..).zip(ends) {
             // An abandoned transfer may have left an epoch end from another sequence of validator sets.
             if self.end(Epoch(epoch))?.is_some_and(|(last, _)| last.header != end.0.header) {
                 self.directory.remove(Kind::End, epoch)?;
             }
-            self.directory.keep(Kind::End, epoch, end)?;
+            self.directory.write_once(Kind::End, epoch, end)?;
         }
         self.directory.sync()?;
-        self.directory.keep(Kind::Note, id.height.0, &(id, note.clone()))?;
+        self.directory.write_once(Kind::Note, id.height.0, &(id, manifest.clone()))?;
         self.directory.sync()?;
         self.ends(&id)?;
-        self.snapshots.lock().insert(id.height, Snapshot::new(id, note));
+        self.snapshots.lock().insert(id.height, Snapshot::new(id, manifest));
         // A snapshot that only lacked an epoch end may be intact again now.
         for other in self.snapshots().iter().filter(|other| !other.is_intact()) {
             if self.read(other, pace).is_ok() {
-                self.snapshots.lock().insert(other.id.height, Snapshot::new(other.id, other.note.clone()));
+                self.snapshots
+                    .lock()
+                    .insert(other.id.height, Snapshot::new(other.id, other.manifest.clone()));
             }
         }
         Ok(())
@@ -339,8 +348,13 @@ impl SnapshotCatalog {
 
     /// Removes the snapshots that are older than the two newest intact ones at or below `tip`.
     pub(crate) fn trim(&self, tip: Height) -> Result<(), LedgerError> {
-        let older =
-            self.good().iter().rev().map(|snapshot| snapshot.id.height).filter(|at| *at <= tip).nth(KEPT - 1);
+        let older = self
+            .intact()
+            .iter()
+            .rev()
+            .map(|snapshot| snapshot.id.height)
+            .filter(|at| *at <= tip)
+            .nth(KEPT - 1);
         self.remove_below(older.unwrap_or_default())
     }
 
@@ -366,7 +380,7 @@ impl SnapshotCatalog {
                 let is_used = self.at(height).is_some() || (kind == Kind::Snapshot && begun == Some(height));
                 if kind == Kind::Sort || !is_used {
                     self.directory.remove(kind, height.0)?;
-                    // A note that outlives its snapshot would look like damage.
+                    // A manifest that outlives its snapshot would look like damage.
                     if kind == Kind::Note {
                         self.directory.sync()?;
                     }
@@ -410,31 +424,32 @@ impl SnapshotCatalog {
     pub fn status(&self) -> SnapshotStatus {
         let bases =
             self.snapshots().iter().map(|snapshot| (snapshot.id, snapshot.damage.get().cloned())).collect();
-        SnapshotStatus { bases, ..self.shown.lock().clone() }
+        SnapshotStatus { bases, ..self.reported.lock().clone() }
     }
 
     /// Reports why due snapshot work is delayed, or clears the report for `None`. A reason is logged only
     /// when it changes.
     pub fn wait(&self, why: Option<String>) {
-        let mut shown = self.shown.lock();
-        if let Some(why) = why.as_ref().filter(|_| shown.waits != why) {
+        let mut reported = self.reported.lock();
+        if let Some(why) = why.as_ref().filter(|_| reported.waits != why) {
             tracing::warn!(why, "work on state snapshots is delayed");
         }
-        shown.waits = why;
+        reported.waits = why;
     }
 
     pub(crate) fn report_missing_blocks(&self, report: Option<String>) {
-        self.shown.lock().missing_blocks = report;
+        self.reported.lock().missing_blocks = report;
     }
 
+    /// Reports the peers that failed during a state sync, each with the reason.
     pub(crate) fn blame(&self, blamed: BTreeMap<String, String>) {
-        self.shown.lock().blamed = blamed;
+        self.reported.lock().blamed = blamed;
     }
 
     /// Reports a long-running task in the status, until the returned guard is dropped.
     pub(crate) fn begin(&self, task: Task, height: Height, total: u64) -> TaskGuard<'_> {
         let now = Instant::now();
-        self.shown.lock().work =
+        self.reported.lock().work =
             Some(TaskProgress { task, height, done: 0, total, began: now, logged_at: now });
         tracing::info!(height = height.0, bytes = total, "{} a state snapshot", task.name());
         TaskGuard(self)
@@ -447,8 +462,8 @@ pub(crate) struct TaskGuard<'a>(&'a SnapshotCatalog);
 
 impl TaskGuard<'_> {
     pub(crate) fn advance(&self, bytes: u64) {
-        let mut shown = self.0.shown.lock();
-        let Some(work) = &mut shown.work else { return };
+        let mut reported = self.0.reported.lock();
+        let Some(work) = &mut reported.work else { return };
         work.done = work.total.min(work.done + bytes);
         if work.logged_at.elapsed() >= LOG_INTERVAL {
             work.logged_at = Instant::now();
@@ -467,6 +482,6 @@ impl TaskGuard<'_> {
 
 impl Drop for TaskGuard<'_> {
     fn drop(&mut self) {
-        self.0.shown.lock().work = None;
+        self.0.reported.lock().work = None;
     }
 }

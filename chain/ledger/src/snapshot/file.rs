@@ -5,7 +5,7 @@
 //! | magic (8) | chain id (32) | height (8) | ranges | rows, 77 bytes each | number of rows (4) |
 //! ```
 
-use super::files::{File, Throttle, rest};
+use super::files::{File, Throttle, pause_or_cancel};
 use super::manifest_file::SnapshotId;
 use super::range::{Item, RANGE_BYTES_MAX, Row};
 use super::table::{HEAD_BYTES, check_table};
@@ -15,6 +15,7 @@ use quorate_types::{ChainId, StateRoot};
 use std::fmt::Display;
 
 const MAGIC: [u8; 8] = *b"QRTBASE1";
+/// The encoded size of a [`Row`], which gives the location and digest of one range (a chunk of state entries).
 const ROW_BYTES: usize = 77;
 
 fn row_at(id: &SnapshotId, index: u32) -> u64 {
@@ -96,7 +97,7 @@ impl SnapshotFile {
         for row in self.table()? {
             self.items(&row)?;
             read(row.length.into());
-            rest(pace)?;
+            pause_or_cancel(pace)?;
         }
         Ok(())
     }

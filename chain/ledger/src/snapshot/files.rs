@@ -24,7 +24,8 @@ const BLOCKS_BYTES: u64 = 2 * 1024 * 1024 * 1024;
 /// [`LedgerError::Interrupted`].
 pub type Throttle<'a> = &'a mut dyn FnMut() -> ControlFlow<()>;
 
-pub(crate) fn rest(pace: Throttle<'_>) -> Result<(), LedgerError> {
+/// Calls `pace`, which may sleep, and fails with [`LedgerError::Interrupted`] if it cancels the work.
+pub(crate) fn pause_or_cancel(pace: Throttle<'_>) -> Result<(), LedgerError> {
     if pace().is_break() { Err(LedgerError::Interrupted) } else { Ok(()) }
 }
 
@@ -181,7 +182,7 @@ impl SnapshotDirectory {
 
     /// Writes a small file with a checksum, and syncs it. An intact existing file is kept, because a crash
     /// during its replacement would leave none.
-    pub(crate) fn keep<T>(&self, kind: Kind, number: u64, value: &T) -> Result<(), LedgerError>
+    pub(crate) fn write_once<T>(&self, kind: Kind, number: u64, value: &T) -> Result<(), LedgerError>
     where
         T: BorshSerialize + BorshDeserialize,
     {

@@ -32,7 +32,7 @@ pub use catalog::{MISSING_BLOCKS_PREFIX, SnapshotCatalog};
 pub(crate) use catalog::{Snapshot, TaskGuard};
 pub(crate) use file::{SnapshotFile, file_bytes};
 pub use files::Throttle;
-pub(crate) use files::{File, Kind, rest};
+pub(crate) use files::{File, Kind, pause_or_cancel};
 pub use manifest_file::SnapshotId;
 pub(crate) use manifest_file::{EARLIER_MAX, EpochBoundary, SnapshotHeaders, ends_digest};
 pub(crate) use range::{Item, RANGE_BYTES_MAX, Row, digest};

@@ -76,8 +76,8 @@ pub(crate) fn digest(prefix: &Prefix, mut pairs: &[Pair]) -> Digest {
     leaf_digest(pairs).unwrap_or_else(|| {
         inner_digest(&std::array::from_fn(|nibble| {
             let Some(child) = prefix.child(nibble as u8) else { return EMPTY };
-            let (below, behind) = pairs.split_at(pairs.partition_point(|pair| child.contains(&pair.0)));
-            pairs = behind;
+            let (below, later) = pairs.split_at(pairs.partition_point(|pair| child.contains(&pair.0)));
+            pairs = later;
             digest(&child, below)
         }))
     })

@@ -45,8 +45,8 @@ pub(crate) fn check_table(rows: &[Row], id: &SnapshotId, root: StateRoot) -> Res
 /// returns the digest of that subtree. A row that is out of order is never consumed.
 fn subtree(prefix: &Prefix, rows: &mut &[Row]) -> Digest {
     match rows.split_first() {
-        Some((row, behind)) if row.prefix == *prefix => {
-            *rows = behind;
+        Some((row, later)) if row.prefix == *prefix => {
+            *rows = later;
             row.digest
         }
         Some((row, _)) if row.prefix.depth() > prefix.depth() && prefix.contains(&row.prefix.range().0) => {

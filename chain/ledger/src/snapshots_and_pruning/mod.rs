@@ -7,7 +7,7 @@
 //! | `sort.rs` | an external merge sort of state changes by key hash |
 //! | `range_split.rs` | splits sorted entries into ranges |
 //! | `snapshot_builder.rs` | builds a snapshot from the previous one and the journal |
-//! | `prune.rs` | decides which blocks are pruned (R56) |
+//! | `prune.rs` | decides which blocks are pruned (rule R56 in `docs/internals/protocol.md`) |
 //! | `consumer_holds.rs` | the blocks that are retained for registered consumers |
 
 mod consumer_holds;
@@ -174,7 +174,8 @@ impl Upkeep {
     pub fn scrub(&mut self) -> Result<bool, LedgerError> {
         let catalog = &self.shared.catalog;
         let (height, next) = std::mem::take(&mut self.scrubbed);
-        let Some(snapshot) = catalog.good().into_iter().find(|snapshot| snapshot.id.height >= height) else {
+        let Some(snapshot) = catalog.intact().into_iter().find(|snapshot| snapshot.id.height >= height)
+        else {
             return Ok(false);
         };
         let next = if snapshot.id.height == height { next } else { 0 };
@@ -184,7 +185,7 @@ impl Upkeep {
                 file.table().and_then(|_| catalog.ends(&snapshot.id)).map(|_| (snapshot.id.height.next(), 0))
             }
         });
-        self.scrubbed = match snapshot.note_damage(read) {
+        self.scrubbed = match snapshot.mark_if_damaged(read) {
             Err(_) if !snapshot.is_intact() => (snapshot.id.height.next(), 0),
             read => read?,
         };

@@ -1,13 +1,13 @@
-//! Prunes old blocks (R56). A block is removed only if it lies below the older of two intact snapshots, below
-//! every retained or uncommitted block body, and below everything that the last checkpoint needs. Pruning
-//! waits for no peer, but it waits for local consumers of the block stream (`consumer_holds.rs`).
+//! Prunes old blocks (rule R56 in `docs/internals/protocol.md`). A block is removed only if it lies below the older of two
+//! intact snapshots, below every retained or uncommitted block body, and below everything that the last checkpoint needs.
+//! Pruning waits for no peer, but it waits for local consumers of the block stream (`consumer_holds.rs`).
 //!
 //! The snapshot catalog first records the new lowest height durably. All deletions follow from that record,
 //! and are repeated after a crash.
 
 use super::Upkeep;
 use crate::error::LedgerError;
-use crate::snapshot::{Snapshot, Throttle, rest};
+use crate::snapshot::{Snapshot, Throttle, pause_or_cancel};
 use crate::write_behind::WriteBehind;
 use crate::writer::Ledger;
 use quorate_journal::{Position, Pruner};
@@ -47,7 +47,7 @@ impl Upkeep {
                 .highest
                 .extend(self.shared.block_place(height)?.map(|place| (place.body.segment, height)));
             self.pruning.seen = height;
-            rest(pace)?;
+            pause_or_cancel(pace)?;
         }
         if let Some(older) = older {
             self.raise_first_block(older.id.height, applied.height)?;
@@ -64,7 +64,7 @@ impl Upkeep {
         let freed = if catalog.is_pruned() { pruning.journal.prune_before(needed)? } else { 0 };
         if pruning.swept < first {
             while pruning.write_behind.prune_slice(first)? {
-                rest(pace)?;
+                pause_or_cancel(pace)?;
             }
             pruning.swept = first;
             tracing::info!(first = first.0, freed_bytes = freed, "pruned old blocks");

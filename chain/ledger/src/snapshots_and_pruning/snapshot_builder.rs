@@ -8,7 +8,7 @@ use crate::error::{LedgerError, damaged, missing_block};
 use crate::shared::change_counter::changed_bytes;
 use crate::snapshot::{
     EARLIER_MAX, EpochBoundary, Item, Kind, Snapshot, SnapshotFile, SnapshotHeaders, SnapshotId, Task,
-    TaskGuard, Throttle, ends_digest, rest, table_digest,
+    TaskGuard, Throttle, ends_digest, pause_or_cancel, table_digest,
 };
 use crate::state_and_index_updates::state_entry;
 use quorate_types::codec::List;
@@ -30,7 +30,7 @@ fn changes_up_to(
         if let Some(entry) = entry
             && splitter.push(Item::new(key, entry))?
         {
-            rest(pace)?;
+            pause_or_cancel(pace)?;
         }
     }
     Ok(is_changed)
@@ -42,11 +42,11 @@ impl Upkeep {
     pub(super) fn make(&self, before: Option<&Snapshot>, pace: Throttle<'_>) -> Result<(), LedgerError> {
         let catalog = &self.shared.catalog;
         let BlocksSinceSnapshot { last: height, changed, .. } = self.counted;
-        let note = self.note(height)?;
+        let manifest = self.manifest(height)?;
         let ends = self.ends(height)?;
-        let working =
+        let progress =
             catalog.begin(Task::Making, height, changed + before.map_or(0, |snapshot| snapshot.id.bytes));
-        let mut sorted = self.sort(&working, pace)?;
+        let mut sorted = self.sort(&progress, pace)?;
         // This replaces a damaged snapshot that no peer could repair. Verify the previous one before
         // discarding the ranges that are still intact.
         if let Some(snapshot) = before.filter(|_| catalog.at(height).is_some()) {
@@ -58,15 +58,15 @@ impl Upkeep {
             self.options.range_bytes,
         );
         if let Some(snapshot) = before {
-            let file = snapshot.note_damage(catalog.file(snapshot))?;
-            for row in snapshot.note_damage(file.table())? {
-                for item in snapshot.note_damage(file.items(&row))? {
+            let file = snapshot.mark_if_damaged(catalog.file(snapshot))?;
+            for row in snapshot.mark_if_damaged(file.table())? {
+                for item in snapshot.mark_if_damaged(file.items(&row))? {
                     if !changes_up_to(item.pair.0, &mut sorted, &mut splitter, pace)? {
                         splitter.push(item)?;
                     }
                 }
-                working.advance(row.length.into());
-                rest(pace)?;
+                progress.advance(row.length.into());
+                pause_or_cancel(pace)?;
             }
         }
         changes_up_to(KeyHash([u8::MAX; 32]), &mut sorted, &mut splitter, pace)?;
@@ -80,14 +80,14 @@ impl Upkeep {
             ends: ends_digest(&ends),
         };
         let mut file =
-            SnapshotFile { file, chain: catalog.chain(), id, root: note.certified.result.state_root };
+            SnapshotFile { file, chain: catalog.chain(), id, root: manifest.certified.result.state_root };
         file.close(&rows)?;
-        catalog.add(&file, note, &ends, pace)?;
+        catalog.add(&file, manifest, &ends, pace)?;
         tracing::info!(height = height.0, bytes = id.bytes, ranges = id.ranges, "created a state snapshot");
         Ok(())
     }
 
-    fn sort(&self, working: &TaskGuard<'_>, pace: Throttle<'_>) -> Result<Sorted, LedgerError> {
+    fn sort(&self, progress: &TaskGuard<'_>, pace: Throttle<'_>) -> Result<Sorted, LedgerError> {
         let BlocksSinceSnapshot { after, last, .. } = self.counted;
         let mut sorter = Sorter::new(
             self.shared.catalog.directory.create(Kind::Sort, last.0, 0)?,
@@ -103,14 +103,14 @@ impl Upkeep {
                 for Entry { key, value } in changes.iter() {
                     sorter.push((key.hash(), value.as_ref().map(|value| state_entry(key, value))), pace)?;
                 }
-                working.advance(changed_bytes(changes));
-                rest(pace)
+                progress.advance(changed_bytes(changes));
+                pause_or_cancel(pace)
             })?;
         }
         sorter.finish()
     }
 
-    fn note(&self, height: Height) -> Result<SnapshotHeaders, LedgerError> {
+    fn manifest(&self, height: Height) -> Result<SnapshotHeaders, LedgerError> {
         let certified = self.reader.certified(height)?.ok_or_else(|| missing_block(height))?;
         let earlier =
             (1..height.0).rev().take(EARLIER_MAX).map_while(|at| self.reader.header(Height(at)).transpose());

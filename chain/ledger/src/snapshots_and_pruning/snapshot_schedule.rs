@@ -3,7 +3,7 @@
 use super::{BlocksSinceSnapshot, Upkeep};
 use crate::error::LedgerError;
 use crate::shared::change_counter::changed_bytes;
-use crate::snapshot::{Throttle, rest};
+use crate::snapshot::{Throttle, pause_or_cancel};
 use quorate_types::Height;
 
 /// Bytes that each block counts towards the next state snapshot in addition to its state changes, so that a
@@ -21,10 +21,10 @@ impl Upkeep {
         self.save_positions_if_due();
         let durable = self.shared.durable_height();
         self.shared.catalog.trim(durable)?;
-        let mut good = self.shared.catalog.good();
-        good.retain(|snapshot| snapshot.id.height <= durable);
-        let newer = good.pop();
-        let older = good.pop();
+        let mut intact = self.shared.catalog.intact();
+        intact.retain(|snapshot| snapshot.id.height <= durable);
+        let newer = intact.pop();
+        let older = intact.pop();
         self.prune(older.as_deref(), pace)?;
         self.genesis.take_if(|_| self.shared.catalog.is_pruned());
         let (after, bytes) = match (&newer, &self.genesis) {
@@ -35,7 +35,7 @@ impl Upkeep {
         if !self.count(after, durable, bytes.max(self.options.distance_bytes), pace)? {
             return Ok(false);
         }
-        // Every change may be a new entry, and is sorted on the disk with the hash of its key.
+        // Allow three times the changed bytes, because every change may be a new entry, and is also sorted on disk with its key hash.
         self.make_room(bytes + 3 * self.counted.changed, older.as_deref())?;
         let made = self.make(newer.as_deref(), pace);
         self.shared.catalog.sweep(None)?;
@@ -75,7 +75,7 @@ impl Upkeep {
         let mut bytes = 0;
         self.changes(height, |changes| {
             bytes += changed_bytes(changes);
-            rest(pace)
+            pause_or_cancel(pace)
         })?;
         Ok(bytes)
     }

@@ -3,7 +3,7 @@
 //! state root verifies the result.
 
 use crate::error::{LedgerError, damaged};
-use crate::snapshot::{File, Throttle, rest};
+use crate::snapshot::{File, Throttle, pause_or_cancel};
 use quorate_types::Height;
 use quorate_types::codec::{decode, encode};
 use quorate_types::state::tree::KeyHash;
@@ -21,6 +21,7 @@ fn weight(entry: Option<&Vec<u8>>) -> usize {
     CHANGE_BYTES + entry.map_or(0, Vec::len)
 }
 
+/// One sorted sequence of changes in the temporary file.
 #[derive(Default)]
 struct Run {
     /// The file offset and length of each chunk that has not been read yet.
@@ -62,7 +63,7 @@ impl Sorter {
                 self.file.write(self.end, &encoded)?;
                 run.chunks.push_back((self.end, encoded.len()));
                 (self.end, bytes) = (self.end + encoded.len() as u64, 0);
-                rest(pace)?;
+                pause_or_cancel(pace)?;
             }
         }
         self.held_bytes = 0;

@@ -1,4 +1,4 @@
-//! Cursors, which move through the entries of one run in one direction.
+//! Cursors, which move in one direction through a run (an immutable file of entries that are sorted by key).
 
 use super::page::PageReader;
 use std::ops::{Deref, Range};

@@ -1,4 +1,5 @@
-//! Writes the file of a new run, finds deleted files, and removes the files that no manifest lists.
+//! Handles the files of runs (immutable, sorted lists of entries). It writes a new file, finds deleted ones, and removes those that
+//! the manifest (the durable list of an index's runs) does not name.
 
 use quorate_journal::{Disk, DiskFile, write_all_at};
 use std::collections::BTreeSet;
@@ -93,7 +94,8 @@ impl Listing {
 }
 
 /// Removes the files in a directory whose names end with `.run` and are not listed. The manifest that lists the
-/// others must be durable (R64). Other files stay, because the directory may be a mount point.
+/// others must be durable (rule R64 in `docs/internals/protocol.md`). Other files stay, because the directory may be a mount
+/// point.
 pub fn remove_unlisted(disk: &dyn Disk, directory: &Path, listed: &BTreeSet<String>) -> io::Result<()> {
     let names = disk.list(directory)?;
     let mut unlisted = names.iter().filter(|name| name.ends_with(".run") && !listed.contains(*name));

@@ -41,6 +41,7 @@ impl<C: Cursor> Merged<C> {
         self.enqueue(index)
     }
 
+    /// Inserts a cursor into the queue. If another cursor is at the same key, the older of the two advances and is inserted again.
     fn enqueue(&mut self, mut index: usize) -> Result<(), C::Error> {
         while let Some(key) = self.cursors[index].key() {
             let prefix = prefix(key);

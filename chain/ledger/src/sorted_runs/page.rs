@@ -1,4 +1,4 @@
-//! The entries of a page, which is the unit in which runs are read.
+//! The entries of a page, which is the unit in which a run (an immutable file of sorted entries) is read.
 //!
 //! ```text
 //! fixed    = shared(u8) key_bytes[key width − shared] value_bytes[value width]
@@ -12,6 +12,7 @@ use std::ops::Range;
 /// Returns the number of leading bytes that two keys have in common.
 #[inline]
 fn common_length(one: &[u8], other: &[u8]) -> usize {
+    // Compare eight bytes at a time. In little-endian order, the lowest set bit of the XOR is in the first differing byte.
     let mut length = 0;
     for (one, other) in one.as_chunks().0.iter().zip(other.as_chunks().0) {
         let difference = u64::from_le_bytes(*one) ^ u64::from_le_bytes(*other);

@@ -32,6 +32,7 @@ const SILENCES: u32 = 3;
 /// assumed to have removed the snapshot.
 const MISSING_PARTS_MAX: usize = 256;
 
+/// The state of the download from one peer.
 #[derive(Debug, Default)]
 struct Source {
     verifier: Option<SnapshotVerifier>,
@@ -44,16 +45,18 @@ struct Source {
     unverified: BTreeMap<SnapshotRequest, Vec<u8>>,
     /// Number of outstanding requests that this peer may have in addition to the first.
     credit: usize,
+    /// The number of consecutive unanswered requests (see [`SILENCES`]).
     silences: u32,
     /// The requests that were outstanding at the last counted silence. One dropped connection fails them all.
     counted: BTreeSet<SnapshotRequest>,
+    /// The requests to which the peer has replied that it lacks the data.
     lacks: BTreeSet<SnapshotRequest>,
 }
 
 impl Source {
     /// Updates the number of silences with the outcome of a request that is no longer outstanding.
-    fn count_outcome(&mut self, ask: SnapshotRequest, is_answered: bool) {
-        let is_counted = self.counted.remove(&ask);
+    fn count_outcome(&mut self, request: SnapshotRequest, is_answered: bool) {
+        let is_counted = self.counted.remove(&request);
         if is_answered {
             self.silences = 0;
         } else if !is_counted {
@@ -83,8 +86,8 @@ pub struct Transfer<'a, P> {
 
 impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
     /// Starts the download of a state snapshot. `trust` is the latest epoch that the node trusts, from its
-    /// own ledger or from a trusted checkpoint (R50). Nothing else may write to the snapshot catalog `catalog`
-    /// during the download.
+    /// own ledger or from a trusted checkpoint (rule R50 in `docs/internals/protocol.md`). Nothing else may write to the
+    /// snapshot catalog `catalog` during the download.
     #[must_use]
     pub fn new(
         catalog: &'a SnapshotCatalog,
@@ -118,10 +121,10 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
         if self.asked().count() >= ASKED_MAX {
             return None;
         }
-        let (peer, ask) =
+        let (peer, request) =
             if self.chunk_writer.is_some() { self.next_range(now)? } else { self.next_proof(now)? };
-        self.sources.get_mut(&peer)?.asked.insert(ask, now);
-        Some((peer, ask))
+        self.sources.get_mut(&peer)?.asked.insert(request, now);
+        Some((peer, request))
     }
 
     fn asked(&self) -> impl Iterator<Item = (&SnapshotRequest, &Instant)> {
@@ -129,35 +132,39 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
     }
 
     fn next_proof(&mut self, now: Instant) -> Option<(P, SnapshotRequest)> {
-        let verifier = self.sources.values().filter(|source| source.verifier.is_some()).count() as u32;
-        if self.turn.is_none_or(|turn| now >= turn + RESEND_AFTER * verifier * verifier)
+        // A further peer is asked for the proof after a delay that grows with the square of those already sending it.
+        let active = self.sources.values().filter(|source| source.verifier.is_some()).count() as u32;
+        if self.turn.is_none_or(|turn| now >= turn + RESEND_AFTER * active * active)
             && let Some(source) = self.sources.values_mut().find(|source| !source.tried)
         {
             source.verifier = Some(SnapshotVerifier::new(self.catalog, self.choice.id, self.trust));
             (source.tried, self.turn) = (true, Some(now));
         }
         self.sources.iter().find_map(|(peer, source)| {
-            let mut asks = source.verifier.as_ref()?.known_requests().into_iter().flatten();
-            let ask =
-                asks.find(|ask| !source.asked.contains_key(ask) && !source.unverified.contains_key(ask))?;
-            Some((*peer, ask))
+            let mut requests = source.verifier.as_ref()?.known_requests().into_iter().flatten();
+            let request = requests.find(|request| {
+                !source.asked.contains_key(request) && !source.unverified.contains_key(request)
+            })?;
+            Some((*peer, request))
         })
     }
 
     fn next_range(&self, now: Instant) -> Option<(P, SnapshotRequest)> {
         let missing = &self.chunk_writer.as_ref()?.missing;
-        let last_asked =
-            |ask: &SnapshotRequest| self.asked().filter(|(other, _)| *other == ask).map(|(_, at)| *at).max();
+        let last_asked = |request: &SnapshotRequest| {
+            self.asked().filter(|(other, _)| *other == request).map(|(_, at)| *at).max()
+        };
         let mut free: Vec<_> =
             self.sources.iter().filter(|(_, source)| source.asked.len() <= source.credit).collect();
         free.sort_by_key(|(_, source)| source.asked.len());
         free.into_iter().find_map(|(peer, source)| {
-            let asks = missing.iter().map(|index| SnapshotRequest::Range(self.choice.id.height, *index));
-            let mut asks = asks.filter(|ask| !source.lacks.contains(ask) && !source.asked.contains_key(ask));
-            let new = asks.clone().find(|ask| last_asked(ask).is_none());
+            let requests = missing.iter().map(|index| SnapshotRequest::Range(self.choice.id.height, *index));
+            let mut requests = requests
+                .filter(|request| !source.lacks.contains(request) && !source.asked.contains_key(request));
+            let new = requests.clone().find(|request| last_asked(request).is_none());
             // On a long or full link, a second request would only compete with the first.
             let timeout = RESEND_AFTER.max(self.range_time * 3 / 2);
-            let late = || asks.find(|ask| last_asked(ask).is_some_and(|at| now >= at + timeout));
+            let late = || requests.find(|request| last_asked(request).is_some_and(|at| now >= at + timeout));
             Some((*peer, new.or_else(late)?))
         })
     }
@@ -168,24 +175,26 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
     /// Fails if this node's disk fails, which ends the transfer.
     pub fn answered(
         &mut self,
-        (peer, ask): (P, SnapshotRequest),
+        (peer, request): (P, SnapshotRequest),
         answer: Option<&[u8]>,
         now: Instant,
         pace: Throttle<'_>,
     ) -> Result<(), LedgerError> {
         let Some(source) = self.sources.get_mut(&peer) else { return Ok(()) };
-        let Some(asked) = source.asked.remove(&ask) else { return Ok(()) };
-        let is_quick = matches!(ask, SnapshotRequest::Range(..)) && answer.is_some() && now < asked + SLOW;
+        let Some(asked) = source.asked.remove(&request) else { return Ok(()) };
+        let is_quick =
+            matches!(request, SnapshotRequest::Range(..)) && answer.is_some() && now < asked + SLOW;
+        // With each quick response, the peer's window grows from 1 request to 4 and then to `WINDOW`.
         source.credit = if is_quick { (2 * source.credit + 3).min(WINDOW - 1) } else { 0 };
         if is_quick {
             self.range_time = now - asked;
         }
-        source.count_outcome(ask, answer.is_some());
-        let verdict = match (answer, ask, &mut self.chunk_writer) {
+        source.count_outcome(request, answer.is_some());
+        let verdict = match (answer, request, &mut self.chunk_writer) {
             (None, ..) if source.silences >= SILENCES => Err("the peer does not answer".to_owned()),
             (Some([]), ..) => {
                 source.verifier = None;
-                source.lacks.insert(ask);
+                source.lacks.insert(request);
                 if source.lacks.len() > MISSING_PARTS_MAX {
                     Err("the peer does not have the state snapshot that it offered".to_owned())
                 } else {
@@ -196,7 +205,7 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
                 chunk_writer.take(index, bytes)?
             }
             (Some(bytes), _, None) => {
-                source.unverified.insert(ask, bytes.to_vec());
+                source.unverified.insert(request, bytes.to_vec());
                 return self.verify_proof(peer, pace);
             }
             _ => Ok(()),
@@ -213,8 +222,8 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
     fn verify_proof(&mut self, peer: P, pace: Throttle<'_>) -> Result<(), LedgerError> {
         let Some(source) = self.sources.get_mut(&peer) else { return Ok(()) };
         let Some(mut verifier) = source.verifier.take() else { return Ok(()) };
-        while let Some(ask) = verifier.wants() {
-            let Some(bytes) = source.unverified.remove(&ask) else {
+        while let Some(request) = verifier.wants() {
+            let Some(bytes) = source.unverified.remove(&request) else {
                 source.verifier = Some(verifier);
                 return Ok(());
             };
@@ -331,18 +340,18 @@ mod tests {
     #[test]
     fn requests_that_fail_together_count_as_one_silence() {
         let now = Instant::now();
-        let asks = [0, 1, 2, 3].map(|index| SnapshotRequest::Range(Height(1), index));
-        let mut source = Source { asked: asks.map(|ask| (ask, now)).into(), ..Source::default() };
+        let requests = [0, 1, 2, 3].map(|index| SnapshotRequest::Range(Height(1), index));
+        let mut source = Source { asked: requests.map(|request| (request, now)).into(), ..Source::default() };
         for round in 1..=SILENCES {
-            for ask in asks {
-                source.asked.remove(&ask);
-                source.count_outcome(ask, false);
-                source.asked.insert(ask, now);
+            for request in requests {
+                source.asked.remove(&request);
+                source.count_outcome(request, false);
+                source.asked.insert(request, now);
                 assert_eq!(source.silences, round);
             }
         }
-        source.asked.remove(&asks[0]);
-        source.count_outcome(asks[0], true);
+        source.asked.remove(&requests[0]);
+        source.count_outcome(requests[0], true);
         assert_eq!(source.silences, 0);
     }
 }

@@ -6,7 +6,7 @@ use super::snapshot_verification::SnapshotVerifier;
 use crate::error::{LedgerError, damaged};
 use crate::snapshot::{
     EpochBoundary, Kind, Row, SnapshotCatalog, SnapshotFile, SnapshotHeaders, Task, TaskGuard, Throttle,
-    file_bytes, rest,
+    file_bytes, pause_or_cancel,
 };
 use quorate_types::Header;
 use std::collections::BTreeSet;
@@ -16,11 +16,11 @@ pub(crate) struct ChunkWriter<'a> {
     catalog: &'a SnapshotCatalog,
     file: SnapshotFile,
     ends: Vec<EpochBoundary>,
-    note: SnapshotHeaders,
+    manifest: SnapshotHeaders,
     rows: Vec<Row>,
     /// The table indexes of the state snapshot's ranges (chunks) that are still missing.
     pub(crate) missing: BTreeSet<u32>,
-    working: TaskGuard<'a>,
+    progress: TaskGuard<'a>,
 }
 
 impl<'a> ChunkWriter<'a> {
@@ -33,26 +33,27 @@ impl<'a> ChunkWriter<'a> {
         pace: Throttle<'_>,
     ) -> Result<Self, LedgerError> {
         let is_proven = proven.wants().is_none();
-        let SnapshotVerifier { id, ends, note, rows, .. } = proven;
-        let note = note.filter(|_| is_proven).ok_or_else(|| {
+        let SnapshotVerifier { id, ends, manifest, rows, .. } = proven;
+        let manifest = manifest.filter(|_| is_proven).ok_or_else(|| {
             damaged(id.height, "cannot fetch the state snapshot before its proof has been verified")
         })?;
         if catalog.at(id.height).is_some_and(|own| own.id != id) {
             catalog.remove(id.height)?;
         }
         catalog.sweep(Some(id.height))?;
-        let there = catalog.directory.open(Kind::Snapshot, id.height.0)?;
+        let existing = catalog.directory.open(Kind::Snapshot, id.height.0)?;
         let bytes = file_bytes(&id);
-        let had = there.as_ref().map_or(Ok(0), |file| file.len())?;
-        let needed = bytes.saturating_sub(had).saturating_add(reserve_bytes.saturating_mul(2));
-        if had < bytes && catalog.directory.free_bytes()? < needed {
+        let existing_bytes = existing.as_ref().map_or(Ok(0), |file| file.len())?;
+        let needed = bytes.saturating_sub(existing_bytes).saturating_add(reserve_bytes.saturating_mul(2));
+        if existing_bytes < bytes && catalog.directory.free_bytes()? < needed {
             return Err(catalog.directory.no_room(id.height, needed));
         }
-        let there = there.filter(|_| had <= bytes);
-        let is_new = there.is_none();
-        let file = there.map_or_else(|| catalog.directory.create(Kind::Snapshot, id.height.0, bytes), Ok)?;
+        let existing = existing.filter(|_| existing_bytes <= bytes);
+        let is_new = existing.is_none();
+        let file =
+            existing.map_or_else(|| catalog.directory.create(Kind::Snapshot, id.height.0, bytes), Ok)?;
         let mut file =
-            SnapshotFile { file, chain: catalog.chain(), id, root: note.certified.result.state_root };
+            SnapshotFile { file, chain: catalog.chain(), id, root: manifest.certified.result.state_root };
         let mut missing = BTreeSet::new();
         let mut lacking = 0;
         for (index, row) in (0..).zip(&rows) {
@@ -62,15 +63,15 @@ impl<'a> ChunkWriter<'a> {
             } else {
                 file.file.rewrite(row.offset, row.length as usize)?;
             }
-            rest(pace)?;
+            pause_or_cancel(pace)?;
         }
-        let working = catalog.begin(Task::Fetching, id.height, lacking);
-        Ok(Self { catalog, file, ends, note, rows, missing, working })
+        let progress = catalog.begin(Task::Fetching, id.height, lacking);
+        Ok(Self { catalog, file, ends, manifest, rows, missing, progress })
     }
 
     /// Returns the certified header of the snapshot's block.
     pub(crate) const fn header(&self) -> &Header {
-        &self.note.certified.header
+        &self.manifest.certified.header
     }
 
     /// Verifies a downloaded range (chunk) of a state snapshot and writes it. The inner error describes why
@@ -81,7 +82,7 @@ impl<'a> ChunkWriter<'a> {
         if verdict.is_ok() && self.missing.contains(&index) {
             self.file.file.write(row.offset, bytes)?;
             self.missing.remove(&index);
-            self.working.advance(row.length.into());
+            self.progress.advance(row.length.into());
         }
         Ok(verdict)
     }
@@ -89,6 +90,6 @@ impl<'a> ChunkWriter<'a> {
     /// Completes the file and adds the snapshot to the catalog.
     pub(crate) fn finish(mut self, pace: Throttle<'_>) -> Result<(), LedgerError> {
         self.file.close(&self.rows)?;
-        self.catalog.add(&self.file, self.note, &self.ends, pace)
+        self.catalog.add(&self.file, self.manifest, &self.ends, pace)
     }
 }

@@ -10,13 +10,13 @@ use quorate_types::Header;
 ///
 /// # Errors
 /// Fails if that block's body cannot be read.
-pub fn last_committed(survey: &mut DamageScan) -> Result<Option<Header>, LedgerError> {
-    let body = survey.filter_map(|found| match found {
+pub fn last_committed(scan: &mut DamageScan) -> Result<Option<Header>, LedgerError> {
+    let body = scan.filter_map(|found| match found {
         ScanItem::Record(entry) if journal_records::is_commit(entry.kind) => {
             journal_records::decode_commit(entry.kind, &entry.payload).ok().map(|found| found.commit.body)
         }
         _ => None,
     });
     let body = body.last();
-    body.map(|position| Ok(journal_records::read_body(&survey.reader(), position)?.header)).transpose()
+    body.map(|position| Ok(journal_records::read_body(&scan.reader(), position)?.header)).transpose()
 }

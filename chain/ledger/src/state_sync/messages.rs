@@ -11,6 +11,7 @@ use quorate_types::{Epoch, Header, Height};
 /// Maximum number of state snapshots that a peer lists as available: the two that a node keeps, and one that
 /// is about to replace the older.
 const OFFERED: usize = 3;
+// The maximum numbers of epoch ends, block headers and table rows in one response.
 const PAGE_ENDS: usize = 32;
 const PAGE_HEADERS: usize = 512;
 const PAGE_ROWS: usize = 8_192;
@@ -72,12 +73,12 @@ impl SnapshotCatalog {
     /// Answers a peer's state sync request from the snapshot files alone, which also works if the ledger
     /// cannot be opened. Requests that need blocks get an empty response.
     #[must_use]
-    pub fn answer(&self, ask: SnapshotRequest) -> Vec<u8> {
-        served(self.find(ask))
+    pub fn answer(&self, request: SnapshotRequest) -> Vec<u8> {
+        served(self.find(request))
     }
 
-    pub(crate) fn find(&self, ask: SnapshotRequest) -> Result<Option<Vec<u8>>, LedgerError> {
-        match ask {
+    pub(crate) fn find(&self, request: SnapshotRequest) -> Result<Option<Vec<u8>>, LedgerError> {
+        match request {
             SnapshotRequest::Offer => {
                 let bases = self.snapshots().iter().rev().take(OFFERED).map(|snapshot| snapshot.id).collect();
                 Ok(List::new(bases).ok().map(|bases| encode(&Offer { first: self.first(), bases })))
@@ -86,7 +87,7 @@ impl SnapshotCatalog {
                 let ends = (from.0..u64::MAX).take(PAGE_ENDS).map_while(|at| self.end(Epoch(at)).transpose());
                 Ok(page(&ends.collect::<Result<Vec<_>, _>>()?))
             }
-            SnapshotRequest::Note(height) => Ok(self.at(height).map(|snapshot| encode(&snapshot.note))),
+            SnapshotRequest::Note(height) => Ok(self.at(height).map(|snapshot| encode(&snapshot.manifest))),
             SnapshotRequest::Table(height, row) | SnapshotRequest::Range(height, row) => {
                 let Some(snapshot) = self.at(height).filter(|snapshot| row < snapshot.id.ranges) else {
                     return Ok(None);
@@ -96,7 +97,7 @@ impl SnapshotCatalog {
                 if self.at(height).is_none() {
                     return Ok(None);
                 }
-                snapshot.note_damage(file.and_then(|file| match ask {
+                snapshot.mark_if_damaged(file.and_then(|file| match request {
                     SnapshotRequest::Range(..) => file.range(row).map(Some),
                     _ => Ok(file.table()?[row as usize..].chunks(PAGE_ROWS).next().and_then(page)),
                 }))
@@ -109,12 +110,12 @@ impl SnapshotCatalog {
 impl Reader {
     /// Answers a request from a peer that downloads a state snapshot. All data is verified as it is read.
     #[must_use]
-    pub fn answer(&self, ask: SnapshotRequest) -> Vec<u8> {
-        served(self.find(ask))
+    pub fn answer(&self, request: SnapshotRequest) -> Vec<u8> {
+        served(self.find(request))
     }
 
-    fn find(&self, ask: SnapshotRequest) -> Result<Option<Vec<u8>>, LedgerError> {
-        match ask {
+    fn find(&self, request: SnapshotRequest) -> Result<Option<Vec<u8>>, LedgerError> {
+        match request {
             SnapshotRequest::Opening(epoch) => {
                 let Some(end) = self.end_of(epoch.previous())? else { return Ok(None) };
                 Ok(self
@@ -126,7 +127,7 @@ impl Reader {
                     (1..=top.0).rev().take(PAGE_HEADERS).map_while(|at| self.header(Height(at)).transpose());
                 Ok(page(&headers.collect::<Result<Vec<_>, _>>()?))
             }
-            _ => self.snapshot_catalog().find(ask),
+            _ => self.snapshot_catalog().find(request),
         }
     }
 }

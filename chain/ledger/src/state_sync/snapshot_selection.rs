@@ -51,14 +51,14 @@ pub fn choose<P: Copy + Ord>(
     counts: impl Fn(&P) -> bool,
 ) -> Vec<Choice<P>> {
     let votes = |peers: &BTreeSet<P>| peers.iter().filter(|peer| counts(peer)).count();
-    let who = |has: &dyn Fn(&SnapshotId) -> bool| -> BTreeSet<P> {
+    let peers_offering = |has: &dyn Fn(&SnapshotId) -> bool| -> BTreeSet<P> {
         offers.iter().filter(|(_, offer)| offer.bases.iter().any(has)).map(|(peer, _)| *peer).collect()
     };
     let own = |id: &SnapshotId| catalog.at(id.height).filter(|snapshot| snapshot.id == *id);
-    // The blocks between two snapshots change as many bytes as a snapshot has, so skipping a whole interval
-    // pays off.
+    // A snapshot is needed if all peers have pruned the next block. From `FAR_HEIGHTS` ahead, it also pays off if the node has none
+    // up to its tip, or if another lies in between, because the blocks between two snapshots change as many bytes as one has.
     let is_far = |id: &SnapshotId, tip: Height| {
-        let spans = votes(&who(&|other| tip < other.height && other.height < id.height)) >= enough;
+        let spans = votes(&peers_offering(&|other| tip < other.height && other.height < id.height)) >= enough;
         let is_new = catalog.snapshots().iter().all(|snapshot| snapshot.id.height > tip);
         let is_pruned = offers.values().all(|offer| offer.first > tip.next());
         is_pruned || (spans || is_new) && id.height.0 - tip.0 >= FAR_HEIGHTS
@@ -66,7 +66,7 @@ pub fn choose<P: Copy + Ord>(
     let ids: BTreeSet<_> = offers.values().flat_map(|offer| offer.bases.iter().copied()).collect();
     let mut choices = Vec::new();
     for id in ids.into_iter().filter(|id| id.height.next() >= catalog.first()) {
-        let sources = who(&|other| *other == id);
+        let sources = peers_offering(&|other| *other == id);
         let (is_wanted, discards_older_blocks) = match (need, own(&id)) {
             (SyncReason::Behind(tip), _) => {
                 (id.height > tip && votes(&sources) >= enough && is_far(&id, tip), true)
@@ -78,7 +78,7 @@ pub fn choose<P: Copy + Ord>(
             }
         };
         if is_wanted {
-            let disagreeing = who(&|other| other.height == id.height && *other != id);
+            let disagreeing = peers_offering(&|other| other.height == id.height && *other != id);
             choices.push(Choice { id, sources, discards_older_blocks, disagreeing });
         }
     }

@@ -1,5 +1,5 @@
 //! Verifies a state snapshot's table of chunks, starting from the genesis document and using the responses of
-//! one peer (R57).
+//! one peer (rule R57 in `docs/internals/protocol.md`).
 //!
 //! A snapshot is not checked by execution, so an attacker with the keys of an old epoch could certify any
 //! state. A snapshot from before the trusted epoch is therefore accepted only if a chain of headers links it
@@ -30,7 +30,7 @@ pub(crate) struct SnapshotVerifier {
     light: LightClient,
     pub(super) ends: Vec<EpochBoundary>,
     ends_bytes: usize,
-    pub(super) note: Option<SnapshotHeaders>,
+    pub(super) manifest: Option<SnapshotHeaders>,
     /// The trusted checkpoint (an epoch and the hash of its validator set). It becomes `None` once the
     /// snapshot's header is linked to it.
     trust: Option<TrustedCheckpoint>,
@@ -50,7 +50,7 @@ impl SnapshotVerifier {
             light: LightClient::new(catalog.chain(), catalog.first_validators.clone()),
             ends: Vec::new(),
             ends_bytes: 0,
-            note: None,
+            manifest: None,
             trust: trust.filter(|_| !InjectedBug::RootBeforeSet.is_injected()),
             trusted: None,
             rows: Vec::new(),
@@ -61,12 +61,12 @@ impl SnapshotVerifier {
     pub(crate) fn wants(&self) -> Option<SnapshotRequest> {
         let height = self.id.height;
         let rows = self.rows.len() as u32;
-        match (&self.note, self.trust, &self.trusted) {
+        match (&self.manifest, self.trust, &self.trusted) {
             (None, ..) if self.light.epoch() < self.id.epoch => {
                 Some(SnapshotRequest::Ends(self.light.epoch()))
             }
             (None, ..) => Some(SnapshotRequest::Note(height)),
-            (_, Some(pin), None) => Some(SnapshotRequest::Opening(pin.epoch)),
+            (_, Some(checkpoint), None) => Some(SnapshotRequest::Opening(checkpoint.epoch)),
             (_, Some(_), Some(lowest)) => Some(SnapshotRequest::Headers(lowest.height.previous())),
             _ => (rows < self.id.ranges.max(1)).then_some(SnapshotRequest::Table(height, rows)),
         }
@@ -74,16 +74,16 @@ impl SnapshotVerifier {
 
     /// Returns the next request, and the later ones that depend on no response and can therefore be sent with it.
     pub(super) fn known_requests(&self) -> [Option<SnapshotRequest>; 3] {
-        let note = self.note.is_none().then_some(SnapshotRequest::Note(self.id.height));
+        let manifest = self.manifest.is_none().then_some(SnapshotRequest::Note(self.id.height));
         let table = self.rows.is_empty().then_some(SnapshotRequest::Table(self.id.height, 0));
-        [self.wants(), note, table]
+        [self.wants(), manifest, table]
     }
 
-    /// Verifies and applies the response to the request that [wants](Self::wants) returned.
+    /// Verifies and applies the response to the request that [`Self::wants`] returned.
     pub(crate) fn take(mut self, answer: &[u8]) -> Result<Self, InvalidResponse> {
         match self.wants() {
             Some(SnapshotRequest::Ends(_)) => self.take_ends(answer)?,
-            Some(SnapshotRequest::Note(_)) => self.take_note(decode(answer)?)?,
+            Some(SnapshotRequest::Note(_)) => self.take_manifest(decode(answer)?)?,
             Some(SnapshotRequest::Opening(_)) => self.take_opening(decode(answer)?)?,
             Some(SnapshotRequest::Headers(_)) => self.take_headers(decode(answer)?)?,
             _ => self.take_rows(decode(answer)?)?,
@@ -107,37 +107,39 @@ impl SnapshotVerifier {
         Ok(())
     }
 
-    fn take_note(&mut self, note: SnapshotHeaders) -> Result<(), InvalidResponse> {
-        let CertifiedHeader { header, result, .. } = &note.certified;
-        if let Some(pin) = self.trust.take_if(|pin| pin.epoch <= header.epoch) {
+    fn take_manifest(&mut self, manifest: SnapshotHeaders) -> Result<(), InvalidResponse> {
+        let CertifiedHeader { header, result, .. } = &manifest.certified;
+        if let Some(checkpoint) = self.trust.take_if(|checkpoint| checkpoint.epoch <= header.epoch) {
             require(
-                self.light.validators(pin.epoch)?.hash() == pin.set,
+                self.light.validators(checkpoint.epoch)?.hash() == checkpoint.set,
                 "the state snapshot's validator set differs from the trusted checkpoint",
             )?;
         }
-        self.light.verify(&note.certified)?;
-        self.light.check_latest(&note.certified)?;
+        self.light.verify(&manifest.certified)?;
+        self.light.check_latest(&manifest.certified)?;
         let is_named = header.height == self.id.height
             && result.next_set_hash == self.light.validators(self.id.epoch)?.hash()
             && ends_digest(&self.ends) == self.id.ends;
         require(is_named, "the certified header belongs to a different state snapshot")?;
-        let follow =
-            note.headers().zip(note.earlier.iter()).all(|(child, parent)| child.parent == parent.hash());
-        let are_all = note.earlier.len() as u64 == header.height.previous().0.min(EARLIER_MAX as u64);
+        let follow = manifest
+            .headers()
+            .zip(manifest.earlier.iter())
+            .all(|(child, parent)| child.parent == parent.hash());
+        let are_all = manifest.earlier.len() as u64 == header.height.previous().0.min(EARLIER_MAX as u64);
         require(
             follow && are_all,
             "the headers before the state snapshot are incomplete or do not form a chain",
         )?;
-        self.note = Some(note);
+        self.manifest = Some(manifest);
         Ok(())
     }
 
     fn take_opening(&mut self, (first, set): (CertifiedHeader, ValidatorSet)) -> Result<(), InvalidResponse> {
-        let pin = self
+        let checkpoint = self
             .trust
-            .filter(|pin| pin.set == set.hash())
+            .filter(|checkpoint| checkpoint.set == set.hash())
             .ok_or("the peer's validator set differs from the trusted checkpoint")?;
-        first.verify(pin.epoch, &set, self.light.chain())?;
+        first.verify(checkpoint.epoch, &set, self.light.chain())?;
         self.descend(first.header)
     }
 
@@ -158,7 +160,7 @@ impl SnapshotVerifier {
             return Ok(());
         }
         let snapshot =
-            &self.note.as_ref().ok_or("the state snapshot's certified header is missing")?.certified;
+            &self.manifest.as_ref().ok_or("the state snapshot's certified header is missing")?.certified;
         self.trust = None;
         let is_child =
             header.parent == snapshot.header.hash() && header.parent_result == snapshot.result.hash();
@@ -168,9 +170,9 @@ impl SnapshotVerifier {
     fn take_rows(&mut self, rows: Rows) -> Result<(), InvalidResponse> {
         require(self.id.ranges <= RANGES_MAX, "the state snapshot has more ranges than are allowed")?;
         self.rows.extend(rows.into_inner());
-        match &self.note {
-            Some(note) if self.wants().is_none() => {
-                Ok(check_table(&self.rows, &self.id, note.certified.result.state_root)?)
+        match &self.manifest {
+            Some(manifest) if self.wants().is_none() => {
+                Ok(check_table(&self.rows, &self.id, manifest.certified.result.state_root)?)
             }
             _ => Ok(()),
         }

@@ -5,8 +5,8 @@ use super::{Pair, Store, StoreError, Table};
 /// Entries that are read at once.
 pub(crate) const PAGE: usize = 1_000;
 
-/// The first key above `key`.
-pub(crate) fn behind(key: &[u8]) -> Vec<u8> {
+/// Returns the smallest key that is greater than `key`.
+pub(crate) fn key_after(key: &[u8]) -> Vec<u8> {
     [key, &[0]].concat()
 }
 
@@ -27,7 +27,7 @@ pub(crate) fn entries<'a>(
                 Err(error) => return Some(Err(error)),
             };
             // Only a full page can have a successor.
-            from = page.as_slice().get(PAGE - 1).map(|(key, _)| behind(key)).filter(|from| *from <= last);
+            from = page.as_slice().get(PAGE - 1).map(|(key, _)| key_after(key)).filter(|from| *from <= last);
         }
         page.next().map(Ok)
     })

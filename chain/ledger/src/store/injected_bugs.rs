@@ -1,7 +1,7 @@
 //! Bugs that tests inject into the store, to show that the fault tests detect them. Only builds
 //! with debug assertions can inject them.
 
-/// A storage rule that is broken on purpose.
+/// A storage rule that is broken on purpose. `docs/internals/protocol.md` states the numbered rules.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StoreBug {
     /// A store checkpoint lists an index file that is not synced, which breaks R64.

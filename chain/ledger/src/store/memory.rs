@@ -72,7 +72,7 @@ impl MemoryStore {
                 if written.get(&key) == kept.get(&key) {
                     continue;
                 }
-                // SplitMix64.
+                // The top bit of a shortened SplitMix64 generator decides whether the write is lost.
                 random = random.wrapping_add(0x9e37_79b9_7f4a_7c15);
                 let mixed = (random ^ (random >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
                 if (mixed >> 63) == 0 {

@@ -15,7 +15,7 @@ mod set_aside;
 mod sled_store;
 mod tree_file;
 
-pub(super) use entries::{PAGE, behind, entries};
+pub(super) use entries::{PAGE, entries, key_after};
 pub(super) use external_runs::with_run_directory;
 pub use injected_bugs::StoreBug;
 pub use manifest::{Index, Manifest, Run};

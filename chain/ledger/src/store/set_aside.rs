@@ -8,7 +8,7 @@ use super::SledStore;
 use crate::data_directory::directory_bytes;
 use crate::error::LedgerError;
 use crate::file_io::failed;
-use crate::journal_records::{front, is_commit};
+use crate::journal_records::{decode_front, is_commit};
 use quorate_journal::{self as journal, Disk};
 use quorate_types::Height;
 use std::path::Path;
@@ -21,9 +21,8 @@ const MARGIN_BYTES: u64 = 1024 * 1024 * 1024;
 const COPIES_MAX: usize = 3;
 
 /// Deletes the oldest copies of the store in `directory` until at most [`COPIES_MAX`] remain, and the store has room to reach their
-/// size. The most advanced copy stays if it is ahead of what the store and the intact part of the journal can restore.
-/// `first_block` is the first one that is not
-/// pruned. The caller must hold the journal's lock.
+/// size. The copy with the highest block stays if the store and the intact part of the journal cannot restore that block.
+/// `first_block` is the first block that is not pruned. The caller must hold the journal's lock.
 pub(crate) fn make_room_for_store(
     disk: &dyn Disk,
     directory: &Path,
@@ -42,7 +41,7 @@ fn restorable_height(directory: &Path, journal: &journal::Reader) -> Height {
     let intact =
         journal.scan(applied.map_or(journal.first(), |applied| applied.scan_from)).map_while(Result::ok);
     let commits = intact.filter(|entry| is_commit(entry.kind));
-    let heights = commits.filter_map(|commit| front(&commit.payload, commit.position).ok());
+    let heights = commits.filter_map(|commit| decode_front(&commit.payload, commit.position).ok());
     heights.chain(applied.map(|applied| applied.height)).max().unwrap_or(Height::ZERO)
 }
 
@@ -62,8 +61,9 @@ fn delete_copies(
         copies.iter().filter(|(_, path)| path.starts_with(directory)).map(|(bytes, _)| bytes).sum();
     let needed = largest.saturating_sub(directory_bytes(directory)?.saturating_sub(inside)) + MARGIN_BYTES;
     let mut free = disk.free_bytes(largest_path).map_err(failed(largest_path))?;
-    let noted = copies.iter().filter_map(|(_, path)| Some((SledStore::read_checkpoint(path)?.height, path)));
-    let most_advanced = noted.max_by_key(|(height, _)| *height);
+    let heights =
+        copies.iter().filter_map(|(_, path)| Some((SledStore::read_checkpoint(path)?.height, path)));
+    let most_advanced = heights.max_by_key(|(height, _)| *height);
     let mut kept = copies.len();
     for (bytes, copy) in &copies {
         if free >= needed && kept <= COPIES_MAX {

@@ -84,9 +84,10 @@ pub struct SledStore {
     tables: Tables,
     state_writer: Mutex<StateWriter>,
     buffer: RwLock<Buffer>,
+    /// Tracks the position up to which sled's log is durable.
     floor: Floor,
     /// The content of the checkpoint file.
-    noted: Mutex<CheckpointFile>,
+    checkpoint_file: Mutex<CheckpointFile>,
     /// The directory of the index files. It also remembers the store's first resource shortage.
     runs: RunDirectory,
     watch: Arc<Watchdog>,
@@ -118,7 +119,7 @@ impl OpenError {
 
 impl From<io::Error> for OpenError {
     fn from(error: io::Error) -> Self {
-        let error = original(error);
+        let error = os_error(error);
         let refused =
             ResourceShortage::from_io_error(&error).is_some() || error.kind() == io::ErrorKind::WouldBlock;
         if refused { Self::Refused(error) } else { Self::Damaged(failed(error)) }
@@ -137,7 +138,7 @@ fn failed(error: impl std::fmt::Display) -> StoreError {
 
 /// Recovers the operating system's error from one of sled's copies, which keep the error code only in their
 /// text.
-fn original(error: io::Error) -> io::Error {
+fn os_error(error: io::Error) -> io::Error {
     let text = error.to_string();
     let code = text.split_once("Os { code: ").and_then(|(_, rest)| rest.split_once(',')?.0.parse().ok());
     code.map_or(error, io::Error::from_raw_os_error)
@@ -145,7 +146,7 @@ fn original(error: io::Error) -> io::Error {
 
 impl SledStore {
     fn remove(&self, name: &str) -> Result<(), StoreError> {
-        found(fs::remove_file(self.directory.join(name))).map(drop).map_err(|error| self.denied(error))
+        found(fs::remove_file(self.directory.join(name))).map(drop).map_err(|error| self.io_failed(error))
     }
 
     fn database(&self) -> Result<&sled::Db, StoreError> {
@@ -159,7 +160,7 @@ impl SledStore {
     /// Runs a bounded read or write on sled, guarded against the panics and endless loops that damaged files
     /// can cause.
     fn call<T>(&self, call: impl FnOnce() -> Result<T, StoreError>) -> Result<T, StoreError> {
-        self.watch.over(|| guarded(call))
+        self.watch.track(|| guarded(call))
     }
 
     /// Sets or removes a value that is already in its stored form. Returns whether the key had a value.
@@ -180,9 +181,9 @@ impl SledStore {
     }
 
     /// Durably replaces the checkpoint file.
-    fn note(&self, note: CheckpointFile) -> Result<(), StoreError> {
-        files::write_note(&self.directory, &note).map_err(|error| self.denied(error))?;
-        *self.noted.lock() = note;
+    fn replace_checkpoint_file(&self, content: CheckpointFile) -> Result<(), StoreError> {
+        files::write_checkpoint_file(&self.directory, &content).map_err(|error| self.io_failed(error))?;
+        *self.checkpoint_file.lock() = content;
         self.raise_floor()
     }
 
@@ -190,15 +191,15 @@ impl SledStore {
     fn refusal(&self) -> Option<io::Error> {
         self.runs.refused.get().or_else(|| match self.database.as_ref()?.context.global_error() {
             Err(sled::Error::Io(error)) => {
-                Some(original(error)).filter(|error| ResourceShortage::from_io_error(error).is_some())
+                Some(os_error(error)).filter(|error| ResourceShortage::from_io_error(error).is_some())
             }
             _ => None,
         })
     }
 
     /// Converts an I/O error into a store error, and remembers it if it is a resource shortage.
-    fn denied(&self, error: io::Error) -> StoreError {
-        let error = original(error);
+    fn io_failed(&self, error: io::Error) -> StoreError {
+        let error = os_error(error);
         let converted = failed(&error);
         self.runs.refused.remember(error);
         converted
@@ -206,7 +207,7 @@ impl SledStore {
 
     /// Converts an error of sled into a store error, and remembers it if it is a resource shortage.
     fn failed(&self, error: sled::Error) -> StoreError {
-        if let sled::Error::Io(error) = error { self.denied(error) } else { failed(error) }
+        if let sled::Error::Io(error) = error { self.io_failed(error) } else { failed(error) }
     }
 
     fn keep_floor(&self) -> Result<(), StoreError> {
@@ -214,7 +215,7 @@ impl SledStore {
     }
 
     fn raise_floor(&self) -> Result<(), StoreError> {
-        self.floor.raise(self.database()?).map_err(|error| self.denied(error))
+        self.floor.raise(self.database()?).map_err(|error| self.io_failed(error))
     }
 }
 
@@ -242,16 +243,17 @@ impl Layers for SledStore {
 
     fn put(&self, layer: Layer, key: &[u8], value: Option<Vec<u8>>) -> Result<bool, StoreError> {
         let layout = Layout::with(layer);
-        if self.noted.lock().layout < layout {
-            let note = CheckpointFile { layout, ..self.noted.lock().clone() };
-            // The floor is invalid while the checkpoint file is replaced, so nothing may lie above it.
+        if self.checkpoint_file.lock().layout < layout {
+            let content = CheckpointFile { layout, ..self.checkpoint_file.lock().clone() };
+            // The record of the log's durable position (`floor.rs`) is invalid while the checkpoint file is replaced, so the
+            // whole log must be durable first.
             self.sync()?;
-            self.note(note)?;
+            self.replace_checkpoint_file(content)?;
         }
-        let unread = (layer == Layer::Pages).then(|| self.buffer.write());
+        let readers_excluded = (layer == Layer::Pages).then(|| self.buffer.write());
         let bytes = value.as_ref().map_or(0, Vec::len);
         let was_there = self.write(name(layer), key, value)?;
-        drop(unread);
+        drop(readers_excluded);
         cache_accounting::written(self.table(name(layer))?, key, bytes);
         self.keep_floor().map(|()| was_there)
     }
@@ -301,9 +303,9 @@ impl Store for SledStore {
         // The lock keeps the layout as it is.
         let mut state_writer = self.state_writer.lock();
         self.call(|| state_writer.flush(self))?;
-        let layout = self.noted.lock().layout;
+        let layout = self.checkpoint_file.lock().layout;
         self.sync()?;
-        self.note(CheckpointFile {
+        self.replace_checkpoint_file(CheckpointFile {
             checkpoint: Some((applied, manifest.clone())),
             layout,
             has_run_files: true,
@@ -311,16 +313,21 @@ impl Store for SledStore {
     }
 
     fn applied(&self) -> Option<StoreCheckpoint> {
-        self.noted.lock().checkpoint.as_ref().map(|(applied, _)| *applied)
+        self.checkpoint_file.lock().checkpoint.as_ref().map(|(applied, _)| *applied)
     }
 
     fn manifest(&self) -> Manifest {
-        self.noted.lock().checkpoint.as_ref().map(|(_, manifest)| manifest.clone()).unwrap_or_default()
+        self.checkpoint_file
+            .lock()
+            .checkpoint
+            .as_ref()
+            .map(|(_, manifest)| manifest.clone())
+            .unwrap_or_default()
     }
 
     fn save_tree(&self, tree: &TreeFile) -> Result<(), StoreError> {
         let saved = replace(&self.directory, TREE, |file| tree.write(BufWriter::new(file)));
-        saved.map_err(|error| self.denied(error))
+        saved.map_err(|error| self.io_failed(error))
     }
 
     fn saved_tree(&self) -> Option<TreeFile> {
@@ -337,25 +344,25 @@ impl Store for SledStore {
         if self.refusal().is_some() {
             return Ok(());
         }
-        files::write_damaged(&self.directory, what).map_err(|error| self.denied(error))
+        files::write_damaged(&self.directory, what).map_err(|error| self.io_failed(error))
     }
 
     fn damaged(&self) -> Option<String> {
         if files::is_deleted(&self.directory) {
             return Some("its directory was deleted".to_owned());
         }
-        let mut note = Vec::new();
+        let mut content = Vec::new();
         let file = File::open(self.directory.join(DAMAGED)).ok()?;
         // The store counts as damaged even if the description cannot be read.
-        let _ = file.take(DAMAGED_BYTES_MAX as u64).read_to_end(&mut note);
-        Some(String::from_utf8_lossy(&note).into_owned())
+        let _ = file.take(DAMAGED_BYTES_MAX as u64).read_to_end(&mut content);
+        Some(String::from_utf8_lossy(&content).into_owned())
     }
 
     fn clear(&self) -> Result<(), StoreError> {
         self.remove(APPLIED)?;
-        *self.noted.lock() = CheckpointFile::default();
+        *self.checkpoint_file.lock() = CheckpointFile::default();
         self.remove(TREE)?;
-        // The floor's checksum covers the checkpoint file.
+        // This records the log's durable position again, because the checksum of that record covers the checkpoint file.
         self.sync()?;
         for (name, tree) in &self.tables {
             for key in tree.iter().keys() {

@@ -371,7 +371,7 @@ fn a_flipped_bit_in_the_chain_file_needs_no_operator() {
         let mut bytes = text.clone();
         bytes[at] ^= 1 << bit;
         fs::write(&path, bytes).unwrap();
-        if let Err(error) = data_directory::is_of(data.path(), CHAIN) {
+        if let Err(error) = data_directory::check_chain_file(data.path(), CHAIN) {
             assert!(data_directory::is_damage(data.path(), &error), "{error}");
         }
     }
@@ -386,5 +386,5 @@ fn a_flipped_bit_in_the_chain_file_needs_no_operator() {
         .unwrap_err();
     let node = Node::open(data);
     assert_eq!((node.opened.ledger.tip().height, &node.opened.report.rebuilt), (Height(TIP), &None));
-    assert!(data_directory::is_of(node.data.path(), CHAIN).unwrap());
+    assert!(data_directory::check_chain_file(node.data.path(), CHAIN).unwrap());
 }

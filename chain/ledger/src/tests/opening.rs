@@ -28,7 +28,7 @@ fn an_interrupted_rebuild_from_a_snapshot_is_not_damage() {
     let options = UpkeepOptions { distance_bytes: 8 * 1024, ..UpkeepOptions::default() };
     let mut upkeep = Upkeep::new(&opened.ledger, Arc::new(genesis()), options);
     while upkeep.step(&mut || ControlFlow::Continue(())).unwrap() {}
-    let snapshot = opened.reader.snapshot_catalog().good().pop().unwrap().id.height.0;
+    let snapshot = opened.reader.snapshot_catalog().intact().pop().unwrap().id.height.0;
     drop((upkeep, opened));
 
     let mut progress = |stage, done, _| {

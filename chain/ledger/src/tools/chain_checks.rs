@@ -40,7 +40,7 @@ pub(super) struct Link {
     pub(super) parent: Option<(BlockHash, ResultHash)>,
     /// The epoch and validator set that certify the next block, or `None` if damage may have hidden a set
     /// change.
-    pub(super) voters: Option<(Epoch, Arc<ValidatorSet>)>,
+    pub(super) certifiers: Option<(Epoch, Arc<ValidatorSet>)>,
 }
 
 impl Link {
@@ -48,13 +48,13 @@ impl Link {
         Self {
             height: tip.height,
             parent: Some((tip.block, tip.result.hash())),
-            voters: Some((tip.epoch, Arc::clone(&tip.validators))),
+            certifiers: Some((tip.epoch, Arc::clone(&tip.validators))),
         }
     }
 
-    /// Checks that the block is the next one, is complete, and is certified by its epoch's validators (R1,
-    /// R2, R22). Signatures are verified strictly. Checks that need an unknown fact about the previous block
-    /// are skipped.
+    /// Checks that the block is the next one, is complete, and is certified by its epoch's validators (rules R1, R2 and R22
+    /// in `docs/internals/protocol.md`). Signatures are verified strictly. Checks that need an unknown fact about the previous
+    /// block are skipped.
     pub(super) fn check(
         &self,
         chain: ChainId,
@@ -78,7 +78,7 @@ impl Link {
         if !block.is_bound() {
             return Err(LinkError::Transactions);
         }
-        let Some((epoch, validators)) = &self.voters else { return Ok(()) };
+        let Some((epoch, validators)) = &self.certifiers else { return Ok(()) };
         let certified = CertifiedHeader {
             header: header.clone(),
             result: *result,
@@ -99,11 +99,11 @@ impl Link {
         self.height = block.header.height;
         self.parent = Some((block.hash(), result.hash()));
         if let Some((epoch, validators)) = change {
-            self.voters = Some((epoch, Arc::new(validators)));
+            self.certifiers = Some((epoch, Arc::new(validators)));
         }
         let wrong = |(_, set): &(Epoch, Arc<ValidatorSet>)| set.hash() != result.next_set_hash;
-        if self.voters.as_ref().is_some_and(wrong) {
-            self.voters = None;
+        if self.certifiers.as_ref().is_some_and(wrong) {
+            self.certifiers = None;
             return Err(LinkError::NextValidators);
         }
         Ok(())

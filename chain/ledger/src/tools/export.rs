@@ -79,7 +79,7 @@ pub fn resume_export(
     range: Range,
     progress: &mut dyn Progress,
 ) -> Result<Exported, ToolError> {
-    let Some(begun) = begun(reader, file, progress)? else {
+    let Some(resume_point) = find_resume_point(reader, file, progress)? else {
         file.set_len(0).map_err(failed(0))?;
         file.rewind().map_err(failed(0))?;
         let first = first_height(reader, range)?;
@@ -89,13 +89,13 @@ pub fn resume_export(
         let blocks = Blocks { reader, first, last, kept: 0 };
         return blocks.write(writer, genesis, progress, &mut |file| file.get_ref().sync_data());
     };
-    let ResumePoint { first, blocks, last, has_bad_record, bytes, total, key } = begun;
+    let ResumePoint { first, blocks, last, has_bad_record, bytes, total, key } = resume_point;
     let next = Height(first.0 + blocks);
     if let Some(from) = range.from.filter(|from| *from != first) {
         return Err(ToolError::Heights { from, to: next.previous(), tip: reader.tip().height });
     }
     let tail = DamagedTail::scan(file, &key, first, bytes..total).map_err(failed(bytes))?;
-    // A damaged length looks like a cut, except that intact records follow it.
+    // A damaged length looks like a truncation, except that intact records follow it.
     let is_damaged = has_bad_record || tail.last >= next;
     let explained = |error| if is_damaged { explain_pruned(error, blocks, bytes) } else { error };
     if let Some((height, archived)) = last {
@@ -146,7 +146,7 @@ struct ResumePoint {
     blocks: u64,
     /// The height and the hash of the prefix's last block.
     last: Option<(Height, BlockHash)>,
-    /// Whether an invalid record follows the prefix, as opposed to the archive's end or a cut.
+    /// Whether an invalid record follows the prefix, as opposed to the archive's end or a truncation.
     has_bad_record: bool,
     bytes: u64,
     /// The length of the whole file, in bytes.
@@ -156,7 +156,7 @@ struct ResumePoint {
 
 /// Reads an existing archive up to its end or its first incomplete or damaged record. Returns `None` if even
 /// the header is incomplete.
-fn begun(
+fn find_resume_point(
     reader: &Reader,
     file: &mut File,
     progress: &mut dyn Progress,
@@ -281,8 +281,8 @@ impl Blocks<'_> {
             link.height = next.previous();
             link.parent =
                 self.reader.certified(link.height)?.map(|one| (one.header.hash(), one.result.hash()));
-            let voters = self.reader.validators_at(next)?;
-            link.voters = voters.map(|(epoch, validators)| (epoch, Arc::new(validators)));
+            let certifiers = self.reader.validators_at(next)?;
+            link.certifiers = certifiers.map(|(epoch, validators)| (epoch, Arc::new(validators)));
         }
         Ok(link)
     }
@@ -294,7 +294,7 @@ impl Blocks<'_> {
         let unproven = |why: LinkError| ToolError::Unproven { height, why };
         link.check(self.reader.chain(), block, result, path, certificate).map_err(unproven)?;
         let epoch = block.header.epoch.next();
-        let ends = link.voters.as_ref().is_some_and(|(_, set)| set.hash() != result.next_set_hash);
+        let ends = link.certifiers.as_ref().is_some_and(|(_, set)| set.hash() != result.next_set_hash);
         let change = if ends { self.reader.validators_of(epoch)?.map(|set| (epoch, set)) } else { None };
         link.follow(block, result, change).map_err(unproven)?;
         Ok(ArchivedBlock {

@@ -1,5 +1,5 @@
-//! Computes the end of a chain that has lost its quorum (R49). It executes the last blocks, which have no
-//! certificates, and returns the resulting state.
+//! Computes the end of a chain that has lost its quorum, for disaster recovery (rule R49 in `docs/internals/protocol.md`).
+//! It executes the last blocks, which have no certificates, and returns the resulting state.
 
 use super::error::ToolError;
 use super::history::PastBlock;

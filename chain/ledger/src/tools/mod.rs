@@ -141,17 +141,17 @@ fn missing_end(last: Height, checkpoint: Option<StoreCheckpoint>) -> Option<Stri
 
 /// Locks the ledger in a data directory and opens its journal for a scan. Fails if there is no ledger of this
 /// chain.
-fn survey(data: &Path, genesis: &GenesisState) -> Result<DamageScan, ToolError> {
+fn open_scan(data: &Path, genesis: &GenesisState) -> Result<DamageScan, ToolError> {
     let directory = existing_journal(data, genesis.chain)?;
-    let survey = DamageScan::open(Arc::new(FsDisk), &directory, Owner::Chain(genesis.chain));
+    let scan = DamageScan::open(Arc::new(FsDisk), &directory, Owner::Chain(genesis.chain));
     // With the lock held, no replacement can begin after this check.
     refuse_replacement(&directory)?;
-    Ok(survey.map_err(LedgerError::from)?)
+    Ok(scan.map_err(LedgerError::from)?)
 }
 
 /// Returns the journal's directory within a data directory. Fails if there is no ledger of this chain.
 fn existing_journal(data: &Path, chain: ChainId) -> Result<PathBuf, ToolError> {
     let directory = journal_directory(data);
-    let exists = data_directory::is_of(data, chain)? && directory.is_dir();
+    let exists = data_directory::check_chain_file(data, chain)? && directory.is_dir();
     if exists { Ok(directory) } else { Err(ToolError::NoLedger(data.to_path_buf())) }
 }

@@ -1,7 +1,7 @@
 //! Iterates over all entries of a table in order, continuing past damaged ones.
 
 use crate::error::StoreError;
-use crate::store::{PAGE, Pair, Store, Table, behind, guarded};
+use crate::store::{PAGE, Pair, Store, Table, guarded, key_after};
 
 /// A key that is greater than every key of every table.
 const ABOVE: [u8; 80] = [0xff; 80];
@@ -28,13 +28,13 @@ impl<'a> Pages<'a> {
             Err(StoreError::Damaged { table, key }) => {
                 let damaged = StoreError::Damaged { table, key: key.clone() };
                 let key = hex::decode(&key).map_err(|_| damaged.clone())?;
-                self.from = Some(behind(&key));
+                self.from = Some(key_after(&key));
                 self.damaged = Some(damaged);
                 if key.as_slice() <= from { Vec::new() } else { self.before(from, &key)? }
             }
             Err(error) => return Err(error),
             Ok(page) => {
-                self.from = page.last().filter(|_| page.len() == PAGE).map(|(key, _)| behind(key));
+                self.from = page.last().filter(|_| page.len() == PAGE).map(|(key, _)| key_after(key));
                 page
             }
         };
@@ -53,7 +53,7 @@ impl<'a> Pages<'a> {
                 read => read?.pop(),
             };
             let Some(pair) = next else { break };
-            first = behind(&pair.0);
+            first = key_after(&pair.0);
             pairs.push(pair);
         }
         Ok(pairs)

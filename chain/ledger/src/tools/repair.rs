@@ -1,7 +1,7 @@
 //! Rebuilds the state store from the journal.
 
 use super::error::ToolError;
-use super::{Progress, Stage, missing_end, report_progress, store_directory, survey};
+use super::{Progress, Stage, missing_end, open_scan, report_progress, store_directory};
 use crate::file_io::failed;
 use crate::journal_records;
 use crate::options::LedgerOptions;
@@ -36,19 +36,19 @@ pub fn repair_index(
     genesis: &GenesisState,
     progress: &mut dyn Progress,
 ) -> Result<Repaired, ToolError> {
-    let mut survey = survey(data, genesis)?;
+    let mut scan = open_scan(data, genesis)?;
     let mut places = 0;
     let mut first = None;
     let mut blocks = 0;
-    while let Some(found) = survey.next() {
-        report_progress(progress, Stage::Journal, survey.done(), survey.bytes())?;
+    while let Some(found) = scan.next() {
+        report_progress(progress, Stage::Journal, scan.done(), scan.bytes())?;
         match found {
             ScanItem::Damaged(error) => {
                 places += 1;
                 first.get_or_insert_with(|| error.to_string());
             }
             ScanItem::Record(entry) if journal_records::is_commit(entry.kind) => {
-                blocks = journal_records::front(&entry.payload, entry.position)?;
+                blocks = journal_records::decode_front(&entry.payload, entry.position)?;
             }
             ScanItem::Record(_) | ScanItem::Torn(_) => {}
         }
@@ -65,8 +65,8 @@ pub fn repair_index(
     // The scan cannot notice that segments are missing at either end. The start is missing if the first commit is above the
     // first kept block, or if a ledger that was never pruned lacks segment 1.
     let kept = catalog.first();
-    let is_start_missing = journal_records::starts_above(&survey.reader(), kept)?
-        || (kept == Height(1) && survey.reader().first().segment > 1);
+    let is_start_missing = journal_records::starts_above(&scan.reader(), kept)?
+        || (kept == Height(1) && scan.reader().first().segment > 1);
     let missing_start = is_start_missing.then(|| format!("its start is missing, from block {kept} on"));
     let last = Height(blocks).max(kept.previous());
     if let Some(first) = missing_start.or_else(|| missing_end(last, SledStore::read_checkpoint(&directory))) {
@@ -77,7 +77,7 @@ pub fn repair_index(
     let aside = aside.transpose().map_err(failed(&directory))?;
     // Release the lock, because opening takes it again. A node that starts in between performs the same
     // rebuild.
-    drop(survey);
+    drop(scan);
     let mut watch = |height: Height| progress.at(Stage::Rebuild, height.0, blocks);
     // Rebuilding replays stored changes and executes no block, so it works whichever executor the chain uses.
     let opened = open_watched(data, genesis, &LedgerOptions::default().with_native_executor(), &mut watch);

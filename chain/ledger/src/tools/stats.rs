@@ -3,10 +3,10 @@
 use super::error::ToolError;
 use super::pages::Pages;
 use super::store_opening::open_store;
-use super::{Progress, Stage, report_progress, store_directory, survey};
+use super::{Progress, Stage, open_scan, report_progress, store_directory};
 use crate::data_directory::directory_bytes;
 use crate::index_runs::walk;
-use crate::journal_records::{self, CommitRecord, front, length, read_body};
+use crate::journal_records::{self, CommitRecord, decode_front, length, read_body};
 use crate::snapshot::SnapshotCatalog;
 use crate::state_and_index_updates::next_epoch;
 use crate::store::{SledStore, Store, Table, guarded};
@@ -99,12 +99,11 @@ impl Stats {
 /// # Errors
 /// Fails if the ledger cannot be opened for reading.
 pub fn stats(data: &Path, genesis: &GenesisState, progress: &mut dyn Progress) -> Result<Stats, ToolError> {
-    let mut survey = survey(data, genesis)?;
-    let mut stats =
-        Stats { segments: survey.segments(), journal: survey.reader().size(), ..Stats::default() };
+    let mut scan = open_scan(data, genesis)?;
+    let mut stats = Stats { segments: scan.segments(), journal: scan.reader().size(), ..Stats::default() };
     let catalog = SnapshotCatalog::open(data, genesis)?;
     (stats.height, stats.epoch) = (catalog.first().previous(), catalog.validators_at(catalog.first())?.0);
-    journal(&mut stats, &mut survey, progress)?;
+    journal(&mut stats, &mut scan, progress)?;
     let directory = store_directory(data);
     stats.store_bytes = directory_bytes(&directory)?;
     match SledStore::exists_in(&directory).then(|| open_store(&directory)).transpose()? {
@@ -115,13 +114,13 @@ pub fn stats(data: &Path, genesis: &GenesisState, progress: &mut dyn Progress) -
     Ok(stats)
 }
 
-fn journal(stats: &mut Stats, survey: &mut DamageScan, progress: &mut dyn Progress) -> Result<(), ToolError> {
-    let reader = survey.reader();
+fn journal(stats: &mut Stats, scan: &mut DamageScan, progress: &mut dyn Progress) -> Result<(), ToolError> {
+    let reader = scan.reader();
     // The transaction bytes of each body that no commit has named yet.
     let mut uncommitted = BTreeMap::new();
-    let mut places = None;
-    while let Some(found) = survey.next() {
-        report_progress(progress, Stage::Journal, survey.done(), survey.bytes())?;
+    let mut first_and_last_body = None;
+    while let Some(found) = scan.next() {
+        report_progress(progress, Stage::Journal, scan.done(), scan.bytes())?;
         let entry = match found {
             ScanItem::Record(entry) => entry,
             ScanItem::Damaged(_) => {
@@ -143,7 +142,7 @@ fn journal(stats: &mut Stats, survey: &mut DamageScan, progress: &mut dyn Progre
                 Ok(found) if journal_records::is_commit(kind) => {
                     stats.commit_bytes += bytes;
                     let body = found.commit.body;
-                    places = Some((places.map_or(body, |(first, _)| first), body));
+                    first_and_last_body = Some((first_and_last_body.map_or(body, |(first, _)| first), body));
                     count(stats, &found.commit);
                     let signed = uncommitted.remove(&body).flatten().unwrap_or(0);
                     stats.transaction_bytes += signed;
@@ -153,7 +152,7 @@ fn journal(stats: &mut Stats, survey: &mut DamageScan, progress: &mut dyn Progre
             },
         }
     }
-    if let Some((first, last)) = places {
+    if let Some((first, last)) = first_and_last_body {
         let time = |place| read_body(&reader, place).ok().map(|block| block.header.timestamp_ms);
         (stats.first_ms, stats.last_ms) = (time(first), time(last));
     }
@@ -162,7 +161,7 @@ fn journal(stats: &mut Stats, survey: &mut DamageScan, progress: &mut dyn Progre
 
 /// Returns the size of a body without its header and its length prefixes.
 fn transaction_bytes(body: &Entry) -> Option<u64> {
-    let header: Header = front(&body.payload, body.position).ok()?;
+    let header: Header = decode_front(&body.payload, body.position).ok()?;
     let prefixes = (1 + u64::from(header.transaction_count)) * size_of::<u32>() as u64;
     (body.payload.len() as u64).checked_sub(length(&header) + prefixes)
 }

@@ -17,11 +17,11 @@ use quorate_types::injected_bugs::InjectedBug;
 use quorate_types::state::Version;
 use std::sync::Arc;
 
-/// Maximum number of blocks fetched from peers that share one journal sync. Only synced blocks can be written
-/// to the store, or make the writer wait for it.
-const FETCHED_A_SYNC: u64 = 32;
+/// Maximum number of blocks fetched from peers that share one journal sync. Unsynced blocks cannot be written to the store,
+/// and the limit on the store's lag does not apply while there are any, so this bounds their memory.
+const FETCHED_PER_SYNC: u64 = 32;
 /// Journal bytes of unsynced blocks fetched from peers at which they are synced before another is added.
-const FETCHED_BYTES_A_SYNC: u64 = 1024 * 1024;
+const FETCHED_BYTES_PER_SYNC: u64 = 1024 * 1024;
 
 impl Ledger {
     /// Durably commits an executed child of the tip, by calling [`Self::settle`] and then [`Self::sync`].
@@ -43,8 +43,8 @@ impl Ledger {
     ///
     /// The block becomes durable with the next [`Self::sync`], or before the next block is committed. A power
     /// loss therefore loses at most one block, which a quorum of validators holds with its prepared
-    /// certificate and will present again (R47b). The last block of an epoch is durable when this call
-    /// returns (R45).
+    /// certificate and will present again (rule R47b in `docs/internals/protocol.md`). The last block of an epoch is durable
+    /// when this call returns (R45).
     ///
     /// The caller must have verified the certificate's signatures. If the certificate is for a descendant,
     /// `path` holds the headers from the block's child to that descendant (R22).
@@ -147,7 +147,7 @@ impl Ledger {
     fn bound_unsynced_commits(&mut self) -> Result<(), LedgerError> {
         let commits = self.shared.inner().unsynced;
         let bytes = self.journal_bytes - self.synced_bytes;
-        if commits == 0 || commits >= FETCHED_A_SYNC || bytes >= FETCHED_BYTES_A_SYNC {
+        if commits == 0 || commits >= FETCHED_PER_SYNC || bytes >= FETCHED_BYTES_PER_SYNC {
             self.sync_last_commit()?;
             self.synced_bytes = self.journal_bytes;
         }
@@ -186,7 +186,7 @@ impl Ledger {
         same_result(self.tip.height, self.tip.result.hash(), header.parent_result)?;
         same_result(header.height, overlay.executed.hash(), certified)?;
         let follows = header.height == self.tip.height.next() && header.epoch == self.tip.epoch;
-        // R45: the last block of an epoch has no child in it.
+        // The last block of an epoch has no child in that epoch, so it needs a certificate of its own (R45).
         let ended_before = overlay.executed.ends_epoch && !path.is_empty();
         if follows && !ended_before { Ok(()) } else { Err(unfit) }
     }

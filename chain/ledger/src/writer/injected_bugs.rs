@@ -15,6 +15,7 @@ impl Ledger {
         if !self.skips_bucket {
             return Ok(child);
         }
+        // The ignored quarter consists of the keys whose hash starts with two zero bits.
         let hashed = child.changes().iter().filter(|entry| entry.key.hash().0[0] >> 6 != 0);
         let hashed = hashed.map(|entry| (entry.key.clone(), entry.value.clone())).collect();
         Ok(child.rooted_as(&self.child(parent, hashed)?))

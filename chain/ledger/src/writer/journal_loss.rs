@@ -1,4 +1,5 @@
-//! Keeps the ledger able to open after its journal's directory was deleted under it (R61).
+//! Keeps the ledger able to open again if its journal's directory is deleted while the node runs (rule R61 in
+//! `docs/internals/protocol.md`).
 //!
 //! The journal copies only its last segment back, so the state store is then the only source of the state. To open from it,
 //! the ledger needs a checkpoint within the remaining segments, the marker of its first block, and the end of the previous

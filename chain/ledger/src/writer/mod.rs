@@ -52,9 +52,10 @@ use std::sync::Arc;
 use threads::Threads;
 
 /// Maximum number of uncommitted bodies that opening a ledger loads into [`Opened::uncommitted`]. The journal keeps any
-/// number of them (R43), and [`Ledger::body`] reads each one.
+/// number of them (rule R43 in `docs/internals/protocol.md`), and [`Ledger::body`] reads each one.
 pub const BODIES_MAX: usize = 1_024;
-const _: () = assert!(BODIES_MAX >= 4 * WINDOW_MAX as usize, "several windows, and one or two more a view");
+const _: () =
+    assert!(BODIES_MAX >= 4 * WINDOW_MAX as usize, "failed views add bodies to a full consensus window");
 
 /// The writer of the ledger, which stores, executes and commits blocks. A single thread owns it.
 #[derive(derive_more::Debug)]
@@ -78,7 +79,9 @@ pub struct Ledger {
     pub(super) scrub: Arc<Scrub>,
     reader: Reader,
     tip: Tip,
+    /// The state after the tip.
     pub(super) version: Version,
+    /// The outcomes of the blocks that are executed but not committed.
     pub(super) overlays: Overlays,
     /// Number of calls to `execute`, which serves as the clock for evicting the least recently used state of
     /// an executed but uncommitted block.
@@ -118,6 +121,7 @@ impl Ledger {
     /// Returns [`StateError::Rules`] if this release does not support the protocol version, so the node must
     /// be upgraded. Also fails if the executor lacks the chain's service.
     pub fn rules(&self) -> Result<&'static ProtocolVersion, StateError> {
+        // From protocol version 4 on, a chain can name a service (custom logic), which the executor must have.
         if self.context.rules >= 4 {
             self.reader.executor().services().of_chain(&self.reader)?;
         }
@@ -153,8 +157,8 @@ impl Ledger {
         Ok(position)
     }
 
-    /// Reports the next block as lost, until it is committed, if the ledger lacks a body above its tip that it once stored
-    /// (R43). The vote log names such bodies.
+    /// Checks that the ledger still has the body of a block that the vote log names (R43). If a body above the tip is gone,
+    /// [`Reader::journal_damage`] reports a loss until the next block is committed.
     pub fn expect_body(&self, height: Height, hash: BlockHash) {
         if height > self.tip.height && !self.bodies.contains_key(&hash) {
             // The block itself may never be committed, so its height might not be reached on an idle chain.

@@ -52,7 +52,8 @@ pub struct Opened {
     pub ledger: Ledger,
     /// A reader that other threads can use.
     pub reader: Reader,
-    /// The [`BODIES_MAX`](super::BODIES_MAX) most recently stored bodies above the tip, by ascending height (R43).
+    /// The [`BODIES_MAX`](super::BODIES_MAX) most recently stored bodies above the tip, by ascending height (rule R43 in
+    /// `docs/internals/protocol.md`).
     pub uncommitted: Vec<Block>,
     /// The recovery work that opening performed.
     pub report: OpenReport,
@@ -124,7 +125,7 @@ impl WithExecutor<LedgerOptions> {
             Registry::open(Arc::clone(&disk), directory.join(consumers::DIRECTORY), genesis.chain)?;
         let store = with_run_directory(store, &disk, directory);
         let catalog = SnapshotCatalog::open_with(disk, directory, genesis)?;
-        catalog.settle()?;
+        catalog.sync_manifests()?;
         let empty_store = |store: Box<dyn Store>| {
             store.clear()?;
             Ok(store)
@@ -163,7 +164,7 @@ pub(super) fn open_directory(
 ) -> Result<Opened, LedgerError> {
     let options = &setup.options;
     FsDisk.create_dir_all(data).map_err(failed(data))?;
-    if let Err(error) = data_directory::is_of(data, genesis.chain) {
+    if let Err(error) = data_directory::check_chain_file(data, genesis.chain) {
         if on_damage == OnDamage::Fail || !data_directory::is_damage(data, &error) {
             return Err(error);
         }
@@ -182,7 +183,7 @@ pub(super) fn open_directory(
     )?;
     data_directory::claim(data, genesis.chain)?;
     let catalog = SnapshotCatalog::open(data, genesis)?;
-    catalog.settle()?;
+    catalog.sync_manifests()?;
     if fetched_blocks::merge(&journal_directory(data), &journal.reader(), &catalog, options.segments)? {
         drop(journal);
         return open_directory(data, genesis, setup, watch, on_damage);
@@ -266,7 +267,8 @@ fn start(
         torn_tail: None,
     };
     let indexed = store.applied().map_or(level, |applied| applied.index);
-    // After the loss of a last segment without commits, the next replay would skip what is appended now.
+    // If the journal has lost a last segment without commits, the checkpoint points beyond its end. A new checkpoint is then
+    // needed, because the next replay would skip the records that are appended now.
     let is_ahead = store.applied().is_some_and(|applied| applied.scan_from > journal.end());
     if indexed < level {
         raise_index(sources, store.as_ref(), &mut replayed, indexed, level)?;

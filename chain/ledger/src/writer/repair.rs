@@ -46,7 +46,8 @@ impl WithExecutor<LedgerOptions> {
                 "cannot restore the state from the journal, so its damaged end is set aside. The node continues from \
                  an earlier block, and takes the later ones from those files and from its peers"
             );
-            // The store goes first, because it may hold changes of the blocks that are set aside (R71).
+            // The store goes first, because it may hold changes of the blocks that are set aside (rule R71 in
+            // `docs/internals/protocol.md`).
             discard_store(data, &store, set_aside_from.is_none())?;
             Journal::set_aside(&FsDisk, &journal_directory(data), from)?;
             set_aside_from = Some(from);

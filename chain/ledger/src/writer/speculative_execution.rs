@@ -21,7 +21,8 @@ use std::sync::Arc;
 /// Maximum number of executed blocks that wait for their commit. At the limit, a block without executed
 /// children is evicted for the next one, and can be executed again later.
 pub const OVERLAYS_MAX: usize = 128;
-const _: () = assert!(OVERLAYS_MAX >= 2 * WINDOW_MAX as usize, "a whole window, and what a view dropped");
+const _: () =
+    assert!(OVERLAYS_MAX >= 2 * WINDOW_MAX as usize, "a full consensus window and an abandoned one must fit");
 
 /// The parameters, protocol version and validator set that a block's state defines for its children.
 #[derive(Clone, Debug)]
@@ -59,7 +60,8 @@ impl Context {
 pub struct ExecutedBlock {
     /// The block's execution result, including the state root.
     pub result: BlockResult,
-    /// Whether the block changed the validator set, which makes it the last block of its epoch (R45).
+    /// Whether the block changed the validator set, which makes it the last block of its epoch (rule R45 in
+    /// `docs/internals/protocol.md`).
     pub ends_epoch: bool,
 }
 

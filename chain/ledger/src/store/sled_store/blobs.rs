@@ -4,9 +4,9 @@
 //! mistakes that for a moved pointer (`mark_replace` in its segment.rs). It also postpones all other removals until their
 //! log segment is full, and forgets them when it closes. This module therefore follows the log itself.
 //!
-//! R65: a blob is synced before the floor (the durable position of the log, see `floor.rs`) passes its
-//! record. It is removed only after a durable floor has passed the record that replaces its page. Recovery
-//! then skips the records of the missing blob, and applies the replacement.
+//! A blob is synced before the floor (the durable position of the log, see `floor.rs`) passes its
+//! record (rule R65 in `docs/internals/protocol.md`). It is removed only after a durable floor has passed the record that
+//! replaces its page. Recovery then skips the records of the missing blob, and applies the replacement.
 
 use super::files::{self, found};
 use super::log_format::{Record, SEGMENT_BYTES, SEGMENT_HEADER_BYTES, decode_log, decode_snapshot};

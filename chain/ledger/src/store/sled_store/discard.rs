@@ -10,7 +10,8 @@ use std::fs::{self, File};
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 
-/// The entries of a store's directory. Its other entries may belong to the operator.
+/// The files and directories that make up a store, from its checkpoint to its database. Other entries of its directory may belong
+/// to the operator.
 const ENTRIES: [&str; 10] = [APPLIED, TREE, SCRUB_POSITION, RUNS, SCRATCH, COPY, DAMAGED, OPEN, FLOOR, SLED];
 /// The name of a store that was moved aside, without its number.
 const COPY_PREFIX: &str = "state.damaged-";

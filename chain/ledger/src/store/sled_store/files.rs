@@ -16,7 +16,8 @@ use std::time::Duration;
 /// The name of the checkpoint file.
 pub(super) const APPLIED: &str = "applied";
 
-/// The tables that hold the state (`state.rs`). Each layout includes the ones before it.
+/// The sled tables that hold the state (`state.rs`). Each layout adds one to those before it: a row per entry, pages of many
+/// entries, and a log of recent changes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Layout {
     #[default]
@@ -115,8 +116,8 @@ pub(super) fn write_damaged(directory: &Path, what: &str) -> io::Result<()> {
     if is_deleted(directory) {
         return Ok(());
     }
-    let note: String = what.chars().take(DAMAGED_BYTES_MAX / 4).collect();
-    replace(directory, DAMAGED, |mut file| file.write_all(note.as_bytes()))
+    let content: String = what.chars().take(DAMAGED_BYTES_MAX / 4).collect();
+    replace(directory, DAMAGED, |mut file| file.write_all(content.as_bytes()))
 }
 
 /// Returns whether the store's directory is gone, so that the next opening rebuilds it without a mark. If its parent is gone
@@ -127,10 +128,10 @@ pub(super) fn is_deleted(directory: &Path) -> bool {
 }
 
 /// Durably writes the checkpoint file. Does nothing if there is no checkpoint yet.
-pub(super) fn write_note(directory: &Path, note: &CheckpointFile) -> io::Result<()> {
-    let Some(checkpoint) = &note.checkpoint else { return Ok(()) };
-    let run_files = if note.has_run_files { RUN_FILES } else { &[] };
-    let body = [&encode(checkpoint)[..], note.layout.marker(), run_files].concat();
+pub(super) fn write_checkpoint_file(directory: &Path, content: &CheckpointFile) -> io::Result<()> {
+    let Some(checkpoint) = &content.checkpoint else { return Ok(()) };
+    let run_files = if content.has_run_files { RUN_FILES } else { &[] };
+    let body = [&encode(checkpoint)[..], content.layout.marker(), run_files].concat();
     let bytes = [&body[..], blake3::hash(&body).as_bytes()].concat();
     replace(directory, APPLIED, |mut file| file.write_all(&bytes))
 }
@@ -139,7 +140,7 @@ pub(super) fn write_note(directory: &Path, note: &CheckpointFile) -> io::Result<
 ///
 /// # Errors
 /// Fails if the file exists but cannot be read.
-pub(super) fn read_note(directory: &Path) -> io::Result<CheckpointFile> {
+pub(super) fn read_checkpoint_file(directory: &Path) -> io::Result<CheckpointFile> {
     let read = |bytes: Vec<u8>| {
         let (mut body, sum) = bytes.split_at_checked(bytes.len().checked_sub(blake3::OUT_LEN)?)?;
         if blake3::hash(body).as_bytes() != sum {

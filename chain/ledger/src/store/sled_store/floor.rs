@@ -10,7 +10,7 @@
 use super::SLED;
 use super::blobs::Blobs;
 use super::files::{self, APPLIED, found};
-use super::log_format::SEGMENT_BYTES;
+use super::log_format::{SEGMENT_BYTES, SEGMENT_HEADER_BYTES};
 use crate::locks::{Mutex, Rank};
 use std::fs::{self, File};
 use std::io;
@@ -32,7 +32,7 @@ const RAISE_BYTES: u64 = 8 * 1024 * 1024;
 pub(super) struct Floor {
     directory: PathBuf,
     log: File,
-    note: File,
+    file: File,
     /// The first log position that is not known to be durable, and the blobs (files of large records) that
     /// the log needs up to there.
     at: Mutex<(u64, Blobs)>,
@@ -55,7 +55,7 @@ impl Floor {
         let floor = Self {
             directory: directory.to_path_buf(),
             log: File::open(sled.join("db"))?,
-            note: File::options().write(true).create(true).truncate(false).open(directory.join(FLOOR))?,
+            file: File::options().write(true).create(true).truncate(false).open(directory.join(FLOOR))?,
             at: Mutex::new(Rank::Floor, (0, blobs)),
             changed_bytes: AtomicU64::new(0),
             disk_bytes: AtomicU64::new(0),
@@ -100,8 +100,8 @@ impl Floor {
         let synced = blobs.sync_new(database, &self.log, written).and_then(|()| self.log.sync_data());
         self.has_failed.store(synced.is_err(), Ordering::Relaxed);
         synced?;
-        self.note.write_all_at(&note_of(&self.directory, written)?, 0)?;
-        self.note.sync_data()?;
+        self.file.write_all_at(&encode_floor(&self.directory, written)?, 0)?;
+        self.file.sync_data()?;
         *at = written;
         self.changed_bytes.store(0, Ordering::Relaxed);
         self.disk_bytes.store(self.log.metadata()?.len() + blobs.live_bytes, Ordering::Relaxed);
@@ -120,17 +120,17 @@ pub(super) fn remove_unfinished_database(directory: &Path) -> io::Result<()> {
 
 /// Returns the log position just after the last byte that sled has passed to the operating system.
 fn written(database: &sled::Db) -> u64 {
-    behind(database.context.pagecache.log.stable_offset())
+    position_after(database.context.pagecache.log.stable_offset())
 }
 
 /// Encodes the floor file, which holds the durable position of sled's log and a checksum. The checksum also
 /// covers the checkpoint file and the name of sled's snapshot. The floor thus becomes invalid if an older
 /// release, which ignores it, has advanced either one.
-fn note_of(directory: &Path, place: u64) -> io::Result<Vec<u8>> {
+fn encode_floor(directory: &Path, position: u64) -> io::Result<Vec<u8>> {
     let snapshot = files::snapshot_name(&directory.join(SLED))?.unwrap_or_default().into_encoded_bytes();
     let checkpoint = found(fs::read(directory.join(APPLIED)))?.unwrap_or_default();
-    let sum = blake3::hash(&[&place.to_le_bytes()[..], &snapshot, &checkpoint].concat());
-    Ok([&place.to_le_bytes()[..], sum.as_bytes()].concat())
+    let sum = blake3::hash(&[&position.to_le_bytes()[..], &snapshot, &checkpoint].concat());
+    Ok([&position.to_le_bytes()[..], sum.as_bytes()].concat())
 }
 
 /// The header of one segment of sled's log.
@@ -138,45 +138,48 @@ struct Segment {
     /// The segment's byte offset in the log file.
     offset: u64,
     /// The log position of the segment's first byte.
-    place: u64,
+    position: u64,
     /// The position up to which the log had been written when this segment was started.
     written: u64,
 }
 
-/// Reads the headers of the log's segments. A header has a checksum and two numbers with all bits but the
+/// Reads the headers of the log's segments. A header has a 4-byte checksum and two 8-byte numbers with all bits but the
 /// sign inverted (`SegmentHeader` in sled's logger.rs). Free segments are skipped, because their zeros decode
 /// to no valid start position.
 fn segments(log: &File) -> io::Result<Vec<Segment>> {
     let mut segments = Vec::new();
     let mut numbers = [[0; 8]; 2];
-    for offset in (0..log.metadata()?.len().saturating_sub(19)).step_by(SEGMENT_BYTES as usize) {
+    for offset in
+        (0..log.metadata()?.len().saturating_sub(SEGMENT_HEADER_BYTES - 1)).step_by(SEGMENT_BYTES as usize)
+    {
         log.read_exact_at(numbers.as_flattened_mut(), offset + 4)?;
-        let [place, last] = numbers.map(|number| i64::from_le_bytes(number) ^ i64::MAX);
-        if let Some(place) = u64::try_from(place).ok().filter(|place| place % SEGMENT_BYTES == 0) {
-            segments.push(Segment { offset, place, written: behind(last) });
+        let [position, last] = numbers.map(|number| i64::from_le_bytes(number) ^ i64::MAX);
+        if let Some(position) = u64::try_from(position).ok().filter(|position| position % SEGMENT_BYTES == 0)
+        {
+            segments.push(Segment { offset, position, written: position_after(last) });
         }
     }
     Ok(segments)
 }
 
 /// Converts sled's last written position, which is −1 for an empty log, into the position after it.
-fn behind(last: i64) -> u64 {
+fn position_after(last: i64) -> u64 {
     u64::try_from(last).map_or(0, |last| last + 1)
 }
 
 /// Zeroes the part of a closed store's log that lies above the floor (the durable position). sled then
 /// removes the large-record files of that part.
 pub(super) fn cut_back(directory: &Path) -> io::Result<()> {
-    let note = found(fs::read(directory.join(FLOOR)))?.unwrap_or_default();
-    let Some(floor) = note.first_chunk().copied().map(u64::from_le_bytes) else { return Ok(()) };
+    let recorded = found(fs::read(directory.join(FLOOR)))?.unwrap_or_default();
+    let Some(floor) = recorded.first_chunk().copied().map(u64::from_le_bytes) else { return Ok(()) };
     let log = found(File::options().read(true).write(true).open(directory.join(SLED).join("db")))?;
     let Some(log) = log else { return Ok(()) };
-    if note != note_of(directory, floor)? {
+    if recorded != encode_floor(directory, floor)? {
         return Ok(());
     }
     let segments = segments(&log)?;
-    // sled frees what a segment replaces once a header shows that the next one is being written. If that
-    // happened before the floor could follow, sled's own recovery is more likely to succeed.
+    // Once a header shows that sled has written past a segment, sled may reuse the space of the data that this segment
+    // replaced. If that has happened above the floor, cutting could lose data, so the log is left to sled's own recovery.
     if segments
         .iter()
         .any(|segment| segment.written.saturating_sub(1) / SEGMENT_BYTES > floor / SEGMENT_BYTES)
@@ -184,8 +187,8 @@ pub(super) fn cut_back(directory: &Path) -> io::Result<()> {
         return Ok(());
     }
     let length = log.metadata()?.len();
-    for segment in segments.iter().filter(|segment| segment.place + SEGMENT_BYTES > floor) {
-        let from = segment.offset + floor.saturating_sub(segment.place);
+    for segment in segments.iter().filter(|segment| segment.position + SEGMENT_BYTES > floor) {
+        let from = segment.offset + floor.saturating_sub(segment.position);
         let bytes = (segment.offset + SEGMENT_BYTES).min(length).saturating_sub(from);
         log.write_all_at(&vec![0; bytes as usize], from)?;
     }

@@ -1,4 +1,4 @@
-use super::files::{CheckpointFile, write_note};
+use super::files::{CheckpointFile, write_checkpoint_file};
 use super::*;
 use crate::options::IndexLevel;
 use crate::tests::copy_directory;
@@ -74,8 +74,11 @@ fn what_a_program_without_a_floor_has_built_on_stays() {
         write(&older(), 0..10);
         if by_a_checkpoint {
             let checkpoint = Some((applied(2), Manifest::default()));
-            write_note(directory.path(), &CheckpointFile { checkpoint, ..CheckpointFile::default() })
-                .unwrap();
+            write_checkpoint_file(
+                directory.path(),
+                &CheckpointFile { checkpoint, ..CheckpointFile::default() },
+            )
+            .unwrap();
         } else {
             drop(older());
         }

@@ -23,6 +23,7 @@ fn fixed<const N: usize>(bytes: &mut &[u8]) -> Option<[u8; N]> {
     bytes.split_off(..N)?.try_into().ok()
 }
 
+/// Reads sled's variable-length integer, whose first byte either is the value or selects how many bytes follow.
 fn varint(bytes: &mut &[u8]) -> Option<u64> {
     let [first] = fixed(bytes)?.map(u64::from);
     Some(match first {
@@ -57,6 +58,7 @@ pub(super) fn decode_log(mut bytes: &[u8], from: u64) -> Option<Vec<Record>> {
         if !hasher.finalize() != checksum || segment != from / SEGMENT_BYTES {
             return None;
         }
+        // The numbers and names are those of sled's `MessageKind`.
         let (replaces, is_blob) = match kind {
             // Canceled, BatchManifest
             1 | 3 => continue,

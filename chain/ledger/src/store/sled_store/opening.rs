@@ -1,4 +1,4 @@
-//! Opens the store, and tells damage from a refusal by the operating system.
+//! Opens the store, and distinguishes damage from a resource shortage or a held lock.
 
 use super::files::{self, CheckpointFile, Layout, found};
 use super::floor::{self, Floor};
@@ -60,8 +60,8 @@ impl SledStore {
     pub(crate) fn try_open(directory: &Path, cache_bytes: u64) -> Result<Self, OpenError> {
         let path = directory.join(SLED);
         files::check_unlocked(&path)?;
-        let note = files::read_note(directory)?;
-        rewrite::settle(directory, &note)?;
+        let content = files::read_checkpoint_file(directory)?;
+        rewrite::finish_or_undo(directory, &content)?;
         floor::remove_unfinished_database(directory)?;
         fs::create_dir_all(&path)?;
         if Self::was_left_open(directory) {
@@ -71,7 +71,7 @@ impl SledStore {
         }
         fs::write(directory.join(OPEN), b"")?;
         files::remove_unfinished_snapshots(&path)?;
-        let noted = Mutex::new(Rank::Store, note);
+        let checkpoint_file = Mutex::new(Rank::Store, content);
         // Fail now if the damage mark cannot be opened, because it would later appear to be absent.
         found(File::open(directory.join(DAMAGED)))?;
         floor::cut_back(directory)?;
@@ -90,12 +90,12 @@ impl SledStore {
             state_writer: Mutex::new(Rank::StateWriter, StateWriter::new(cache_bytes)),
             buffer: RwLock::new(Rank::Pages, Buffer::default()),
             floor,
-            noted,
+            checkpoint_file,
             runs,
             watch,
             waker: Some(waker),
         };
-        guarded(|| store.load_state()).map_err(|error| store.unopened(error))?;
+        guarded(|| store.load_state()).map_err(|error| store.open_error(error))?;
         Ok(store)
     }
 
@@ -108,11 +108,12 @@ impl SledStore {
         }
         files::check_unlocked(&directory.join(SLED))?;
         let CheckpointFile { checkpoint: Some((_, manifest)), has_run_files: true, .. } =
-            files::read_note(directory)?
+            files::read_checkpoint_file(directory)?
         else {
             return Ok(());
         };
-        // R64: the process may have replaced the checkpoint without making that durable.
+        // The process may have replaced the checkpoint without a sync, and it must be durable before files are removed (rule
+        // R64 in `docs/internals/protocol.md`).
         File::open(directory)?.sync_all()?;
         RunDirectory::new(Arc::new(FsDisk), directory.join(RUNS))
             .keep_only(&manifest)
@@ -120,14 +121,14 @@ impl SledStore {
     }
 
     /// Classifies a failure during opening as either a resource shortage or damage.
-    pub(super) fn unopened(&self, error: StoreError) -> OpenError {
+    pub(super) fn open_error(&self, error: StoreError) -> OpenError {
         self.refusal().map_or(OpenError::Damaged(error), OpenError::Refused)
     }
 
     /// Prepares the state table for use. It first empties the tables that the checkpoint does not declare, which remain when an
     /// older release has rebuilt the store.
     fn load_state(&self) -> Result<(), StoreError> {
-        let declared = self.noted.lock().clone();
+        let declared = self.checkpoint_file.lock().clone();
         for layer in [Layer::Pages, Layer::Log] {
             if declared.layout >= Layout::with(layer) || state::is_empty(self, layer)? {
                 continue;
@@ -136,7 +137,7 @@ impl SledStore {
                 self.table(name(layer))?.clear().map_err(|error| self.failed(error))?;
                 self.sync()?;
             } else {
-                self.noted.lock().layout = Layout::with(layer);
+                self.checkpoint_file.lock().layout = Layout::with(layer);
             }
         }
         self.state_writer.lock().load(self)
@@ -151,7 +152,7 @@ impl SledStore {
     /// Reads the last checkpoint of the store in `directory` without opening the store.
     #[must_use]
     pub fn read_checkpoint(directory: &Path) -> Option<StoreCheckpoint> {
-        files::read_note(directory).ok()?.checkpoint.map(|(applied, _)| applied)
+        files::read_checkpoint_file(directory).ok()?.checkpoint.map(|(applied, _)| applied)
     }
 }
 

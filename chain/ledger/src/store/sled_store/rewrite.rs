@@ -1,9 +1,10 @@
 //! The last step of moving the index runs (sorted sets of index entries) from sled to files. It replaces
 //! sled's directory by a copy without their table.
 //!
-//! sled does not shrink when rows are removed, so the remaining tables are copied to `sled.new`. R66: the old directory
-//! stays valid until that copy and the run files are durable. Replacing the file `applied` then commits the migration.
-//! An opening removes the copy if it finds the old `applied`, and puts the copy in place if it finds the new one.
+//! sled does not shrink when rows are removed, so the remaining tables are copied to `sled.new`. The old directory stays valid
+//! until that copy and the run files are durable (rule R66 in `docs/internals/protocol.md`). Replacing the checkpoint file
+//! `applied` then commits the migration. An opening removes the copy if it finds the old `applied`, and puts the copy in
+//! place if it finds the new one.
 
 use super::files::{self, CheckpointFile, found};
 use super::{LOG, OpenError, PAGES, SLED, SledStore, cache_accounting};
@@ -39,7 +40,7 @@ fn copied_tables() -> impl Iterator<Item = &'static str> {
 
 /// Finishes a migration of the indexes from sled to files that was committed, or removes the remains of one
 /// that was not.
-pub(super) fn settle(directory: &Path, note: &CheckpointFile) -> io::Result<()> {
+pub(super) fn finish_or_undo(directory: &Path, content: &CheckpointFile) -> io::Result<()> {
     found(fs::remove_dir_all(directory.join(SCRATCH)))?;
     let copy = directory.join(COPY);
     if !copy.try_exists()? {
@@ -48,7 +49,7 @@ pub(super) fn settle(directory: &Path, note: &CheckpointFile) -> io::Result<()> 
     let sync = || File::open(directory)?.sync_all();
     // A process that was killed may have replaced `applied` without making that durable.
     sync()?;
-    if note.has_run_files {
+    if content.has_run_files {
         found(fs::remove_dir_all(directory.join(SLED)))?;
         sync()?;
         fs::rename(copy, directory.join(SLED))?;
@@ -71,12 +72,13 @@ impl SledStore {
         cache_bytes: u64,
         copy_runs: impl FnOnce(&dyn Store) -> Result<(), StoreError>,
     ) -> Result<Self, OpenError> {
-        let old = self.noted.lock().clone();
+        let old = self.checkpoint_file.lock().clone();
         if old.has_run_files || old.checkpoint.is_none() || self.damaged().is_some() {
             return Ok(self);
         }
         let copied = self.check_space();
-        let copied = copied.and_then(|()| guarded(|| copy_runs(&self)).map_err(|error| self.unopened(error)));
+        let copied =
+            copied.and_then(|()| guarded(|| copy_runs(&self)).map_err(|error| self.open_error(error)));
         let copied = copied.and_then(|()| self.copy_database());
         let directory = self.directory.clone();
         let runs = self.runs.path().to_path_buf();
@@ -88,11 +90,11 @@ impl SledStore {
                  for one compact copy of the store, and starts again at the next start"
             );
             // The disk may be full, so give the space back. Whatever stays is removed by the next attempt.
-            let _ = (settle(&directory, &old), fs::remove_dir_all(runs));
+            let _ = (finish_or_undo(&directory, &old), fs::remove_dir_all(runs));
         }
         copied?;
         files::check_unlocked(&directory.join(SLED))?;
-        files::write_note(&directory, &CheckpointFile { has_run_files: true, ..old })?;
+        files::write_checkpoint_file(&directory, &CheckpointFile { has_run_files: true, ..old })?;
         let store = Self::try_open(&directory, cache_bytes)?;
         tracing::info!("migrated the state store");
         Ok(store)
@@ -110,7 +112,7 @@ impl SledStore {
         if free >= beside_copy.saturating_add(self.database_bytes()) {
             return Ok(());
         }
-        let needed = beside_copy.saturating_add(self.copy_bytes().map_err(|error| self.unopened(error))?);
+        let needed = beside_copy.saturating_add(self.copy_bytes().map_err(|error| self.open_error(error))?);
         if free >= needed {
             return Ok(());
         }
@@ -137,7 +139,7 @@ impl SledStore {
         let copied = copied_tables().try_for_each(|table| self.copy_table(table, &target));
         copied
             .and_then(|()| target.sync())
-            .map_err(|error| target.refusal().map_or_else(|| self.unopened(error), OpenError::Refused))?;
+            .map_err(|error| target.refusal().map_or_else(|| self.open_error(error), OpenError::Refused))?;
         drop(target);
         files::check_unlocked(&scratch.join(SLED))?;
         files::sync_directory(&scratch.join(SLED))?;

@@ -19,7 +19,7 @@ fn store_with(directory: &TempDir, run: Run, has_run_files: bool) -> SledStore {
     let mut manifest = Manifest::default();
     manifest.add(run);
     store
-        .note(CheckpointFile {
+        .replace_checkpoint_file(CheckpointFile {
             checkpoint: Some((applied, manifest)),
             layout: Default::default(),
             has_run_files,
@@ -40,7 +40,7 @@ fn a_migration_without_space_writes_nothing_and_names_the_amount() {
     let needed = error.needed_free_bytes().unwrap();
     assert!(needed > run.live_bytes());
     assert!(error.to_string().contains(&format!("needs {needed} bytes of free disk space, but only ")));
-    assert!(!files::read_note(directory.path()).unwrap().has_run_files);
+    assert!(!files::read_checkpoint_file(directory.path()).unwrap().has_run_files);
 }
 
 #[test]

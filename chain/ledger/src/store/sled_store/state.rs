@@ -11,15 +11,16 @@
 //! An insertion costs sled about the same whatever its size, and several times more if its node is not cached. A row of the
 //! log holds many changes, and a *pass* over the keys then *folds* all of a page's changes into it at once.
 //!
-//! No single write of a fold changes what readers see (R73). A page is written before the changes that it absorbs are
-//! removed, and the log is trimmed after a whole pass. A crash loses only sled's last writes, so a fold may stop at any point.
+//! No single write of a fold changes what readers see (rule R73 in `docs/internals/protocol.md`). A page is written before
+//! the changes that it absorbs are removed, and the log is trimmed after a whole pass. A crash loses only sled's last
+//! writes, so a fold may stop at any point.
 
 mod change_log;
 mod pages;
 
 use crate::error::StoreError;
 use crate::locks::RwLock;
-use crate::store::{Pair, Table, behind, open, seal};
+use crate::store::{Pair, Table, key_after, open, seal};
 use arrayvec::ArrayVec;
 use change_log::{ChangeLog, LoggedChange};
 use pages::{END, PAGE_BYTES};
@@ -37,6 +38,7 @@ const CACHE_BYTES_PER_LOGGED: u64 = 4;
 /// A pass begins at this many bytes whatever the cache is, because opening the store reads up to twice as many.
 const PASS_BYTES_AT_LATEST: u64 = 128 * 1024 * 1024;
 
+/// One of the three sled tables that hold the state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Layer {
     Rows,
@@ -69,7 +71,7 @@ pub(super) trait Layers {
     }
 }
 
-/// A violation of R73 that a test can inject.
+/// A bug that a test can inject, with which a crash during a fold changes what readers see (R73).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum FoldBug {
     /// The log is trimmed when a pass begins.
@@ -242,12 +244,13 @@ impl StateWriter {
     /// Estimates whether the state is large from the number of entries between two keys. Keys are uniformly distributed
     /// hashes, so nothing has to be counted. An attacker who searches for similar hashes can only make paging begin early.
     fn is_large(&self, count: usize, first: &[u8], last: &[u8]) -> bool {
-        let width = u64::from(place(last).saturating_sub(place(first))) + 1;
+        let width = u64::from(key_position(last).saturating_sub(key_position(first))) + 1;
         (count as u64).saturating_mul(1 << 32) / width >= self.cache_bytes / CACHE_BYTES_PER_ROW
     }
 
-    /// Begins a pass if one is due, and folds its next entries if it is behind. It must cover the same part of the keys as the
-    /// log has grown by of the bytes between two passes, which bounds the log and the buffer whatever they hold.
+    /// Begins a pass if one is due, and folds its next entries if it is behind schedule. When the log has grown by some fraction
+    /// of the bytes that make the next pass due, this pass must have covered the same fraction of the key space. That bounds the
+    /// log and the buffer, whatever they hold.
     fn advance_pass(&mut self, layers: &impl Layers) -> Result<(), StoreError> {
         let has_rows = !layers.buffer().read().is_without_rows;
         let due_at = (self.cache_bytes / CACHE_BYTES_PER_LOGGED).min(PASS_BYTES_AT_LATEST);
@@ -255,8 +258,8 @@ impl StateWriter {
             self.log.begin_pass(layers);
         }
         let Some(from) = self.log.cursor() else { return Ok(()) };
-        let is_behind = (u64::from(place(from)) * due_at) >> u32::BITS < self.log.bytes_since_pass();
-        // Rows make every read dearer, so they are folded at least twice as fast as changes arrive.
+        let is_behind = (u64::from(key_position(from)) * due_at) >> u32::BITS < self.log.bytes_since_pass();
+        // Rows make every read slower, so they are folded at least twice as fast as changes arrive.
         self.written += usize::from(has_rows);
         if !is_behind && 2 * self.written < FOLD_BATCH_ENTRIES {
             return Ok(());
@@ -269,7 +272,7 @@ impl StateWriter {
             overlaid(rows, buffer.from(from).map(Ok)).take(FOLD_BATCH_ENTRIES).collect::<Result<_, _>>()?
         };
         fold(layers, &batch)?;
-        let next = batch.get(FOLD_BATCH_ENTRIES - 1).map(|(last, _)| behind(last));
+        let next = batch.get(FOLD_BATCH_ENTRIES - 1).map(|(last, _)| key_after(last));
         if next.is_none() && has_rows {
             let is_without_rows = is_empty(layers, Layer::Rows)?;
             layers.buffer().write().is_without_rows = is_without_rows;
@@ -279,8 +282,8 @@ impl StateWriter {
     }
 }
 
-/// Returns where a key lies among all keys.
-fn place(key: &[u8]) -> u32 {
+/// Returns a key's first four bytes as a number, which gives its position in the key space in units of 2⁻³².
+fn key_position(key: &[u8]) -> u32 {
     u32::from_be_bytes(std::array::from_fn(|at| key.get(at).copied().unwrap_or(0)))
 }
 

@@ -28,7 +28,7 @@ impl Layers for Maps {
         std::iter::from_fn(move || {
             let layers = self.layers.borrow();
             let (key, value) = layers[layer as usize].range(from.clone()..).next()?;
-            from = behind(key);
+            from = key_after(key);
             Some(Ok((key[..].into(), value[..].into())))
         })
     }
@@ -317,7 +317,7 @@ fn a_damaged_page_is_named_and_never_folded_into() {
     let error = StoreError::Damaged { table: "state", key: hex::encode(&damaged) };
     assert_eq!(entries(&maps, &damaged, &damaged, 1), Err(error.clone()));
     assert_eq!(pages::fold(&maps, &[(damaged.clone(), Some(vec![1]))]), Err(error));
-    assert!(entries(&maps, &behind(&damaged), &END, usize::MAX).is_ok());
+    assert!(entries(&maps, &key_after(&damaged), &END, usize::MAX).is_ok());
 }
 
 #[test]

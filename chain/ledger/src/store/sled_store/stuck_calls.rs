@@ -65,7 +65,7 @@ impl Watchdog {
         Self { calls: Mutex::new(Rank::Calls, Vec::new()) }
     }
 
-    pub(super) fn over<T>(&self, call: impl FnOnce() -> T) -> T {
+    pub(super) fn track<T>(&self, call: impl FnOnce() -> T) -> T {
         // A destructor may read the store while its thread exits, when the thread-local path is already gone.
         let Ok(thread) = THREAD.try_with(Arc::clone) else { return call() };
         self.calls.lock().push(Call { thread: Arc::clone(&thread), seen: None, taken: Duration::ZERO });
@@ -78,7 +78,7 @@ impl Watchdog {
     fn sample(&self) -> Duration {
         let mut longest = Duration::ZERO;
         for call in &mut *self.calls.lock() {
-            let now = computed(&call.thread);
+            let now = cpu_time(&call.thread);
             if let (Some(before), Some(now)) = (call.seen, now) {
                 call.taken += now.saturating_sub(before).min(STEP);
             }
@@ -115,7 +115,7 @@ pub(super) fn checker(watch: Arc<Watchdog>, directory: PathBuf) -> impl FnMut() 
 
 /// Returns a thread's CPU time in user mode, which is field 14 in proc_pid_stat(5). Parsing starts after
 /// field 2, because that is a name with arbitrary characters.
-fn computed(stat: &Path) -> Option<Duration> {
+fn cpu_time(stat: &Path) -> Option<Duration> {
     let stat = fs::read_to_string(stat).ok()?;
     let ticks: u64 = stat.rsplit_once(") ")?.1.split(' ').nth(11)?.parse().ok()?;
     Some(Duration::from_millis(ticks.saturating_mul(1_000) / clock_ticks_per_second().max(1)))
@@ -127,7 +127,7 @@ mod tests {
 
     /// Keeps the CPU busy until this thread has used `lasts` more CPU time.
     fn compute(lasts: Duration) {
-        let now = || THREAD.with(|stat| computed(stat)).unwrap();
+        let now = || THREAD.with(|stat| cpu_time(stat)).unwrap();
         let until = now() + lasts;
         while now() < until {
             std::hint::black_box(blake3::hash(std::hint::black_box(&[0; 65_536])));
@@ -138,20 +138,20 @@ mod tests {
     fn a_call_is_charged_with_what_it_computes_and_with_nothing_else() {
         let watch = Watchdog::new();
         let some = Duration::from_millis(100);
-        watch.over(|| {
+        watch.track(|| {
             watch.sample();
             std::thread::scope(|scope| drop(scope.spawn(|| compute(2 * some))));
             assert!(watch.sample() < some, "it has waited for another thread");
             compute(some);
             assert!(watch.sample() >= some);
         });
-        assert_eq!(watch.over(|| watch.sample()), Duration::ZERO, "the next call starts its own count");
+        assert_eq!(watch.track(|| watch.sample()), Duration::ZERO, "the next call starts its own count");
     }
 
     #[test]
     fn a_call_that_panics_is_over() {
         let watch = Watchdog::new();
-        let panics = std::panic::AssertUnwindSafe(|| watch.over(|| panic!("as sled does")));
+        let panics = std::panic::AssertUnwindSafe(|| watch.track(|| panic!("as sled does")));
         assert!(std::panic::catch_unwind(panics).is_err());
         assert!(watch.calls.lock().is_empty());
     }

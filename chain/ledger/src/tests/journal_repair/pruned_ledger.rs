@@ -7,7 +7,7 @@ fn a_pruned_ledger_computes_receipts_from_its_oldest_snapshot_on() {
     let mut node = pruned();
     let peer = Node::new(3, false);
     let first = node.opened.reader.first_block();
-    let snapshot = node.opened.reader.snapshot_catalog().good()[0].id.height;
+    let snapshot = node.opened.reader.snapshot_catalog().intact()[0].id.height;
     assert!(Height(1) < first && first <= snapshot, "{first} {snapshot}");
     for (record, is_repaired) in [
         (node.place(TIP - 1).commit, true),
@@ -59,7 +59,7 @@ fn one_attempt_repairs_the_missing_first_segments_of_a_pruned_ledger() {
     let node = pruned();
     let peer = Node::new(3, false);
     // A snapshot lies among the lost blocks, so the later ones can be executed only after the earlier ones are back.
-    let snapshot = node.opened.reader.snapshot_catalog().good()[0].id.height;
+    let snapshot = node.opened.reader.snapshot_catalog().intact()[0].id.height;
     let lost = node.opened.ledger.journal.first().segment..node.place(TIP).body.segment;
     assert!(
         lost.start > 1 && node.place(snapshot.0 + 1).commit.segment + 1 < lost.end,

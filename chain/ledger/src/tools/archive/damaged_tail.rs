@@ -29,6 +29,7 @@ impl DamagedTail {
         while offset + END_BYTES <= part.end {
             let mut head = [0; RECORD_HEADER_BYTES];
             source.read_exact(&mut head)?;
+            // A record starts with its length (4 bytes), its kind and three zeros, followed by its checksum.
             let length = u32::from_le_bytes([head[0], head[1], head[2], head[3]]) as usize;
             let is_plausible = matches!(head[4..8], [BLOCK | END, 0, 0, 0])
                 && length <= ARCHIVE_RECORD_BYTES_MAX

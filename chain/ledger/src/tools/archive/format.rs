@@ -38,10 +38,12 @@ pub struct ArchivedBlock {
     pub result: BlockResult,
     /// The commit certificate of this block, or of the last header in `path` if that is not empty.
     pub certificate: CommitCertificate,
-    /// The headers that lead from this block to a certified descendant (R22). It is usually empty.
+    /// The headers that lead from this block to a certified descendant (rule R22 in `docs/internals/protocol.md`). It is
+    /// usually empty.
     pub path: List<Header, 0, PATH_HEADERS_MAX>,
 }
 
+/// Encodes an archive's header: magic, version, zeros, chain id, first height and checksum.
 pub(crate) fn header(chain: ChainId, first: Height) -> [u8; HEADER_BYTES] {
     let mut out = [0; HEADER_BYTES];
     out[..8].copy_from_slice(MAGIC);

@@ -8,7 +8,7 @@ use super::held_files::HeldFiles;
 use super::{Backup, BackupError, MAGIC, REQUIREMENT_FILES, refused};
 use crate::error::LedgerError;
 use crate::file_io::failed;
-use crate::journal_records::{self, CommitRecord, front, read_body};
+use crate::journal_records::{self, CommitRecord, decode_front, read_body};
 use crate::snapshot::{Snapshot, SnapshotCatalog};
 use crate::state_sync::SnapshotVerifier;
 use crate::tip::Tip;
@@ -103,8 +103,8 @@ fn write_snapshot(
     let mut verifier = SnapshotVerifier::new(catalog, snapshot.id, None);
     let mut done = 0;
     catalog.ends(&snapshot.id)?;
-    while let Some(ask) = verifier.wants() {
-        let answer = catalog.find(ask)?.unwrap_or_default();
+    while let Some(request) = verifier.wants() {
+        let answer = catalog.find(request)?.unwrap_or_default();
         verifier = verifier.take(&answer).map_err(refused)?;
         head.extend(encode(&answer));
     }
@@ -140,7 +140,7 @@ fn commits(
         .filter(|entry| entry.as_ref().map_or(true, |entry| journal_records::is_commit(entry.kind)));
     commits.map(|entry| {
         let entry = entry?;
-        Ok((front(&entry.payload, entry.position)?, entry))
+        Ok((decode_front(&entry.payload, entry.position)?, entry))
     })
 }
 
@@ -160,7 +160,8 @@ fn start_of(journal: &journal::Reader, height: Height) -> Result<Position, Ledge
 fn open_early_bodies(journal: &journal::Reader, start: Position, after: Height) {
     let exported = commits(journal, start).map_while(Result::ok).filter(|(height, _)| *height > after);
     for (_, entry) in exported.take(EARLY_BODIES) {
-        if let Ok((_, _, body)) = front::<(Height, BlockHash, Position)>(&entry.payload, entry.position)
+        if let Ok((_, _, body)) =
+            decode_front::<(Height, BlockHash, Position)>(&entry.payload, entry.position)
             && body < start
         {
             let _ = journal.read(body);

@@ -43,7 +43,8 @@ fn part(source: &mut impl Read) -> Result<Vec<u8>, BackupError> {
 
 /// Restores a backup into `data`, which must not contain a ledger. If a trusted checkpoint (an epoch and its
 /// validator set hash) is given, the backup's last block must be of that epoch or a later one, and the
-/// epoch's validator set must match (R57). `executor` executes the blocks above the snapshot.
+/// epoch's validator set must match (rule R57 in `docs/internals/protocol.md`). `executor` executes the blocks above the
+/// snapshot.
 ///
 /// # Errors
 /// Reports the first check that fails. A ledger that was already in `data` is left unchanged. Anything that
@@ -87,18 +88,18 @@ pub fn restore_backup_with_executor(
     let mut opened = open_watched(data, genesis, &setup, &mut |_| progress.at(Stage::Rebuild, 0, 0))?;
     import(&mut opened.ledger, source, 0, progress)?;
     let tip = opened.ledger.tip();
-    if let Some(pin) = trust {
+    if let Some(checkpoint) = trust {
         let last = tip.certificate.as_ref().map(|last| last.epoch).unwrap_or_default();
-        if last < pin.epoch {
+        if last < checkpoint.epoch {
             return Err(refused(format!(
                 "the backup ends in epoch {last}, so a trusted checkpoint for epoch {} cannot confirm it. \
                  Use a checkpoint for the backup's last epoch",
-                pin.epoch
+                checkpoint.epoch
             )));
         }
-        if opened.reader.validators_of(pin.epoch)?.map(|set| set.hash()) != Some(pin.set) {
+        if opened.reader.validators_of(checkpoint.epoch)?.map(|set| set.hash()) != Some(checkpoint.set) {
             return Err(refused(format!(
-                "the backup's validator set differs from the trusted checkpoint {pin}. Confirm the \
+                "the backup's validator set differs from the trusted checkpoint {checkpoint}. Confirm the \
                  checkpoint with a member. If it is correct, do not use this backup"
             )));
         }
@@ -133,8 +134,8 @@ pub(in crate::tools) fn start_from_snapshot(
     let catalog = SnapshotCatalog::open(data, genesis)?;
     let pace = &mut || ControlFlow::Continue(());
     let mut verifier = SnapshotVerifier::new(&catalog, id, None);
-    while let Some(ask) = verifier.wants() {
-        verifier = verifier.take(&answer(ask)?).map_err(refused)?;
+    while let Some(request) = verifier.wants() {
+        verifier = verifier.take(&answer(request)?).map_err(refused)?;
     }
     let mut chunk_writer = ChunkWriter::begin(&catalog, verifier, 0, pace)?;
     for index in 0..id.ranges {

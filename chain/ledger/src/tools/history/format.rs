@@ -7,6 +7,7 @@ use quorate_types::codec::encode;
 use quorate_types::receipt::Receipt;
 use quorate_types::{Block, BlockResult, ChainId, Header, Height};
 
+// The encoded sizes of the file's `head`, of a `Row` and of an index `Entry`.
 pub(super) const HEAD_BYTES: u64 = 50;
 pub(super) const ROW_BYTES: u64 = 144;
 pub(super) const ENTRY_BYTES: u64 = 16;

@@ -52,13 +52,15 @@ impl Blocks {
         let first = catalog.first();
         let mut tip = Tip::genesis(genesis)?;
         let mut link = Link::tip(&tip);
-        if let Some(snapshot) = catalog.good().into_iter().find(|snapshot| snapshot.id.height.next() == first)
+        if let Some(snapshot) =
+            catalog.intact().into_iter().find(|snapshot| snapshot.id.height.next() == first)
         {
             tip = catalog.tip(&snapshot)?;
             link = Link::tip(&tip);
         } else if catalog.is_pruned() {
             let (epoch, validators) = catalog.validators_at(first)?;
-            link = Link { height: first.previous(), parent: None, voters: Some((epoch, validators.into())) };
+            link =
+                Link { height: first.previous(), parent: None, certifiers: Some((epoch, validators.into())) };
         }
         Ok(Self {
             chain: genesis.chain,
@@ -122,11 +124,11 @@ impl Blocks {
     pub(super) fn record(
         &mut self,
         entry: &Entry,
-        survey: &DamageScan,
+        scan: &DamageScan,
         store: &mut StoreCheck,
         findings: &mut Findings,
     ) -> Result<(), ToolError> {
-        let place = || format!("{} at byte {}", survey.path(entry.position).display(), entry.position.offset);
+        let place = || format!("{} at byte {}", scan.path(entry.position).display(), entry.position.offset);
         let next = self.next_height();
         let mut report = |what: &str| findings.add(Part::Journal, Some(next), format!("{}: {what}", place()));
         match entry.kind {
@@ -146,7 +148,7 @@ impl Blocks {
                     Ok(found) => {
                         self.commit(&found.commit, entry.position, &place(), store, findings)?;
                         if self.tip() == found.commit.height {
-                            self.others(&found, survey, &place(), store, findings);
+                            self.others(&found, scan, &place(), store, findings);
                         }
                     }
                     Err(_) => report("cannot decode the commit record"),
@@ -162,7 +164,7 @@ impl Blocks {
     fn others(
         &self,
         found: &LongCommit,
-        survey: &DamageScan,
+        scan: &DamageScan,
         place: &str,
         store: &mut StoreCheck,
         findings: &mut Findings,
@@ -175,7 +177,7 @@ impl Blocks {
                     let error = match error {
                         // The ledger keeps this block, so pruning has not removed the file.
                         LedgerError::Journal(journal::Error::Pruned { position, .. }) => {
-                            format!("the file {} does not exist", survey.path(position).display())
+                            format!("the file {} does not exist", scan.path(position).display())
                         }
                         error => error.to_string(),
                     };
@@ -211,8 +213,8 @@ impl Blocks {
             );
             // The missing blocks may have changed the validator set.
             let same_epoch = |(epoch, _): &(Epoch, _)| *epoch == commit.certificate.epoch;
-            let voters = self.link.voters.take().filter(same_epoch);
-            self.link = Link { height: height.previous(), parent: None, voters };
+            let certifiers = self.link.certifiers.take().filter(same_epoch);
+            self.link = Link { height: height.previous(), parent: None, certifiers };
             self.stop_execution();
         }
         let body = read_body(&self.journal, commit.body).ok();
@@ -255,7 +257,7 @@ impl Blocks {
     fn check(&self, commit: &CommitRecord, block: &Block) -> Result<(), String> {
         let CommitRecord { result, certificate, path, receipts, .. } = commit;
         self.link.check(self.chain, block, result, path, certificate).map_err(|error| error.to_string())?;
-        if self.link.voters.is_none() {
+        if self.link.certifiers.is_none() {
             return Err(
                 "cannot verify the block, because earlier damage has made its validator set unknown".into()
             );
@@ -271,7 +273,7 @@ impl Blocks {
         self.link.height = commit.height;
         self.link.parent = Some((commit.block, commit.result.hash()));
         if let Some((epoch, set)) = next_epoch(&commit.changes) {
-            self.link.voters = Some((epoch, std::sync::Arc::new(set.clone())));
+            self.link.certifiers = Some((epoch, std::sync::Arc::new(set.clone())));
         }
         self.stop_execution();
         self.advance(commit, self.time_ms);

@@ -43,14 +43,13 @@ impl Execution {
         let directory = scratch(directory);
         let mut height = Height::ZERO;
         remove_directory(&directory)?;
-        if let Some(snapshot) = catalog.good().first().filter(|_| catalog.is_pruned()) {
+        if let Some(snapshot) = catalog.intact().first().filter(|_| catalog.is_pruned()) {
             height = snapshot.id.height;
-            start_from_snapshot(&directory, genesis, snapshot.id, |ask| Ok(catalog.answer(ask))).map_err(
-                |error| match error {
+            start_from_snapshot(&directory, genesis, snapshot.id, |request| Ok(catalog.answer(request)))
+                .map_err(|error| match error {
                     BackupError::Tool(error) => *error,
                     other => LedgerError::Damaged { height, what: other.to_string() }.into(),
-                },
-            )?;
+                })?;
         }
         let setup = LedgerOptions::default().with_executor(Arc::clone(executor));
         Ok(Self {

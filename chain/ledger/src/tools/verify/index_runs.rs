@@ -37,7 +37,7 @@ struct ExpectedEntries {
 pub(super) struct RunCheck {
     manifest: Manifest,
     /// The expected entries of each index file, by index and first height.
-    entered: BTreeMap<(Index, Height), ExpectedEntries>,
+    expected: BTreeMap<(Index, Height), ExpectedEntries>,
 }
 
 impl RunCheck {
@@ -47,7 +47,7 @@ impl RunCheck {
         if let Err(error) = manifest.check(applied.index, applied.height) {
             findings.add(Part::Store, None, error.to_string());
         }
-        Self { manifest, entered: BTreeMap::new() }
+        Self { manifest, expected: BTreeMap::new() }
     }
 
     /// Records the index entries that a block should have added. The block must be at or below the store's
@@ -56,10 +56,10 @@ impl RunCheck {
         for index in Index::ALL {
             let run = self.manifest.of(index).find(|run| run.first <= height && height <= run.last);
             let Some(run) = run else { continue };
-            let entered = self.entered.entry((index, run.first)).or_default();
-            entered.heights += 1;
+            let expected = self.expected.entry((index, run.first)).or_default();
+            expected.heights += 1;
             let own = entries.iter().filter(|(entry, _)| entry.index == index);
-            own.for_each(|(entry, value)| entered.sum.add(&entry.key, value));
+            own.for_each(|(entry, value)| expected.sum.add(&entry.key, value));
         }
     }
 
@@ -80,12 +80,12 @@ impl RunCheck {
             };
             let walked = if run.entries > 0 { guarded(|| walk(store, run, &mut visit)) } else { Ok(()) };
             stopped.map_or(Ok(()), Err)?;
-            let entered = self.entered.get(&(run.index, run.first)).copied().unwrap_or_default();
+            let expected = self.expected.get(&(run.index, run.first)).copied().unwrap_or_default();
             // A run cannot be compared if the journal has lost any of its blocks.
-            let is_known = entered.heights == (run.last.0 - run.first.0).saturating_add(1);
+            let is_known = expected.heights == (run.last.0 - run.first.0).saturating_add(1);
             let what = match walked {
                 Err(error) => error.to_string(),
-                Ok(()) if is_known && sum != entered.sum => {
+                Ok(()) if is_known && sum != expected.sum => {
                     format!("{run} has missing or wrong entries")
                 }
                 Ok(()) => continue,

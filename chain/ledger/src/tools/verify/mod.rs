@@ -25,7 +25,7 @@ pub use store::StateVerdict;
 
 use super::error::ToolError;
 use super::store_opening::open_store;
-use super::{Progress, Stage, missing_end, pages, report_progress, store_directory, survey};
+use super::{Progress, Stage, missing_end, open_scan, pages, report_progress, store_directory};
 use crate::error::{LedgerError, StoreError};
 use crate::executor::{BlockExecutor, WithExecutor};
 use crate::snapshot::SnapshotCatalog;
@@ -99,7 +99,7 @@ impl WithExecutor<VerifyOptions> {
         genesis: &GenesisState,
         progress: &mut dyn Progress,
     ) -> Result<Verified, ToolError> {
-        let survey = survey(data, genesis)?;
+        let scan = open_scan(data, genesis)?;
         let directory = store_directory(data);
         let store = if SledStore::exists_in(&directory) {
             open_store(&directory)?.map(|store| Box::new(store) as Box<dyn Store>)
@@ -107,8 +107,7 @@ impl WithExecutor<VerifyOptions> {
             Err(StoreError::Failed(format!("there is no state store in {}", directory.display())))
         };
         let catalog = SnapshotCatalog::open(data, genesis)?;
-        let verified =
-            walk(survey, catalog, store.map_err(|error| error.to_string()), genesis, self, progress);
+        let verified = walk(scan, catalog, store.map_err(|error| error.to_string()), genesis, self, progress);
         if let Some(scratch) = &self.options.execute_in {
             crate::file_io::remove_directory(&execute::scratch(scratch))?;
         }
@@ -127,17 +126,17 @@ impl WithExecutor<VerifyOptions> {
         genesis: &GenesisState,
         progress: &mut dyn Progress,
     ) -> Result<Verified, ToolError> {
-        let survey = DamageScan::open(Arc::clone(&disk), directory, Owner::Chain(genesis.chain))
+        let scan = DamageScan::open(Arc::clone(&disk), directory, Owner::Chain(genesis.chain))
             .map_err(LedgerError::from)?;
         let store = with_run_directory(store, &disk, directory);
         let catalog = SnapshotCatalog::open_with(disk, directory, genesis)?;
-        walk(survey, catalog, Ok(store), genesis, self, progress)
+        walk(scan, catalog, Ok(store), genesis, self, progress)
     }
 }
 
 /// Checks the snapshots, then the journal, and then the store. `store` is an error if it could not be opened.
 fn walk(
-    mut survey: DamageScan,
+    mut scan: DamageScan,
     catalog: SnapshotCatalog,
     store: Result<Box<dyn Store>, String>,
     genesis: &GenesisState,
@@ -145,7 +144,7 @@ fn walk(
     progress: &mut dyn Progress,
 ) -> Result<Verified, ToolError> {
     let mut findings = Findings::default();
-    catalog.check(&mut || progress.at(Stage::Journal, 0, survey.bytes())).map_err(ToolError::of_long_work)?;
+    catalog.check(&mut || progress.at(Stage::Journal, 0, scan.bytes())).map_err(ToolError::of_long_work)?;
     let damage = catalog.status().bases.into_iter().filter_map(|(_, damage)| damage);
     let no_snapshot = catalog
         .cannot_rebuild_state()
@@ -156,12 +155,12 @@ fn walk(
     let (first_epoch, _) = catalog.validators_at(catalog.first())?;
     let checkpoint = store.as_ref().ok().and_then(|store| store.applied());
     let mut store = StoreCheck::new(store, catalog.first(), first_epoch, &mut findings);
-    let mut blocks = Blocks::new(genesis, &catalog, setup, survey.reader())?;
+    let mut blocks = Blocks::new(genesis, &catalog, setup, scan.reader())?;
     let mut torn_tail = None;
-    while let Some(found) = survey.next() {
-        report_progress(progress, Stage::Journal, survey.done(), survey.bytes())?;
+    while let Some(found) = scan.next() {
+        report_progress(progress, Stage::Journal, scan.done(), scan.bytes())?;
         match found {
-            ScanItem::Record(entry) => blocks.record(&entry, &survey, &mut store, &mut findings)?,
+            ScanItem::Record(entry) => blocks.record(&entry, &scan, &mut store, &mut findings)?,
             ScanItem::Damaged(error) => {
                 findings.add(Part::Journal, Some(blocks.next_height()), error.to_string());
                 blocks.stop_execution();
@@ -169,7 +168,7 @@ fn walk(
             ScanItem::Torn(tail) => torn_tail = Some(tail),
         }
     }
-    report_progress(progress, Stage::Journal, survey.bytes(), survey.bytes())?;
+    report_progress(progress, Stage::Journal, scan.bytes(), scan.bytes())?;
     let to_the_tip = setup.options.to.is_none_or(|to| to >= blocks.tip());
     let state = if to_the_tip {
         if findings.in_journal() == 0

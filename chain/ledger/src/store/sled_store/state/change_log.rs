@@ -1,5 +1,8 @@
-//! The log from which the buffer of a large state is restored. Each row has a number, the progress of folding, and changes in
-//! the order in which they were made.
+//! The log of recent changes to a large state, from which their in-memory buffer is restored after a restart.
+//!
+//! The state is stored in pages of many entries (`pages.rs`). A *pass* walks through all keys and *folds* (merges) the buffered
+//! changes into those pages, after which the log's older rows are obsolete. Each row has a number, the progress of the pass, and
+//! changes in the order in which they were made.
 
 use super::{Changes, END, FoldBug, Key, Layer, Layers};
 use crate::error::StoreError;

@@ -5,7 +5,7 @@
 
 use super::{Change, Layer, Layers};
 use crate::error::StoreError;
-use crate::store::{Pair, Table, behind, checked, seal};
+use crate::store::{Pair, Table, checked, key_after, seal};
 use quorate_types::codec::encode;
 
 /// Target size of a page, in bytes. A page is split when it reaches twice this size.
@@ -30,7 +30,7 @@ pub(super) fn entries(
             let wanted =
                 decode(&key, &sealed)?.into_iter().filter(|(key, _)| (&from[..]..=last).contains(key));
             let entries: Vec<_> = wanted.map(|(key, value)| (key.to_vec(), value.to_vec())).collect();
-            from = behind(&key);
+            from = key_after(&key);
             Ok(entries)
         }))
     });
@@ -82,7 +82,7 @@ pub(super) fn fold(layers: &impl Layers, mut changes: &[Change]) -> Result<(), S
                 (Err(_), None) => {}
             }
         }
-        // A split must not give the copies of an interrupted one a page of their own.
+        // Before this page is split, drop the copies that an interrupted split has left, so that they get no page of their own.
         if (entries.iter().map(size).sum::<usize>() >= 2 * PAGE_BYTES || entries.iter().any(is_large))
             && let Some((before, _)) = layers.before(Layer::Pages, key)?
         {
@@ -104,7 +104,7 @@ const fn is_large((_, value): &Entry<'_>) -> bool {
 
 /// Removes an empty page, which leaves its keys to the next page. Otherwise, pages would pile up when entries come and go.
 fn remove(layers: &impl Layers, key: &[u8]) -> Result<(), StoreError> {
-    if let Some((next, sealed)) = layers.scan(Layer::Pages, &behind(key)).next().transpose()? {
+    if let Some((next, sealed)) = layers.scan(Layer::Pages, &key_after(key)).next().transpose()? {
         // An interrupted split may have left copies of this page's former entries there, which would become visible.
         let mut entries = decode(&next, &sealed)?;
         if entries.first().is_some_and(|(first, _)| *first <= key) {
