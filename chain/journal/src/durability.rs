@@ -20,8 +20,8 @@ pub(super) struct Durability {
     /// The file of the last segment. An append holds the read lock, and only the holder of `syncing` replaces the file.
     pub(super) file: RwLock<Arc<dyn DiskFile>>,
     owner: Owner,
-    /// The sequence number of the last durable record.
-    synced: AtomicU64,
+    /// The sequence number of the last durable record. Only the holder of `syncing` changes it.
+    pub(super) synced: AtomicU64,
     /// The segment whose sync failed, and the error.
     failure: OnceLock<(u64, io::Error)>,
 }
@@ -39,12 +39,6 @@ impl Durability {
 
     pub(super) fn synced(&self) -> u64 {
         self.synced.load(Ordering::Acquire)
-    }
-
-    /// Continues in the file of a new segment, with the records up to `synced` durable. The caller holds `syncing`.
-    pub(super) fn continue_in(&self, file: Arc<dyn DiskFile>, synced: u64) {
-        *self.file.write() = file;
-        self.synced.store(synced, Ordering::Release);
     }
 
     /// Checks that the last segment's open file is still at its path. If it was deleted, a chain's journal writes it

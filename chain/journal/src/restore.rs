@@ -126,7 +126,7 @@ pub(super) fn read_segments(shared: &Shared, owner: Owner, numbers: &[u64]) -> R
             }
             salvaged => salvaged?,
         };
-        let walked = salvaged.walk_and_report(&mut |_, record, _| {
+        let walked = salvaged.walk(&mut |_, record, _| {
             contents.last_sequence = contents.last_sequence.max(record.sequence);
             contents.is_readable = true;
             ControlFlow::Continue(())

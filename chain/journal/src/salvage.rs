@@ -67,13 +67,9 @@ impl SalvagedSegment {
         Self { file: Some(file), segment }
     }
 
-    /// Passes each intact record to `visit`, and skips what cannot be read.
-    pub(super) fn walk(&self, visit: RecordVisitor<'_>) -> io::Result<()> {
-        self.walk_and_report(visit).map(drop)
-    }
-
-    /// Walks like [`Self::walk`], and returns whether everything after the last intact record could be read.
-    pub(super) fn walk_and_report(&self, visit: RecordVisitor<'_>) -> io::Result<bool> {
+    /// Passes each intact record to `visit`, and skips what cannot be read. Returns whether everything after the last intact
+    /// record could be read.
+    pub(super) fn walk(&self, visit: RecordVisitor<'_>) -> io::Result<bool> {
         let Some(file) = self.file.as_deref() else { return Ok(false) };
         let mut is_readable = true;
         let mut window = Window::default();

@@ -96,7 +96,7 @@ impl SetAsideSegment {
             visit(offset, record.kind, payload);
             pace()
         });
-        walked.map_err(Error::io("read", &self.path))
+        walked.map(drop).map_err(Error::io("read", &self.path))
     }
 
     /// Returns the kind and payload of the record at an offset that [`Self::walk`] has found.

@@ -18,7 +18,7 @@ impl Verification {
     /// Returns the first damage, or the error that has kept a file from being read.
     pub fn step(&mut self, journal: &Journal, records_max: usize) -> Result<(), Error> {
         if self.0.is_none() {
-            journal.drop_cache();
+            journal.durability.file.read().drop_cache();
         }
         check_files(journal)?;
         let mut scan = self.0.take().unwrap_or_else(|| journal.scan(journal.first()));

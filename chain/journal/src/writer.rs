@@ -80,7 +80,7 @@ pub struct Journal {
     /// The offset in the current segment at which the next record is written, if it fits.
     tail: u64,
     next_sequence: u64,
-    durability: Arc<Durability>,
+    pub(super) durability: Arc<Durability>,
     buffer: Vec<u8>,
 }
 
@@ -332,7 +332,8 @@ impl Journal {
     /// Makes a new segment the last one. It is durable up to the offset `tail`.
     fn continue_in(&mut self, file: Arc<dyn DiskFile>, header: &SegmentHeader, tail: u64) {
         let _syncing = self.durability.syncing.lock();
-        self.durability.continue_in(file, self.next_sequence - 1);
+        *self.durability.file.write() = file;
+        self.durability.synced.store(self.next_sequence - 1, Ordering::Release);
         self.number = header.number;
         self.segment = Segment::of(header);
         self.tail = tail;
@@ -347,11 +348,6 @@ impl Journal {
         let held = self.durability.syncing.lock();
         held.as_ref().is_some_and(|held| held.is_at(&dir.join(LOCK_NAME)))
             && self.durability.file.read().is_at(&segment_path(dir, self.number))
-    }
-
-    /// Makes later reads of the last segment fetch it from the medium.
-    pub(super) fn drop_cache(&self) {
-        self.durability.file.read().drop_cache();
     }
 
     /// Durably replaces all records with one summary record, even if the files are damaged or deleted. A validator

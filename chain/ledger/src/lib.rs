@@ -46,6 +46,8 @@
 //! | `fixture.rs` | commits blocks without consensus, for tests and benchmarks |
 //! | `tools/` | offline operations such as verification, repair, archives and statistics |
 //!
+//! The *tip* is the last committed block, and the *tail* holds the commits that are not in the store yet.
+//!
 //! After a crash, the journal is intact up to its last sync. The store holds everything up to its last
 //! checkpoint, and an arbitrary part of the later writes. State changes are absolute values, so replaying the
 //! later commits in order gives the tip's state whichever of those writes survived. The resulting state root
@@ -99,7 +101,7 @@ pub use quorate_journal::ResourceShortage;
 pub use quorate_types::genesis::GenesisState;
 pub use reader::{
     AccountRecord, BlockCache, BlockWithChanges, CommittedBlock, Consumers, HISTORY_PAGE_MAX, MerklePaths,
-    OutcomePart, Reader, RecordingReader, StateAt, StateProof, StoreUsage, TransactionRecord,
+    OutcomePart, Reader, RecordingReader, StateAt, StateProof, TransactionRecord,
 };
 pub use scrub::ScrubStatus;
 pub use shared::{JournalDamage, LedgerMemory, VersionReader};
@@ -108,8 +110,8 @@ pub use snapshot::{
 };
 pub use snapshots_and_pruning::{CONSUMER_LAG_BLOCKS_MAX, CONSUMER_LAG_BYTES_MAX, Upkeep, UpkeepOptions};
 pub use store::{
-    Index, Manifest, MemoryStore, Run, RunDirectory, SledStore, Store, StoreBug, StoreCheckpoint, Table,
-    TreeFile,
+    Index, Manifest, MemoryStore, Run, RunDirectory, SledStore, Store, StoreBug, StoreCheckpoint, StoreUsage,
+    Table, TreeFile,
 };
 pub use thread_limit::check_threads;
 pub use tip::Tip;

@@ -184,12 +184,8 @@ pub(super) fn epoch_entry(
 /// Returns the entry for a balance's state key in the index of each account's assets, or `None` for other
 /// keys. If `held` is false, the entry is a removal.
 pub(super) fn holding(key: &StateKey, held: bool) -> Option<(IndexKey, Option<Vec<u8>>)> {
-    match key {
-        StateKey::Balance(account, asset) => {
-            Some(((Table::Holdings, [account.0, asset.0].concat()), held.then(Vec::new)))
-        }
-        _ => None,
-    }
+    let StateKey::Balance(account, asset) = key else { return None };
+    Some(((Table::Holdings, [account.0, asset.0].concat()), held.then(Vec::new)))
 }
 
 /// A state entry's bytes in the store.

@@ -3,7 +3,7 @@
 use super::file::{RunError, RunFile};
 use super::page::PAGE_BYTES;
 use crate::sorted_runs::Listing;
-use crate::store::{Index, Manifest, Run};
+use crate::store::{Index, Manifest, Run, StoreUsage};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -80,23 +80,16 @@ impl RunSet {
         self.files.get(run).is_some_and(|file| file.damage().is_some())
     }
 
-    /// Returns the number of open files.
-    pub(crate) fn file_count(&self) -> usize {
-        self.files.len()
-    }
-
-    /// Returns the memory that the open files take, which is one root page each.
-    pub(crate) fn memory_bytes(&self) -> u64 {
-        (self.files.len() * (PAGE_BYTES + size_of::<RunFile>())) as u64
-    }
-
-    /// Returns the size of the files.
-    pub(crate) fn disk_bytes(&self) -> u64 {
-        self.files.values().map(|file| file.disk_bytes()).sum()
-    }
-
-    /// Returns the size of all keys and values without compression.
-    pub(crate) fn live_bytes(&self) -> u64 {
-        self.files.keys().map(Run::live_bytes).sum()
+    /// Returns the sizes of these files, together with the given size of the store's database.
+    pub(crate) fn usage(&self, database_bytes: u64) -> StoreUsage {
+        StoreUsage {
+            database_bytes,
+            index_bytes: self.files.values().map(|file| file.disk_bytes()).sum(),
+            index_live_bytes: self.files.keys().map(Run::live_bytes).sum(),
+            index_files: self.files.len() as u64,
+            // Each open file keeps its root page in memory.
+            index_memory_bytes: (self.files.len() * (PAGE_BYTES + size_of::<RunFile>())) as u64,
+            damaged_index_files: self.damaged().count() as u64,
+        }
     }
 }

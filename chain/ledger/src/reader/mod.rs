@@ -46,7 +46,6 @@ pub use merkle_paths::MerklePaths;
 pub use outcome_upload::OutcomePart;
 pub use state_at::{AccountRecord, StateAt, StateProof};
 pub use state_proofs::RecordingReader;
-pub use store_usage::StoreUsage;
 pub use stream::BlockWithChanges;
 
 use crate::error::{LedgerError, damaged};

@@ -40,31 +40,24 @@ impl Row {
     /// The error describes the mismatch.
     pub(crate) fn open(&self, mut bytes: &[u8]) -> Result<Vec<Item>, String> {
         let prefix = self.prefix;
+        let invalid = |what: &str| format!("the range {prefix} of the state snapshot {what}");
         if bytes.len() != self.length as usize {
-            return Err(format!(
-                "the range {prefix} of the state snapshot has {} bytes instead of {}",
-                bytes.len(),
-                self.length
-            ));
+            return Err(invalid(&format!("has {} bytes instead of {}", bytes.len(), self.length)));
         }
         let mut items: Vec<Item> = Vec::new();
         while !bytes.is_empty() {
             let from = bytes;
-            let (key, _) = <(StateKey, StateValue)>::deserialize(&mut bytes).map_err(|_| {
-                format!("the range {prefix} of the state snapshot contains an entry that cannot be decoded")
-            })?;
+            let (key, _) = <(StateKey, StateValue)>::deserialize(&mut bytes)
+                .map_err(|_| invalid("contains an entry that cannot be decoded"))?;
             let key = key.hash();
             if !prefix.contains(&key) || items.last().is_some_and(|last| last.pair.0 >= key) {
-                return Err(format!(
-                    "the range {prefix} of the state snapshot has an entry that is out of order or belongs \
-                     to another range"
-                ));
+                return Err(invalid("has an entry that is out of order or belongs to another range"));
             }
             items.push(Item::new(key, from[..from.len() - bytes.len()].to_vec()));
         }
         let pairs: Vec<_> = items.iter().map(|item| item.pair).collect();
         if digest(&prefix, &pairs) != self.digest && !InjectedBug::RangeWithoutProof.is_injected() {
-            return Err(format!("the range {prefix} of the state snapshot does not match the state root"));
+            return Err(invalid("does not match the state root"));
         }
         Ok(items)
     }

@@ -82,6 +82,23 @@ pub struct StoreCheckpoint {
     pub index: IndexLevel,
 }
 
+/// The size of the store's parts. It excludes replaced files that await removal and the saved Merkle tree.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct StoreUsage {
+    /// Bytes on disk of the database that holds the state.
+    pub database_bytes: u64,
+    /// Bytes on disk of the index files.
+    pub index_bytes: u64,
+    /// Bytes of the keys and values in the index files, without compression.
+    pub index_live_bytes: u64,
+    /// Number of index files. Each of them is open.
+    pub index_files: u64,
+    /// Bytes of memory that the open index files take.
+    pub index_memory_bytes: u64,
+    /// Number of index files that are known to be missing or damaged. The ledger rebuilds them in the background.
+    pub damaged_index_files: u64,
+}
+
 /// A key and its value.
 pub(super) type Pair = (Vec<u8>, Vec<u8>);
 

@@ -122,10 +122,7 @@ fn report_progress(
     done: u64,
     total: u64,
 ) -> Result<(), ToolError> {
-    match progress.at(stage, done, total) {
-        ControlFlow::Continue(()) => Ok(()),
-        ControlFlow::Break(()) => Err(ToolError::Interrupted),
-    }
+    if progress.at(stage, done, total).is_break() { Err(ToolError::Interrupted) } else { Ok(()) }
 }
 
 /// Describes the loss of the journal's end, if the store's checkpoint is above the journal's `last` block. The store

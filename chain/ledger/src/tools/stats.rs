@@ -187,16 +187,14 @@ fn tables(stats: &mut Stats, store: &dyn Store, progress: &mut dyn Progress) -> 
                 stats.damaged += 1;
                 continue;
             };
-            let kind = match table {
-                Table::State => decode::<(StateKey, StateValue)>(&value).ok().map(|(key, _)| kind(&key)),
-                _ => Some(table.name().to_owned()),
-            };
-            let Some(kind) = kind else {
+            let sum = if table != Table::State {
+                stats.indexes.entry(table.name().to_owned()).or_default()
+            } else if let Ok((key, _)) = decode::<(StateKey, StateValue)>(&value) {
+                stats.state.entry(kind(&key)).or_default()
+            } else {
                 stats.damaged += 1;
                 continue;
             };
-            let by_kind = if table == Table::State { &mut stats.state } else { &mut stats.indexes };
-            let sum = by_kind.entry(kind).or_default();
             sum.entries += 1;
             sum.bytes += (key.len() + value.len()) as u64;
         }

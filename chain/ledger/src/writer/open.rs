@@ -238,12 +238,8 @@ fn expect_first_block(journal: &Journal, first: Height) {
 /// Runs the configured probe (a trial opening, for example in a child process) on a store that was not closed
 /// cleanly, to check that opening it is safe.
 fn probed(directory: &Path, options: &LedgerOptions) -> Result<(), OpenError> {
-    match &options.probe {
-        Some(probe) if SledStore::was_left_open(directory) => {
-            probe(directory).map_err(|why| OpenError::Damaged(StoreError::Failed(why)))
-        }
-        _ => Ok(()),
-    }
+    let probe = options.probe.as_ref().filter(|_| SledStore::was_left_open(directory));
+    probe.map_or(Ok(()), |probe| probe(directory)).map_err(|why| OpenError::Damaged(StoreError::Failed(why)))
 }
 
 /// Brings the store up to the journal's last commit, assembles the ledger and starts its threads. `empty_store` replaces a store

@@ -58,9 +58,9 @@ pub fn restore_backup_with_executor(
     progress: &mut dyn Progress,
 ) -> Result<Backup, BackupError> {
     if journal_directory(data).exists() {
+        let data = data.display();
         return Err(refused(format!(
-            "{} already contains a ledger. Restore into a directory without one",
-            data.display()
+            "{data} already contains a ledger. Restore into a directory without one"
         )));
     }
     if array(&mut source)? != MAGIC {

@@ -87,10 +87,6 @@ impl Blocks {
         self.link.height
     }
 
-    pub(super) const fn next_height(&self) -> Height {
-        self.link.height.next()
-    }
-
     /// Returns the result of the verification, once the journal and the store have been checked.
     pub(super) fn finish(
         self,
@@ -129,7 +125,7 @@ impl Blocks {
         findings: &mut Findings,
     ) -> Result<(), ToolError> {
         let place = || format!("{} at byte {}", scan.path(entry.position).display(), entry.position.offset);
-        let next = self.next_height();
+        let next = self.tip().next();
         let mut report = |what: &str| findings.add(Part::Journal, Some(next), format!("{}: {what}", place()));
         match entry.kind {
             journal_records::BODY => match Header::deserialize(&mut entry.payload.as_slice()) {
@@ -198,7 +194,7 @@ impl Blocks {
         findings: &mut Findings,
     ) -> Result<(), ToolError> {
         let height = commit.height;
-        let next = self.next_height();
+        let next = self.tip().next();
         let mut report = |height, what: String| {
             findings.add(Part::Journal, Some(height), format!("{place}: block {height}: {what}"));
         };

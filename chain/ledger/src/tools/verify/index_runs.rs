@@ -18,10 +18,10 @@ struct EntriesDigest {
 
 impl EntriesDigest {
     fn add(&mut self, key: &[u8], value: &[u8]) {
-        let hash = blake3::Hasher::new().update(key).update(value).finalize();
-        let (low, _) = hash.as_bytes().split_first_chunk().unwrap_or((&[0; 16], &[]));
+        let mut hash = [0; size_of::<u128>()];
+        blake3::Hasher::new().update(key).update(value).finalize_xof().fill(&mut hash);
         self.entries += 1;
-        self.hashes = self.hashes.wrapping_add(u128::from_le_bytes(*low));
+        self.hashes = self.hashes.wrapping_add(u128::from_le_bytes(hash));
     }
 }
 

@@ -162,7 +162,7 @@ fn walk(
         match found {
             ScanItem::Record(entry) => blocks.record(&entry, &scan, &mut store, &mut findings)?,
             ScanItem::Damaged(error) => {
-                findings.add(Part::Journal, Some(blocks.next_height()), error.to_string());
+                findings.add(Part::Journal, Some(blocks.tip().next()), error.to_string());
                 blocks.stop_execution();
             }
             ScanItem::Torn(tail) => torn_tail = Some(tail),
@@ -174,7 +174,7 @@ fn walk(
         if findings.in_journal() == 0
             && let Some(what) = missing_end(blocks.tip(), checkpoint)
         {
-            findings.add(Part::Journal, Some(blocks.next_height()), what);
+            findings.add(Part::Journal, Some(blocks.tip().next()), what);
         }
         store.finish(blocks.state_root, &mut findings, progress)?
     } else {
