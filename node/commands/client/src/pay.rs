@@ -68,7 +68,7 @@ struct Run<'a> {
     keys: Arc<[OpenKey]>,
     file: PaymentFile,
     /// The payment requests that have rows of the file, or `None` without a board.
-    requests: Option<Requests<'a>>,
+    requests: Option<Requests>,
     output: Output,
 }
 

@@ -16,8 +16,7 @@ pub(crate) fn reference_states(
     payer: AccountId,
     payments: &[Payment],
 ) -> Result<Vec<ReferenceState>, Error> {
-    let states = run(session.sdk()?.reference_states(payer, payments));
-    match states {
+    match run(session.sdk()?.reference_states(payer, payments)) {
         // A chain without blocks has no proofs and no payments. A node gains nothing by claiming this falsely, because it could
         // hide the same payments with the proof of an old block.
         Err(Error::Sdk(error)) if error.is_before_first_block() => {

@@ -20,7 +20,7 @@ const LINE_INTERVAL: Duration = Duration::from_secs(5);
 /// The interval at which the progress bar is redrawn during a stage that reports no steps.
 const REDRAW_INTERVAL: Duration = Duration::from_millis(200);
 
-/// The progress display of a ledger command, which also handles stop signals.
+/// The progress display of a ledger command, which also handles stop signals. Dropping it removes the progress bar.
 pub(crate) struct ProgressDisplay {
     kind: Kind,
     stage: Option<Stage>,
@@ -67,15 +67,6 @@ impl ProgressDisplay {
         bar.reset();
         bar.set_message(name);
         if total == 0 { bar.enable_steady_tick(REDRAW_INTERVAL) } else { bar.disable_steady_tick() }
-    }
-}
-
-impl Drop for ProgressDisplay {
-    /// Removes the progress bar before the result is printed.
-    fn drop(&mut self) {
-        if let Kind::Bar(bar) = &self.kind {
-            bar.finish_and_clear();
-        }
     }
 }
 

@@ -82,15 +82,14 @@ enum Item<'a> {
 }
 
 pub(super) fn approve(args: &ApproveArgs, governance: &dyn Proposals, output: Output) -> Result<(), Error> {
-    let session = args.lookup.session(Terminal { output, yes: args.yes })?;
-    let inbox = args.lookup.inbox(&session)?;
+    let inbox = args.lookup.open(Terminal { output, yes: args.yes })?;
     // A mistyped id is reported before the passphrase is asked for, and before anything is signed.
     let mut items = Vec::new();
     for wanted in &args.requests {
         items.push(match (inbox.find(wanted)?, wanted) {
             (Some(reviewed), _) => Item::Request(Box::new(reviewed)),
             (None, RequestName::Id(id)) if args.member.is_given() => Item::Proposal(id),
-            (None, RequestName::Id(id)) if is_proposal(governance, &session, id) => {
+            (None, RequestName::Id(id)) if is_proposal(governance, &inbox.session, id) => {
                 return reject(format!(
                     "{id} is a governance proposal. To approve it, pass --home or --identity"
                 ));
@@ -108,12 +107,12 @@ pub(super) fn approve(args: &ApproveArgs, governance: &dyn Proposals, output: Ou
                 }
                 inbox.warn_of_shared_references(&mut reviewed)?;
                 let question = "An approval cannot be taken back. Approve this request?";
-                session.user.confirm(&text::details(&reviewed.review), question)?;
+                inbox.session.user.confirm(&text::details(&reviewed.review), question)?;
                 let approved = inbox.approve(*reviewed, &signers(&keys), keys.first())?;
                 submit_and_print(&inbox, approved, !args.no_submit, output)?;
             }
             Item::Proposal(id) => {
-                governance.approve(&session, id, &args.member, &keys[0], !args.no_submit, output)?;
+                governance.approve(&inbox.session, id, &args.member, &keys[0], !args.no_submit, output)?;
             }
         }
     }
@@ -121,22 +120,20 @@ pub(super) fn approve(args: &ApproveArgs, governance: &dyn Proposals, output: Ou
 }
 
 pub(super) fn decline(args: &DeclineArgs, output: Output) -> Result<(), Error> {
-    let session = args.lookup.session(Terminal::new(output))?;
-    let inbox = args.lookup.inbox(&session)?;
+    let inbox = args.lookup.open(Terminal::new(output))?;
     let reviewed = find(&inbox, &args.request)?;
     let reason = args.reason.as_deref().unwrap_or_default();
     print_request(&inbox.decline(reviewed, &args.keys.open()?, reason)?, output)
 }
 
 pub(super) fn submit(args: &SubmitArgs, output: Output) -> Result<(), Error> {
-    let session = args.lookup.session(Terminal { output, yes: args.yes })?;
-    let inbox = args.lookup.inbox(&session)?;
+    let inbox = args.lookup.open(Terminal { output, yes: args.yes })?;
     let reviewed = find(&inbox, &args.request)?;
     if reviewed.review.state == RequestState::Approved && !reviewed.review.warnings.is_empty() {
         // This fails if a payment's reference (idempotency key) was already paid in another spelling. The user cannot override
         // that, so it comes before the question.
         inbox.check_spellings(&reviewed)?;
-        session.user.confirm_risk(&reviewed.review.warnings.join(" "), "Submit it anyway?")?;
+        inbox.session.user.confirm_risk(&reviewed.review.warnings.join(" "), "Submit it anyway?")?;
     }
     let submitted = inbox.submit(reviewed)?;
     print_request(&submitted, output)?;
@@ -144,8 +141,7 @@ pub(super) fn submit(args: &SubmitArgs, output: Output) -> Result<(), Error> {
 }
 
 pub(super) fn post(args: &PostArgs, output: Output) -> Result<(), Error> {
-    let session = args.inbox_args.session(Terminal::new(output))?;
-    let inbox = args.inbox_args.inbox(&session, None)?;
+    let inbox = args.inbox_args.inbox(args.inbox_args.session(Terminal::new(output))?, None)?;
     if !inbox.has_board() {
         return reject(NO_BOARD);
     }

@@ -69,12 +69,9 @@ impl InboxArgs {
         Ok(session)
     }
 
-    pub(super) fn inbox<'a>(
-        &self,
-        session: &'a Session,
-        payer: Option<AccountId>,
-    ) -> Result<Inbox<'a>, Error> {
-        Ok(Inbox::new(session, self.board.open(session)?, payer))
+    pub(super) fn inbox(&self, session: Session, payer: Option<AccountId>) -> Result<Inbox, Error> {
+        let board = self.board.open(&session)?;
+        Ok(Inbox::new(session, board, payer))
     }
 }
 
@@ -85,16 +82,12 @@ pub(crate) struct SearchArgs {
     #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
     account: Option<AccountId>,
     #[command(flatten)]
-    inbox_args: InboxArgs,
+    pub(super) inbox_args: InboxArgs,
 }
 
 impl SearchArgs {
-    pub(super) fn session(&self, terminal: Terminal) -> Result<Session, Error> {
-        self.inbox_args.session(terminal)
-    }
-
-    pub(super) fn inbox<'a>(&self, session: &'a Session) -> Result<Inbox<'a>, Error> {
-        self.inbox_args.inbox(session, self.account)
+    pub(super) fn open(&self, terminal: Terminal) -> Result<Inbox, Error> {
+        self.inbox_args.inbox(self.inbox_args.session(terminal)?, self.account)
     }
 }
 

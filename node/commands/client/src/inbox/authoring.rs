@@ -32,7 +32,7 @@ pub(super) fn author(session: &Session, keys: &Arc<[OpenKey]>) -> Result<Account
     Ok(session.sdk()?.account(signer))
 }
 
-impl Inbox<'_> {
+impl Inbox {
     /// Posts a request for payments, with the approvals of those `keys` that are the payer's. The first key is the author.
     /// If one of the keys has already requested the same payments, and that request expires no later than a new one would, it is
     /// used instead. Nothing is submitted.
@@ -43,7 +43,7 @@ impl Inbox<'_> {
         payments: Vec<Payment>,
         lifetime: Duration,
     ) -> Result<Reviewed, Error> {
-        check_spellings(self.session, payer, payments.iter().map(|payment| &payment.reference))?;
+        check_spellings(&self.session, payer, payments.iter().map(|payment| &payment.reference))?;
         let references = payments.iter().map(|payment| folded(&payment.reference)).collect();
         let exact: BTreeSet<_> = payments.iter().map(|payment| payment.reference.as_str()).collect();
         let shared = |other: &PaymentRequest| shared_reference(other, &references);
@@ -104,7 +104,7 @@ impl Inbox<'_> {
 
     /// Makes a request void with the key of its author. Check the result, because a submission may have come first.
     pub fn withdraw(&self, keys: &Arc<[OpenKey]>, reviewed: Reviewed) -> Result<Reviewed, Error> {
-        let review = run(author(self.session, keys)?.withdraw_request(&reviewed.request))
+        let review = run(author(&self.session, keys)?.withdraw_request(&reviewed.request))
             .map_err(explain_unconfirmed)?;
         Ok(Reviewed { review, ..reviewed })
     }
@@ -138,8 +138,8 @@ impl Inbox<'_> {
             self.session.user.progress("the board already has this request, so no second one was created");
             return self.approve_if_possible(earlier, keys, false);
         }
-        let author = author(self.session, keys)?;
-        check_sends_alone(self.session, keys[0].public())?;
+        let author = author(&self.session, keys)?;
+        check_sends_alone(&self.session, keys[0].public())?;
         let request = create(&author).map_err(explain_refusal)?;
         let posted =
             self.review(request.clone(), None).and_then(|new| self.approve_if_possible(new, keys, true));

@@ -13,11 +13,11 @@ pub(super) const NO_BOARD: &str = "no board was given. Pass --board with a share
                         QUORATE_BOARD";
 
 /// Returns a payment request that must exist.
-pub(super) fn find(inbox: &Inbox<'_>, wanted: &RequestName) -> Result<Reviewed, Error> {
+pub(super) fn find(inbox: &Inbox, wanted: &RequestName) -> Result<Reviewed, Error> {
     inbox.find(wanted)?.map_or_else(|| not_found(inbox, wanted), Ok)
 }
 
-pub(super) fn not_found<T>(inbox: &Inbox<'_>, wanted: &RequestName) -> Result<T, Error> {
+pub(super) fn not_found<T>(inbox: &Inbox, wanted: &RequestName) -> Result<T, Error> {
     match wanted {
         RequestName::Id(id) if inbox.has_board() => reject(format!(
             "the board has no payment request {id}. Check the id and --board with `quorate inbox list --all`"
@@ -28,7 +28,7 @@ pub(super) fn not_found<T>(inbox: &Inbox<'_>, wanted: &RequestName) -> Result<T,
 
 /// Prints a request that has just been signed. If it has enough approvals and `submit` is set, it is submitted first.
 pub(super) fn submit_and_print(
-    inbox: &Inbox<'_>,
+    inbox: &Inbox,
     reviewed: Reviewed,
     submit: bool,
     output: Output,

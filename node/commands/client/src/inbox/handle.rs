@@ -5,16 +5,16 @@ use crate::session::Session;
 use quorate_types::AccountId;
 
 /// A node and a board.
-pub struct Inbox<'a> {
-    pub(super) session: &'a Session,
+pub struct Inbox {
+    pub(crate) session: Session,
     pub(super) board: Option<Board>,
     pub(super) payer: Option<AccountId>,
 }
 
-impl<'a> Inbox<'a> {
+impl Inbox {
     /// Creates an inbox. Without a board, requests exist only as files. With a `payer`, lists have only that account's
     /// requests. The chain's board cannot be searched without one.
-    pub const fn new(session: &'a Session, board: Option<Board>, payer: Option<AccountId>) -> Self {
+    pub const fn new(session: Session, board: Option<Board>, payer: Option<AccountId>) -> Self {
         Self { session, board, payer }
     }
 

@@ -3,7 +3,7 @@
 
 use super::arguments::{MemberArgs, Proposals, SearchArgs};
 use super::find_and_submit::{NO_BOARD, not_found};
-use super::reading::{RequestName, Selection};
+use super::reading::{RequestName, Selection, write_file};
 use super::text;
 use crate::error::{Error, reject};
 use crate::options::values::account_id;
@@ -52,13 +52,12 @@ pub(super) fn list(args: &ListArgs, governance: &dyn Proposals, output: Output) 
     let selection =
         Selection { key: in_file.or(args.signer.map(|signer| PublicKey(signer.0))), all: args.all };
     let identity = args.member.identity_key()?;
-    let session = args.lookup.session(Terminal::new(output))?;
-    let inbox = args.lookup.inbox(&session)?;
+    let inbox = args.lookup.open(Terminal::new(output))?;
     if !inbox.has_board() && identity.is_none() {
         return reject(format!("{NO_BOARD}. For governance proposals, pass --home or --identity"));
     }
     let listing = inbox.list(selection)?;
-    let mut proposals = if identity.is_some() { governance.pending(&session)? } else { Vec::new() };
+    let mut proposals = if identity.is_some() { governance.pending(&inbox.session)? } else { Vec::new() };
     let all_proposals = proposals.len();
     // A proposal with enough approvals still waits for somebody to submit it.
     proposals.retain(|one| {
@@ -79,26 +78,25 @@ pub(super) fn list(args: &ListArgs, governance: &dyn Proposals, output: Output) 
         format!("{count}\nUnfinished, but not waiting for you: {others}.")
     });
     let requests: Vec<_> = listing.requests.iter().map(text::to_json).collect();
-    let json = json!({ "requests": requests, "proposals": proposals, "others": others, "verified": session.trust.is_some() });
+    let json = json!({ "requests": requests, "proposals": proposals, "others": others, "verified": inbox.session.trust.is_some() });
     Ok(output.answer(&blocks.join("\n"), &json)?)
 }
 
 pub(super) fn show(args: &ShowArgs, governance: &dyn Proposals, output: Output) -> Result<(), Error> {
-    let session = args.lookup.session(Terminal::new(output))?;
-    let inbox = args.lookup.inbox(&session)?;
+    let inbox = args.lookup.open(Terminal::new(output))?;
     let Some(mut reviewed) = inbox.find(&args.request)? else {
         return match &args.request {
             RequestName::Id(id)
                 if args.out.is_none()
-                    && (args.member.is_given() || is_proposal(governance, &session, id)) =>
+                    && (args.member.is_given() || is_proposal(governance, &inbox.session, id)) =>
             {
-                governance.show(&session, id, output)
+                governance.show(&inbox.session, id, output)
             }
             wanted => not_found(&inbox, wanted),
         };
     };
     inbox.warn_of_shared_references(&mut reviewed)?;
-    args.out.iter().try_for_each(|path| reviewed.write(path))?;
+    args.out.iter().try_for_each(|path| write_file(path, reviewed.request.clone()))?;
     Ok(output.answer(&text::details(&reviewed.review), &text::to_json(&reviewed.review))?)
 }
 

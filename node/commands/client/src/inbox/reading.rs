@@ -79,7 +79,7 @@ pub struct Listing {
     pub others: usize,
 }
 
-impl Inbox<'_> {
+impl Inbox {
     /// Lists the board's requests, and moves those aside that are proven to be finished.
     pub fn list(&self, selection: Selection) -> Result<Listing, Error> {
         let mut listing = Listing::default();
@@ -89,24 +89,28 @@ impl Inbox<'_> {
         let sections: &[_] =
             if selection.all { &[BoardSection::Open, BoardSection::Finished] } else { &[BoardSection::Open] };
         for &section in sections {
-            board.each(self.session, &Search { section, prefix: "", payer: self.payer }, &mut |request| {
-                if !seen.insert(request.id()) {
-                    return Ok(());
-                }
-                let Some(mut review) = self.review_or_warn(&request)? else { return Ok(()) };
-                if section == BoardSection::Open {
-                    board.archive(&review);
-                }
-                if selection.includes(&review) {
-                    if review.payments.len() > 1 {
-                        review.payments = Vec::new();
+            board.each(
+                &self.session,
+                &Search { section, prefix: "", payer: self.payer },
+                &mut |request| {
+                    if !seen.insert(request.id()) {
+                        return Ok(());
                     }
-                    listing.requests.push(review);
-                } else if is_pending(&review) {
-                    listing.others += 1;
-                }
-                Ok(())
-            })?;
+                    let Some(mut review) = self.review_or_warn(&request)? else { return Ok(()) };
+                    if section == BoardSection::Open {
+                        board.archive(&review);
+                    }
+                    if selection.includes(&review) {
+                        if review.payments.len() > 1 {
+                            review.payments = Vec::new();
+                        }
+                        listing.requests.push(review);
+                    } else if is_pending(&review) {
+                        listing.others += 1;
+                    }
+                    Ok(())
+                },
+            )?;
         }
         listing.requests.sort_by_key(|review| (review.expires_ms, review.id));
         Ok(listing)
@@ -121,7 +125,7 @@ impl Inbox<'_> {
     ) -> Result<(), Error> {
         let Some(board) = &self.board else { return Ok(()) };
         let search = Search { section: BoardSection::Open, prefix: "", payer: Some(payer) };
-        board.each(self.session, &search, &mut |request| {
+        board.each(&self.session, &search, &mut |request| {
             if !is_wanted(&request) {
                 return Ok(());
             }
@@ -150,8 +154,8 @@ impl Inbox<'_> {
         if let Some(board) = &self.board {
             let prefix = &request.id().to_string();
             let search = Search { section: BoardSection::Open, prefix, payer: Some(request.payer()) };
-            let keys = keys_source(self.session);
-            board.each(self.session, &search, &mut |copy| Ok(merge_copy(&mut request, &copy, &*keys)?))?;
+            let keys = keys_source(&self.session);
+            board.each(&self.session, &search, &mut |copy| Ok(merge_copy(&mut request, &copy, &*keys)?))?;
         }
         self.review(request, file)
     }
@@ -181,10 +185,14 @@ impl Inbox<'_> {
         let mut found = BTreeMap::new();
         for section in [BoardSection::Open, BoardSection::Finished] {
             if found.is_empty() {
-                board.each(self.session, &Search { section, prefix, payer: self.payer }, &mut |request| {
-                    found.insert(request.id(), request);
-                    Ok(())
-                })?;
+                board.each(
+                    &self.session,
+                    &Search { section, prefix, payer: self.payer },
+                    &mut |request| {
+                        found.insert(request.id(), request);
+                        Ok(())
+                    },
+                )?;
             }
         }
         if found.len() > 1 {
@@ -198,18 +206,11 @@ impl Inbox<'_> {
     }
 }
 
-impl Reviewed {
-    /// Writes the request to a file. An existing file must hold the same request, and keeps its signatures.
-    pub fn write(&self, path: &Path) -> Result<(), Error> {
-        write_file(path, self.request.clone())
-    }
-}
-
 fn read_file(path: &Path) -> Result<PaymentRequest, Error> {
     PaymentRequest::from_json(&read_bytes(path, REQUEST_FILE)?).map_err(|error| Error::in_file(path, error))
 }
 
-/// Writes a request. If the file already has a copy of it, that copy's signatures are kept, unless they would be too many.
+/// Writes a request. An existing file must have the same request, and keeps its signatures unless they would be too many.
 pub(super) fn write_file(path: &Path, mut request: PaymentRequest) -> Result<(), Error> {
     let earlier = path.is_file().then(|| read_file(path).ok()).flatten();
     let same = earlier.filter(|earlier| earlier.id() == request.id());

@@ -5,7 +5,7 @@ use super::arguments::{InboxArgs, KeyFiles, SearchArgs};
 use super::authoring::{author, explain_unconfirmed};
 use super::find_and_submit::{NO_BOARD, not_found, submit_and_print};
 use super::handle::Inbox;
-use super::reading::RequestName;
+use super::reading::{RequestName, write_file};
 use super::reviewed::Reviewed;
 use super::text::print_request;
 use crate::amounts::{AssetArg, Units};
@@ -94,7 +94,7 @@ struct NewRequest {
 
 impl NewRequest {
     /// Fails if a new request could be saved nowhere.
-    fn check(&self, inbox: &Inbox<'_>) -> Result<(), Error> {
+    fn check(&self, inbox: &Inbox) -> Result<(), Error> {
         match &self.out {
             Some(path) => Ok(check_output_path(path, |_| false)?),
             None if inbox.has_board() => Ok(()),
@@ -102,13 +102,8 @@ impl NewRequest {
         }
     }
 
-    fn submit_and_print(
-        &self,
-        inbox: &Inbox<'_>,
-        mut reviewed: Reviewed,
-        output: Output,
-    ) -> Result<(), Error> {
-        self.out.iter().try_for_each(|path| reviewed.write(path))?;
+    fn submit_and_print(&self, inbox: &Inbox, mut reviewed: Reviewed, output: Output) -> Result<(), Error> {
+        self.out.iter().try_for_each(|path| write_file(path, reviewed.request.clone()))?;
         reviewed.file.clone_from(&self.out);
         submit_and_print(inbox, reviewed, !self.no_submit, output)
     }
@@ -116,7 +111,7 @@ impl NewRequest {
 
 pub(super) fn request(args: &RequestArgs, output: Output) -> Result<(), Error> {
     let session = args.inbox_args.session(Terminal::new(output))?.accepting(args.payees.accepted());
-    let inbox = args.inbox_args.inbox(&session, Some(args.account))?;
+    let inbox = args.inbox_args.inbox(session.clone(), Some(args.account))?;
     args.result.check(&inbox)?;
     if args.amount.symbol().is_none() && args.asset.is_none() {
         return reject(
@@ -133,8 +128,8 @@ pub(super) fn request(args: &RequestArgs, output: Output) -> Result<(), Error> {
 }
 
 pub(super) fn cancel(args: &CancelArgs, output: Output) -> Result<(), Error> {
-    let session = args.lookup.session(Terminal::new(output))?;
     let Some(wanted) = &args.request else {
+        let session = args.lookup.inbox_args.session(Terminal::new(output))?;
         let count = run(author(&session, &args.keys.open()?)?.withdraw_all_requests())
             .map_err(explain_unconfirmed)?;
         let text = format!(
@@ -143,7 +138,7 @@ pub(super) fn cancel(args: &CancelArgs, output: Output) -> Result<(), Error> {
         );
         return Ok(output.answer(&text, &json!({ "withdrawn": count }))?);
     };
-    let inbox = args.lookup.inbox(&session)?;
+    let inbox = args.lookup.open(Terminal::new(output))?;
     let Some(target) = inbox.find(wanted)? else {
         return not_found(&inbox, wanted).map_err(|error| {
             Error::Usage(format!(

@@ -24,7 +24,7 @@ impl Reviewed {
     }
 }
 
-impl Inbox<'_> {
+impl Inbox {
     /// Adds the approvals of `signers` to the reviewed request, and passes it to [`Self::save`]. Nothing is submitted.
     pub(super) fn approve(
         &self,
@@ -42,7 +42,7 @@ impl Inbox<'_> {
     /// Fails if a reference (idempotency key) of an open request has meanwhile been paid in another letter case or Unicode form.
     pub fn check_spellings(&self, reviewed: &Reviewed) -> Result<(), Error> {
         let payments = reviewed.request.payments().iter().filter(|_| reviewed.review.state.is_open());
-        check_spellings(self.session, reviewed.request.payer(), payments.map(|payment| &payment.reference))
+        check_spellings(&self.session, reviewed.request.payer(), payments.map(|payment| &payment.reference))
     }
 
     /// Adds the declines of `keys` to the reviewed request and saves them.
@@ -66,7 +66,7 @@ impl Inbox<'_> {
             write_file(path, request.clone())?;
         }
         if let Some(board) = &self.board {
-            board.post(self.session, &request, poster)?;
+            board.post(&self.session, &request, poster)?;
         }
         // Of two approvers who sign at the same time, at least one sees both signatures here, and can submit.
         self.refresh(request, file)

@@ -18,14 +18,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 /// A board, and its requests that have rows of one payment file.
-pub(crate) struct Requests<'a> {
-    session: &'a Session,
-    inbox: Inbox<'a>,
+pub(crate) struct Requests {
+    inbox: Inbox,
     /// Each request, and whether the file has all its payments. Only then may this file's run submit it.
     found: Vec<(Reviewed, bool)>,
 }
 
-impl Requests<'_> {
+impl Requests {
     /// Returns the requests with their latest known states.
     pub(crate) fn iter(&self) -> impl Iterator<Item = &Reviewed> {
         self.found.iter().map(|(reviewed, _)| reviewed)
@@ -44,14 +43,14 @@ fn is_ready((reviewed, is_whole): &(Reviewed, bool)) -> bool {
 impl PaymentFile {
     /// Finds the rows that already wait in a request. A row that differs from its request is a problem. Call this before
     /// [`Self::check`].
-    pub(crate) fn find_requests<'a>(
+    pub(crate) fn find_requests(
         &mut self,
-        session: &'a Session,
+        session: &Session,
         board: Board,
         keys: &[OpenKey],
-    ) -> Result<Requests<'a>, Error> {
+    ) -> Result<Requests, Error> {
         let is_public = matches!(board, Board::Public);
-        let inbox = Inbox::new(session, Some(board), Some(self.payer));
+        let inbox = Inbox::new(session.clone(), Some(board), Some(self.payer));
         let mut found = Vec::new();
         let references: BTreeSet<_> = self.rows.iter().map(|row| row.payment.reference.clone()).collect();
         let folded_references: BTreeSet<_> = references.iter().map(folded).collect();
@@ -77,7 +76,7 @@ impl PaymentFile {
             found.push(request);
         })?;
         found.sort_by_key(|(reviewed, _)| (reviewed.review.expires_ms, reviewed.review.id));
-        Ok(Requests { session, inbox, found })
+        Ok(Requests { inbox, found })
     }
 
     /// Updates the open rows from a request's state. `is_ready` says that this run is going to submit the request.
@@ -111,7 +110,7 @@ impl PaymentFile {
     /// file as [`Self::pay`] does. The outcomes are kept if it fails.
     pub(crate) fn request(
         &mut self,
-        requests: &mut Requests<'_>,
+        requests: &mut Requests,
         keys: &Arc<[OpenKey]>,
         lifetime: Duration,
         result: &Path,
@@ -121,7 +120,7 @@ impl PaymentFile {
         let due = self.rows.iter().filter(|row| row.is_due());
         let payments: Vec<_> = due.map(|row| row.payment.clone()).collect();
         if !payments.is_empty() {
-            let sdk = requests.session.sdk()?;
+            let sdk = requests.inbox.session.sdk()?;
             // `Self::check` has already checked the payees, so the SDK must not refuse new accounts again.
             payments.iter().for_each(|payment| sdk.trust_payee(payment.to));
             let reviewed = requests.inbox.request(keys, self.payer, payments, lifetime)?;
@@ -129,10 +128,10 @@ impl PaymentFile {
             requests.found.push((reviewed, true));
         }
         for (reviewed, _) in requests.found.iter_mut().filter(|request| is_ready(request)) {
-            requests.session.user.progress(&format!("submitting the request {}", reviewed.short_id()));
+            requests.inbox.session.user.progress(&format!("submitting the request {}", reviewed.short_id()));
             *reviewed = requests.inbox.submit(reviewed.clone())?;
             self.follow(reviewed, false);
-            self.read_history(requests.session)?;
+            self.read_history(&requests.inbox.session)?;
         }
         Ok(())
     }

@@ -6,9 +6,8 @@ use quorate_genesis::{Genesis, GenesisAccount, Inheritance, Predecessor};
 use quorate_rpc_client::types::proposals::differences;
 use quorate_types::Amount;
 use quorate_types::contracts::ContractSettings;
-use quorate_types::state::ContractReader;
 use quorate_types::state::{
-    Roles, StateError, StateKey, StateReader, StateValue, block_interval_ms, code_bytes_max,
+    ContractReader, Roles, StateError, StateKey, StateReader, StateValue, block_interval_ms, code_bytes_max,
 };
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -40,28 +39,19 @@ impl InheritedState {
         has_history: bool,
     ) -> Result<Self, Error> {
         let changed = differences(&json!(inheritance.parameters()), &json!(genesis.parameters()));
-        let changed_parameters = changed.into_iter().collect();
         let rules = inheritance.rules();
         let state = genesis.inherit(inheritance)?;
         let is_import = genesis.predecessor().is_some_and(Predecessor::is_import);
         let imported =
             is_import.then(|| ImportedSettings::read(&state.entries)).transpose().map_err(Error::other)?;
-        let mut found = Self {
-            rules,
-            accounts: 0,
-            supply: Amount(0),
-            is_derived,
-            has_history,
-            changed_parameters,
-            imported,
-        };
-        for value in state.entries.values() {
-            if let StateValue::Account(account) = value {
-                found.accounts += 1;
-                found.supply.0 = found.supply.0.saturating_add(account.balance.0);
-            }
-        }
-        Ok(found)
+        let balances = state.entries.values().filter_map(|value| match value {
+            StateValue::Account(account) => Some(account.balance.0),
+            _ => None,
+        });
+        let accounts = balances.clone().count();
+        let supply = Amount(balances.fold(0, u128::saturating_add));
+        let changed_parameters = changed.into_iter().collect();
+        Ok(Self { rules, accounts, supply, is_derived, has_history, changed_parameters, imported })
     }
 }
 

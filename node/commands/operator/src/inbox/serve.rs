@@ -133,7 +133,7 @@ pub(super) fn run(args: &ServeArgs, output: Output) -> Result<(), Error> {
 /// Starts the thread that moves finished requests aside. It verifies their states, so no client can hide an open request.
 fn start_archiving(session: Session, board: DirectoryBoard) -> Result<(), Error> {
     let archive = move || {
-        let inbox = Inbox::new(&session, Some(Board::Directory(board)), None);
+        let inbox = Inbox::new(session, Some(Board::Directory(board)), None);
         loop {
             if let Err(error) = inbox.list(Selection::default()) {
                 tracing::warn!(%error, "cannot check which requests are finished");
