@@ -90,11 +90,8 @@ pub(super) struct LongCommit {
 
 impl CommitRecord {
     pub(super) const fn as_ref(&self) -> CommitRef<'_> {
-        let Self { height, block, body, certificate, path, result, receipts, changes } = self;
-        let height = *height;
-        let block = *block;
-        let body = *body;
-        let result = *result;
+        let Self { height, block, body, ref certificate, ref path, result, ref receipts, ref changes } =
+            *self;
         CommitRef { height, block, body, certificate, path, result, receipts, changes }
     }
 }

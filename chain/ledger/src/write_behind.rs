@@ -77,19 +77,22 @@ pub(super) struct WriteBehind {
 impl WriteBehind {
     /// Creates the background writer of the state store, which writes index files through `runs`.
     pub(super) fn new(shared: Arc<Shared>, runs: Writer) -> Self {
-        let merging = AtomicBool::new(runs.is_busy());
-        let write_state = Mutex::new(
-            Rank::WriteState,
-            WriteState {
-                at: Cursor::Start,
-                runs,
-                repair: IndexRepair::default(),
-                checkpointed: (0, 0),
-                tree_at: None,
-            },
-        );
-        let checkpoint_heights = AtomicU64::new(CHECKPOINT_HEIGHTS);
-        Self { write_state, shared, merging, closing: AtomicBool::new(false), checkpoint_heights }
+        Self {
+            merging: AtomicBool::new(runs.is_busy()),
+            write_state: Mutex::new(
+                Rank::WriteState,
+                WriteState {
+                    at: Cursor::Start,
+                    runs,
+                    repair: IndexRepair::default(),
+                    checkpointed: (0, 0),
+                    tree_at: None,
+                },
+            ),
+            shared,
+            closing: AtomicBool::new(false),
+            checkpoint_heights: AtomicU64::new(CHECKPOINT_HEIGHTS),
+        }
     }
 
     /// Runs work on the store, and stops the ledger if it fails or panics.

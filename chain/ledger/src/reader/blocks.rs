@@ -40,10 +40,12 @@ impl CommittedBlock {
     pub fn transaction(&self, index: u32) -> Option<TransactionRecord> {
         let at = index as usize;
         let (transaction, receipt) = self.block.transactions.get(at).zip(self.receipts.get(at))?;
-        let height = self.block.header.height;
-        let transaction = transaction.clone();
-        let receipt = receipt.clone();
-        Some(TransactionRecord { height, index, transaction, receipt })
+        Some(TransactionRecord {
+            height: self.block.header.height,
+            index,
+            transaction: transaction.clone(),
+            receipt: receipt.clone(),
+        })
     }
 
     /// Returns the block's header and result, with the certificate that proves both.

@@ -60,9 +60,8 @@ struct Slot<V> {
 
 impl<V: Keyed> Cache<V> {
     pub(crate) fn new(bytes_max: usize) -> Self {
-        let places = HashTable::new();
         Self {
-            places,
+            places: HashTable::new(),
             hashes: DefaultHashBuilder::default(),
             slots: Slots::new(),
             hand: 0,

@@ -138,15 +138,14 @@ impl Shared {
         options: LedgerOptions,
     ) -> Self {
         let tip = Arc::new(tip);
-        let value_bytes = options.value_cache_bytes();
-        let leaf_bytes = options.leaf_cache_bytes();
+        let leaves = Mutex::new(Rank::Leaves, Cache::new(options.leaf_cache_bytes()));
         let inner = Inner {
             history: History::new(Arc::clone(&tip), tree, options.states()),
             changed: ChangedBytes::default(),
             active: None,
             unsynced: 0,
             sealed: None,
-            values: Cache::new(value_bytes),
+            values: Cache::new(options.value_cache_bytes()),
             committed_at: None,
         };
         Self {
@@ -160,7 +159,7 @@ impl Shared {
             room: Condvar::new(),
             work: Condvar::new(),
             tip: RwLock::new(Rank::Tip, tip),
-            leaves: Mutex::new(Rank::Leaves, Cache::new(leaf_bytes)),
+            leaves,
             runs: RwLock::new(Rank::Runs, runs),
             repair: Mutex::new(Rank::Progress, RepairStatus::default()),
             index_obstacle: Mutex::new(Rank::Progress, None),

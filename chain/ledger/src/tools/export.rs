@@ -185,10 +185,15 @@ fn find_resume_point(
             Err(error) => break !matches!(error.fault, ArchiveFault::Cut),
         }
     };
-    let first = archive.first();
-    let blocks = archive.blocks();
-    let bytes = archive.offset();
-    Ok(Some(ResumePoint { first, blocks, last, has_bad_record, bytes, total, key: *archive.key() }))
+    Ok(Some(ResumePoint {
+        first: archive.first(),
+        blocks: archive.blocks(),
+        last,
+        has_bad_record,
+        bytes: archive.offset(),
+        total,
+        key: *archive.key(),
+    }))
 }
 
 /// Fails unless the ledger's block at `height` has the hash `archived`.
@@ -238,13 +243,16 @@ impl Blocks<'_> {
         }
         // Ignore a cancellation here, because all blocks are written.
         let _ = progress.at(Stage::Export, total, total);
-        let kept = self.kept;
-        let first = self.first;
-        let last = self.last;
         let at = writer.bytes();
-        let bytes = at + END_BYTES;
         writer.end().and_then(|mut sink| sync(&mut sink)).map_err(failed(at))?;
-        Ok(Exported { first, last, kept, written, bytes, repaired_from: None })
+        Ok(Exported {
+            first: self.first,
+            last: self.last,
+            kept: self.kept,
+            written,
+            bytes: at + END_BYTES,
+            repaired_from: None,
+        })
     }
 
     /// Verifies that the ledger can replace all blocks of `tail`, which starts at the byte `offset` of the archive.

@@ -200,10 +200,16 @@ fn record<'a>(
     (path, certificate): (&'a List<Header, 0, PATH_HEADERS_MAX>, &'a CommitCertificate),
 ) -> CommitRef<'a> {
     let Overlay { version, receipts, executed, .. } = overlay;
-    let height = overlay.height();
-    let result = executed.result;
-    let changes = version.changes();
-    CommitRef { height, block, body, certificate, path, result, receipts, changes }
+    CommitRef {
+        height: overlay.height(),
+        block,
+        body,
+        certificate,
+        path,
+        result: executed.result,
+        receipts,
+        changes: version.changes(),
+    }
 }
 
 /// Fails with `Diverged` if this node's execution result differs from the certified one (R36).

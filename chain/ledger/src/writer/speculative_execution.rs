@@ -7,6 +7,7 @@ use crate::executor::ParentState;
 use crate::shared::VersionReader;
 use crate::shared::leaves::Leaves;
 use crate::state_and_index_updates::next_epoch;
+use crate::tip::Tip;
 use crate::workers::Workers;
 use quorate_types::block::{Block, BlockResult};
 use quorate_types::execution::{BlockError, Parent};
@@ -106,13 +107,9 @@ pub(super) struct Base<'a> {
 
 impl Ledger {
     pub(super) fn tip_base(&self) -> Base<'_> {
-        let tip = &self.tip;
-        let context = &self.context;
-        let height = tip.height;
-        let timestamp_ms = tip.timestamp_ms;
-        let result = tip.result.hash();
-        let parent = Parent { height, block: tip.block, timestamp_ms, result, epoch: context.epoch };
-        Base { version: &self.version, context, parent, ending: false }
+        let Tip { height, block, timestamp_ms, result, .. } = self.tip;
+        let parent = Parent { height, block, timestamp_ms, result: result.hash(), epoch: self.context.epoch };
+        Base { version: &self.version, context: &self.context, parent, ending: false }
     }
 
     pub(super) fn base(&self, block: BlockHash) -> Option<Base<'_>> {
