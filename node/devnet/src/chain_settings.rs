@@ -10,7 +10,8 @@ use quorate_types::rules::RULES_LATEST;
 
 /// The EVM chain id that development networks conventionally use.
 const EVM_CHAIN_ID: u64 = 1337;
-/// The interval of empty blocks in milliseconds, which gives Ethereum tools their confirmations (C39).
+/// The interval of empty blocks in milliseconds, which gives Ethereum tools their confirmations (rule C39 in
+/// `docs/internals/contracts.md`).
 const IDLE_MS: u32 = 1_000;
 
 /// The choices that go into a new devnet's genesis document.

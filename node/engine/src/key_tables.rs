@@ -1,4 +1,6 @@
-//! Verifies validators' signatures, with a table for each key that halves the time, and only once each (R74).
+//! Verifies validators' signatures, with a table of precomputed curve points for each key, which halves the time, and
+//! with a cache of valid signatures. The verdicts must equal those of strict Ed25519 verification (rule R74 in
+//! `docs/internals/protocol.md`).
 //!
 //! Every ViewChange repeats the votes of two certificates, and all messages are resent while nothing commits. Verifying each copy
 //! would take the most time just when the validators are already too slow, and so keep a large network from recovering.
@@ -25,7 +27,7 @@ struct KnownKey {
 }
 
 impl KnownKey {
-    /// Returns `None` if the key is no point or has small order.
+    /// Returns `None` if the key is not a curve point or has small order.
     fn of(key: PublicKey) -> Option<Arc<Self>> {
         let mut keys = KEYS.lock();
         if let Some((_, known)) = keys.iter().find(|(other, _)| *other == key) {

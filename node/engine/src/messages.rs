@@ -24,7 +24,7 @@ use tokio::sync::oneshot;
 pub(crate) enum Job {
     /// Make a block body durable.
     Store(SealedBlock),
-    /// Validate a newly proposed block (R6).
+    /// Validate a newly proposed block (rule R6 in `docs/internals/protocol.md`).
     Validate(SealedBlock),
     /// Execute a block on its parent's state.
     Execute(SealedBlock),
@@ -51,7 +51,7 @@ pub(crate) enum MempoolJob {
     /// Select the transactions for a proposal. The parent is `None` if the ledger no longer has it.
     Batch(BatchRequest, Option<Box<BatchParent>>),
     /// Insert transactions whose signatures are valid. Those from this node's clients are forwarded only if the mempool accepts
-    /// them, because a client whose transaction is rejected may pay with another one.
+    /// them. A client that gets a rejection may send a new payment, so the rejected one must not reach other nodes.
     Insert(Vec<Insertion>, Forward),
     /// Return one batch of the oldest transactions that have waited this long, starting with the given one (R33).
     Waiting(Option<TransactionId>, Duration, oneshot::Sender<Vec<Transaction>>),

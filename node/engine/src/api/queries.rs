@@ -58,6 +58,7 @@ impl QueryServer {
         let unconfirmed = Arc::new(Semaphore::new(WAITING_MAX));
         while let Some(question) = queries.recv().await {
             match question {
+                // A page of the mempool.
                 Question::Waiting { skip, take, answer } => {
                     let _ = pages.send(Page { skip, take, answer }).await;
                 }
@@ -90,16 +91,17 @@ impl QueryServer {
                         }));
                     });
                 }
+                // The stored evidence of double signing.
                 Question::Convictions { answer } => {
                     let directory = self.evidence.clone();
                     tokio::task::spawn_blocking(move || answer.send(evidence_store::kept(&directory)));
                 }
-                // The core answers between two of its steps.
+                // The blocks that are still being voted on, which the consensus core reports between two of its steps.
                 Question::InFlight { answer } => {
                     let (seen, in_flight) = oneshot::channel();
                     let _ = self.replica_requests.send(ReplicaRequest::InFlight(seen)).await;
                     let _ = in_flight.await.map(|(tip, seen)| {
-                        answer.send(self.unstored(&tip).into_iter().chain(seen).map(view).collect())
+                        answer.send(self.unstored(&tip).into_iter().chain(seen).map(in_flight_view).collect())
                     });
                 }
                 Question::Dump { answer } => {
@@ -135,16 +137,17 @@ impl QueryServer {
     }
 
     /// Signs an attestation, which states this validator's current position in response to a client's
-    /// `challenge`. Returns `None` unless this node is a validator whose vote log is intact and confirmed (R47).
+    /// `challenge`. Returns `None` unless this node is a validator whose vote log is intact and confirmed (rule R47 in
+    /// `docs/internals/protocol.md`).
     async fn attest(&self, challenge: Digest) -> Option<SignedAttestation> {
         let tip = self.reader.tip();
         let validator = {
             let status = self.status.borrow();
-            let may = status.is_confirmed
+            let may_attest = status.is_confirmed
                 && status.halted.is_none()
                 && status.record_lost.is_none()
                 && status.epoch == tip.epoch;
-            status.me.filter(|_| may)?
+            status.me.filter(|_| may_attest)?
         };
         let block_hash =
             if tip.height == Height::ZERO { BlockHash(self.reader.chain().0) } else { tip.block };
@@ -161,7 +164,7 @@ impl QueryServer {
     }
 }
 
-fn view(seen: InFlight) -> InFlightView {
+fn in_flight_view(seen: InFlight) -> InFlightView {
     let InFlight { height, block, prepared, committed } = seen;
     InFlightView { height, block, prepared, committed }
 }
@@ -182,7 +185,7 @@ fn verify_evidence(reader: &Reader, bytes: &[u8]) -> Result<(Evidence, EvidenceV
         chain: reader.chain(),
         epoch,
         set: Arc::new(set),
-        // Evidence is judged by the set alone.
+        // Verification uses only the fields above, so the rest are placeholders.
         start_height: Height::ZERO,
         start_block: reader.chain().genesis_block(),
         start_result: quorate_types::ResultHash::default(),

@@ -80,7 +80,7 @@ fn start_index(config: &Arc<NodeConfig>, reader: Reader) -> Result<Follower, Eng
         .map_err(|error| EngineError::Stopped(format!("cannot start the thread of the index: {error}")))
 }
 
-/// Returns the API's single sign-on, or else that which a program gave only to the Ethereum port.
+/// Returns the API's single sign-on, or else the one that an embedding program has set only for the Ethereum port.
 fn single_sign_on(config: &NodeConfig) -> Option<Sso> {
     config.rpc.sso.clone().or_else(|| config.ethereum.as_ref()?.sso.clone())
 }
@@ -153,7 +153,7 @@ pub(crate) async fn start(
         let gas = config.ethereum_call_gas;
         let api = EthereumApi::start(view.clone(), mempool, history, genesis_time, gas, tracer, metrics);
         let api = api.map_err(EngineError::system("cannot start the threads of the Ethereum API"))?;
-        // A program that has replaced this port's settings must not open it to anonymous clients.
+        // An embedding program that has replaced this port's settings must not open it to anonymous clients.
         let settings = ServerConfig { sso: single_sign_on(config), ..limited(settings) };
         let server = RpcServer::bind_service(guarded(config, settings), view.clone(), Arc::new(api), tokens);
         let server = clients.spawn(server).await.map_err(ended)??;

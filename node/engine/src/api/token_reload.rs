@@ -39,6 +39,7 @@ pub(super) fn start(
         }
         records.write(tokens.are_required());
     };
+    // A change takes effect at the second poll.
     reload();
     reload();
     async move {
@@ -48,7 +49,8 @@ pub(super) fn start(
     }
 }
 
-/// Records each kind of credential as soon as the node requires it, and again after the loss of the data directory.
+/// Writes a marker file for each kind of credential as soon as the node requires it, and again after the loss of the
+/// data directory. With the marker, a lost setting closes the API instead of opening it.
 struct RequirementRecords {
     data: PathBuf,
     /// The requirements that the node has enforced since its start.
@@ -69,7 +71,8 @@ impl RequirementRecords {
 
     /// Writes the records that are due. One that fails, as on a full disk, stays due for the next call.
     fn write(&mut self, has_tokens: bool) {
-        // An operator deletes only a record to open the API. Without this file, the whole directory was emptied.
+        // A deleted record is not written again, because that is how an operator opens the API. But if `data/chain` is
+        // missing too, the whole directory was lost.
         if !self.data.join("chain").exists() {
             self.unwritten = Requirement::ALL.into();
         }

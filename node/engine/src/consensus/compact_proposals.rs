@@ -3,7 +3,7 @@
 //! The receiver usually has most of the transactions already, and requests the rest.
 //!
 //! ```text
-//!   core ──proposal──► first ──short ids──► verifier ──► cached? ──all of them─────────────────────────► core
+//!   core ──proposal──► frame ──short ids──► verifier ──► cached? ──all of them─────────────────────────► core
 //!                                                         └──some missing──► ask the sender, then others ──┘
 //! ```
 //!
@@ -40,7 +40,7 @@ const WHOLE_BYTES_MAX: usize = 2_048;
 /// backup would have to request them.
 const UNGOSSIPED_BYTES_MAX: usize = 256 * 1024;
 /// The maximum number of one peer's proposals that are reconstructed in the background. Further ones are
-/// dropped, even honest ones if `window` is larger.
+/// dropped, even honest ones if the chain allows more blocks in flight.
 const ASKED_MAX: usize = 16;
 /// The number of heights above the tip for which the consensus core keeps a proposal, however many blocks the
 /// chain allows in flight.
@@ -62,7 +62,11 @@ const POLL_INTERVAL: Duration = Duration::from_millis(2);
 const FORGED: &str = "it sent a block proposal that contains transactions with invalid signatures";
 
 /// Returns the frame to broadcast when one of this node's consensus messages is sent for the first time.
-pub(crate) fn first(message: Message, known: &VerifiedTransactions, commit_latency: &CommitLatency) -> Frame {
+pub(crate) fn first_frame(
+    message: Message,
+    known: &VerifiedTransactions,
+    commit_latency: &CommitLatency,
+) -> Frame {
     if let Message::Proposal(proposal) = &message
         && let Some(compact) = compact_of(proposal, known.has_ungossiped(commit_latency.gossip_delay_max()))
     {
@@ -74,7 +78,7 @@ pub(crate) fn first(message: Message, known: &VerifiedTransactions, commit_laten
 
 /// Returns the compact form (transaction ids only) of a block proposal that is sent again, unless it is
 /// better sent whole.
-pub(crate) fn again(proposal: &Proposal, known: &VerifiedTransactions) -> Option<Frame> {
+pub(crate) fn repeated_frame(proposal: &Proposal, known: &VerifiedTransactions) -> Option<Frame> {
     let compact = compact_of(proposal, false)?;
     known.proposed(proposal.block.hash(), proposal.block.block());
     Some(Frame::Proposal(compact))
@@ -95,9 +99,10 @@ pub(crate) struct ProposalAssembler {
     core: mpsc::Sender<PeerEvent>,
     /// The resource limits of each peer. The map is small because only allowlisted peers can connect.
     shares: HashMap<NetworkKey, PeerLimits>,
-    /// The blocks that are being reconstructed from compact proposals, tracked by hash and by sender and
-    /// hash.
-    claims: (Claims<BlockHash>, Claims<(NetworkKey, BlockHash)>),
+    /// The blocks that are being reconstructed.
+    blocks: Claims<BlockHash>,
+    /// The same reconstructions by sender, so that a repeated proposal does not start a second one.
+    by_sender: Claims<(NetworkKey, BlockHash)>,
 }
 
 /// The limits on the resources that one peer's proposals may use.
@@ -118,7 +123,7 @@ impl Default for PeerLimits {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Incomplete {
     /// The proposal's header commits to different transactions than those that were found.
-    Others,
+    Mismatch,
     /// A transaction has an invalid signature, which no honest primary proposes.
     Signatures,
 }
@@ -132,8 +137,15 @@ impl ProposalAssembler {
         core: mpsc::Sender<PeerEvent>,
         blocks: Claims<BlockHash>,
     ) -> Self {
-        let claims = (blocks, Claims::default());
-        Self { runtime: Handle::current(), sources, commit_latency, core, shares: HashMap::new(), claims }
+        Self {
+            runtime: Handle::current(),
+            sources,
+            commit_latency,
+            core,
+            shares: HashMap::new(),
+            blocks,
+            by_sender: Claims::default(),
+        }
     }
 
     /// Returns the full proposal if all its transactions are cached. Otherwise fetches the missing ones in
@@ -162,12 +174,12 @@ impl ProposalAssembler {
                     self.sources.network.refuse(from, FORGED);
                     return None;
                 }
-                Err(Incomplete::Others) => {}
+                Err(Incomplete::Mismatch) => {}
             }
         }
         let block = proposal.get().header.hash();
         let height = proposal.get().header.height;
-        if height <= self.commit_latency.tip() || self.claims.1.is_claimed((from, block)) {
+        if height <= self.commit_latency.tip() || self.by_sender.is_claimed((from, block)) {
             return None;
         }
         let share = self.shares.entry(from).or_default().clone();
@@ -175,7 +187,7 @@ impl ProposalAssembler {
             metrics.proposal(Reconstruction::Dropped);
             return None;
         };
-        let claims = (self.claims.0.claim(vec![block]), self.claims.1.claim(vec![(from, block)]));
+        let claims = (self.blocks.claim(vec![block]), self.by_sender.claim(vec![(from, block)]));
         let sources = self.sources.clone();
         let core = self.core.clone();
         let commit_latency = self.commit_latency.clone();
@@ -224,7 +236,7 @@ impl Sources {
         proposal: &Verified<CompactProposal>,
         transactions: Vec<Transaction>,
     ) -> Result<Verified<Message>, Incomplete> {
-        let whole = proposal.whole(transactions.clone()).ok_or(Incomplete::Others)?;
+        let whole = proposal.whole(transactions.clone()).ok_or(Incomplete::Mismatch)?;
         let with_origins: Vec<_> = transactions.iter().map(|transaction| (transaction, Some(from))).collect();
         let verdicts = self.known.verify_with_origins(self.chain, &with_origins, &self.metrics);
         if verdicts.contains(&Verdict::Forged) { Err(Incomplete::Signatures) } else { Ok(whole) }
@@ -249,6 +261,7 @@ impl Sources {
             if found.iter().all(Option::is_some) || tokio::time::Instant::now() >= deadline {
                 return found;
             }
+            // A lookup of many ids takes longer, so it is repeated less often.
             tokio::time::sleep(POLL_INTERVAL * (1 + ids.len() as u32 / 1_024)).await;
         }
     }
@@ -273,7 +286,7 @@ impl Sources {
             let _turn = verified.acquire().await.ok()?;
             let this = self.clone();
             let of = Arc::clone(&proposal);
-            // Decoding, hashes and signatures, off the async threads.
+            // Decoding, hashing and verifying would block the async runtime.
             let whole = tokio::task::spawn_blocking(move || this.with_answer(from, &of, found, &answer));
             match whole.await.ok()? {
                 Ok(message) => return Some(message),
@@ -281,7 +294,7 @@ impl Sources {
                     self.network.refuse(from, FORGED);
                     return None;
                 }
-                Err(Incomplete::Others) => {}
+                Err(Incomplete::Mismatch) => {}
             }
         }
         // The primary has not signed the ids, so a relaying validator could make this node download every block again.
@@ -309,7 +322,7 @@ impl Sources {
         });
         let mut rest = answer.ok().flatten().map(List::into_inner).unwrap_or_default().into_iter();
         let transactions: Option<_> = found.into_iter().map(|one| one.or_else(|| rest.next())).collect();
-        self.whole(from, proposal, transactions.ok_or(Incomplete::Others)?)
+        self.whole(from, proposal, transactions.ok_or(Incomplete::Mismatch)?)
     }
 
     /// Requests the transactions at the given positions in a block from the proposal's sender.

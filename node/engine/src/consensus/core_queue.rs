@@ -16,6 +16,7 @@ pub(crate) async fn hand_over(
     core: &mpsc::Sender<PeerEvent>,
     message: PeerEvent,
 ) -> Result<(), SendError<()>> {
+    // Reserving this many slots succeeds only while fewer than `LONG_WAITING_MAX` messages are queued.
     let free = (core.max_capacity() + 1).saturating_sub(LONG_WAITING_MAX).max(1);
     let place = core.reserve_many(free).await?.next();
     if let Some(place) = place {

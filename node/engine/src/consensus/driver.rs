@@ -1,4 +1,7 @@
 //! The task that owns the consensus core. It turns events into inputs for the core and carries out the core's effects.
+//!
+//! The core is `Replica`, a PBFT state machine without I/O. An epoch is a period with one validator set. The vote log
+//! is the durable record of this validator's votes, which keeps it from signing twice.
 
 mod batch_requests;
 mod block_interval;
@@ -95,7 +98,7 @@ impl Clock {
     /// Returns the earliest instant at which the core's clock can show `time`. If contracts execute meanwhile, the core is woken
     /// too early and sets the same deadline again.
     fn instant(&self, time: Time) -> tokio::time::Instant {
-        // One millisecond on top: the timer's own resolution must not wake the core too early.
+        // The extra millisecond keeps the timer's rounding from waking the core too early.
         let left = Duration::from_millis(time.0 + 1)
             .saturating_sub(self.contract_time.elapsed_outside_contracts(self.origin));
         clock::real_instant(clock::monotonic() + left).into()
@@ -121,6 +124,7 @@ pub(crate) struct Core {
     /// The directory that holds evidence of double signing.
     pub(crate) evidence: PathBuf,
     pub(crate) broadcaster: TransactionSender,
+    /// The cache of transactions with verified signatures, and of this node's recent proposals.
     pub(crate) known: VerifiedTransactions,
     pub(crate) votes: VoteLogHandle,
     pub(crate) executor: std::sync::mpsc::Sender<Job>,
@@ -129,6 +133,7 @@ pub(crate) struct Core {
     pub(crate) status: watch::Sender<CoreStatus>,
     /// Queries and requests from other tasks to the replica.
     pub(crate) replica_requests: mpsc::Receiver<ReplicaRequest>,
+    /// The transactions by which the core measures how fast the primary proposes.
     pub(crate) probes: mpsc::Receiver<Probe>,
     pub(crate) mempool_status: watch::Receiver<Progress>,
     /// When the consensus core was last given measurements of the network links to other validators.
@@ -138,6 +143,7 @@ pub(crate) struct Core {
     pub(crate) fetched: fetched_blocks::Fetched,
     /// The requests for a proposal's transactions that the mempool has not answered yet, the oldest first.
     pub(crate) batches: VecDeque<BatchRequest>,
+    /// Holds back the inputs that would let the core vote, until the checks after a start have finished.
     pub(crate) gate: StartGate,
     pub(crate) tracker: VoteTracker,
     /// The reason why the node is paused, such as low disk space. The core does not run while it is set.
@@ -206,14 +212,14 @@ impl Core {
         loop {
             if self.disk_low.borrow_and_update().is_some() {
                 self.publish();
-                // What comes meanwhile waits in its queues, as it does for a process that is paused. When the
-                // other end is gone the node is stopping.
+                // Inputs stay in their queues until there is disk space, as if the process were suspended. If the
+                // sender is gone, the node is stopping.
                 let mut space = std::pin::pin!(self.disk_low.wait_for(Option::is_none));
                 loop {
                     tokio::select! {
                         biased;
                         _ = &mut stop => return,
-                        there_is = &mut space => match there_is {
+                        resumed = &mut space => match resumed {
                             Ok(_) => break,
                             Err(_) => return,
                         },
@@ -319,7 +325,7 @@ impl Core {
                 Effect::Broadcast(outgoing) => {
                     let frame = match outgoing {
                         Outgoing::Own(unsigned) => self.sign(unsigned).await.map(|message| {
-                            compact_proposals::first(message, &self.known, &self.commit_latency)
+                            compact_proposals::first_frame(message, &self.known, &self.commit_latency)
                         }),
                         Outgoing::Signed(message) => Some(Frame::Consensus(message)),
                     };
@@ -329,7 +335,7 @@ impl Core {
                 }
                 Effect::Send(to, outgoing) => self.send(to, outgoing).await,
                 Effect::Sign(unsigned) => drop(self.sign(unsigned).await),
-                // A full queue is no loss: the core asks again.
+                // A job that finds the queue full is dropped, and the core repeats it.
                 Effect::FetchBlock(hash) => {
                     let _ = self.sync.try_send(SyncJob::Body(hash));
                 }
@@ -363,7 +369,8 @@ impl Core {
         }
     }
 
-    /// Sends the certificate that ended an epoch to a peer that is still in that epoch (R46).
+    /// Sends the certificate that ended an epoch to a peer that is still in that epoch (rule R46 in
+    /// `docs/internals/protocol.md`).
     fn show_epoch_end(&self, peer: u64, epoch: Epoch) {
         let Some(peer) = self.peers.get(peer as usize).copied() else { return };
         let reader = self.reader.clone();
@@ -404,9 +411,9 @@ impl Core {
         }
     }
 
-    /// Sends a proposal again (R33, R34).
+    /// Sends an already signed proposal to validators that may have missed it (R33, R34).
     fn resend_proposal(&self, peers: &[NetworkKey], proposal: Arc<Proposal>) {
-        let compact = compact_proposals::again(&proposal, &self.known);
+        let compact = compact_proposals::repeated_frame(&proposal, &self.known);
         let frame = compact.unwrap_or(Frame::Consensus(Message::Proposal(proposal)));
         let frame = Bytes::from(encode(&frame));
         for peer in peers.iter().copied().filter(|peer| *peer != self.broadcaster.network.present_key()) {
@@ -414,6 +421,7 @@ impl Core {
         }
     }
 
+    /// Sends the oldest pending transactions, starting with `first`, to all validators, in case the primary lacks them.
     fn relay_transactions(&self, first: Option<TransactionId>) {
         let oldest = self.mempool.ask(|answer| MempoolJob::Waiting(first, Duration::ZERO, answer));
         let broadcaster = self.broadcaster.clone();

@@ -1,4 +1,6 @@
 //! Stores evidence of double signing in files that anybody can verify (R37).
+//!
+//! The operator acknowledges evidence by moving its file to a subdirectory, which ends the warning about it.
 
 use crate::error::EngineError;
 use quorate_consensus::Evidence;

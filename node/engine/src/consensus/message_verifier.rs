@@ -28,8 +28,8 @@ use tokio::runtime::Handle;
 use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::{mpsc, watch};
 
-/// The maximum size of a frame of relayed transactions, which consists of a batch, its length and the frame
-/// tag.
+/// The maximum size of a frame of relayed transactions, which consists of a batch, its length (4 bytes) and the frame
+/// tag (1 byte).
 const RELAYED_BYTES_MAX: usize = BATCH_BYTES_MAX + 5;
 
 /// The reason why a frame is not passed to the consensus core.

@@ -1,7 +1,7 @@
 //! Selects the network key by which peers know this node.
 //!
 //! The node has two network keys during a key rotation, and a peer accepts the new one only after it has committed the
-//! rotation itself (R50). This leads to four rules:
+//! rotation itself (rule R50 in `docs/internals/protocol.md`). This leads to four rules:
 //!
 //! - The old key stays in use until a quorum has ended the old epoch, because this node may hold the only certificate.
 //! - Connected observers get a moment to fetch the rotation, because this node may be their only peer.
@@ -65,9 +65,9 @@ impl KeyChanger {
             if !self.network.connected().is_empty() {
                 connected_at = Instant::now();
             }
-            let next = match self.named(&mut tried).await {
-                None if connected_at.elapsed() < ISOLATION_TIMEOUT => self.due().await,
-                None => self.another(),
+            let next = match self.key_from_supervisor(&mut tried).await {
+                None if connected_at.elapsed() < ISOLATION_TIMEOUT => self.expected_key().await,
+                None => self.next_held_key(),
                 named => named,
             };
             if let Some(key) = next {
@@ -95,7 +95,7 @@ impl KeyChanger {
     /// Returns the network key that the supervisor process tells this node to switch to after a key rotation,
     /// unless it is in use or was already tried. It is tried only once, because the supervisor may have been
     /// misled by a Byzantine validator.
-    async fn named(&mut self, tried: &mut Option<PublicKey>) -> Option<SecretKey> {
+    async fn key_from_supervisor(&mut self, tried: &mut Option<PublicKey>) -> Option<SecretKey> {
         let named = Notice::read(self.clean.as_deref()?).ok()?.network.filter(|key| Some(*key) != *tried)?;
         (self.held, *tried) = (self.votes.keys().await?, Some(named));
         let key = self.held.network.iter().find(|key| key.public() == named)?;
@@ -103,7 +103,7 @@ impl KeyChanger {
     }
 
     /// Returns the next network key that this node holds, if it has one besides the key in use.
-    fn another(&self) -> Option<SecretKey> {
+    fn next_held_key(&self) -> Option<SecretKey> {
         let keys = &self.held.network;
         let in_use = self.network.present_key();
         let later = keys.iter().skip_while(|key| public(key) != in_use);
@@ -112,13 +112,14 @@ impl KeyChanger {
 
     /// Returns this node's network key in the current validator set, if it is not in use yet and the other
     /// validators expect it.
-    async fn due(&self) -> Option<SecretKey> {
+    async fn expected_key(&self) -> Option<SecretKey> {
         let epoch = Arc::clone(&self.context.borrow());
         let in_use = self.network.present_key();
         let named = self.held.network_in(&epoch.set).filter(|key| public(key) != in_use)?;
-        // A key that was merely tried may be that of an epoch which this node has yet to reach.
+        // Unless the key in use is retired, it may belong to a later epoch that this node has not reached yet.
+        // Validators that are ahead of this node may then expect that key, so they do not count.
         let highest =
-            if self.is_over(in_use, epoch.epoch) { Height(u64::MAX) } else { self.reader.tip().height };
+            if self.is_retired(in_use, epoch.epoch) { Height(u64::MAX) } else { self.reader.tip().height };
         if !self.is_quorum_at(&epoch, epoch.start_height..=highest).await {
             return None;
         }
@@ -138,7 +139,8 @@ impl KeyChanger {
         }
     }
 
-    fn is_over(&self, key: NetworkKey, now: Epoch) -> bool {
+    /// Checks whether a key is certainly retired, because it is erased or was in the validator set of the previous epoch.
+    fn is_retired(&self, key: NetworkKey, now: Epoch) -> bool {
         let before = self.reader.validators_of(now.previous()).ok().flatten();
         let is_erased = self.held.network.iter().all(|held| public(held) != key);
         is_erased || before.is_some_and(|set| ValidatorKeys::of(&set).index_of(key).is_some())
@@ -149,6 +151,7 @@ impl KeyChanger {
         let validators = ValidatorKeys::of(&epoch.set).keys().to_vec();
         let asks = futures::stream::iter(validators).map(|peer| peer_status::ask(self.network.clone(), peer));
         let mut answers = asks.buffer_unordered(ASKED_AT_ONCE);
+        // This validator is one member of the quorum.
         let mut missing = epoch.set.quorum().q() - 1;
         while missing > 0
             && let Some(reported) = answers.next().await

@@ -1,4 +1,5 @@
-//! The thread that owns the signer. It makes vote log records durable in order and then notifies the core (R10–R14).
+//! The thread that owns the signer. It makes vote log records durable in order and then notifies the core (rules
+//! R10–R14 in `docs/internals/protocol.md`).
 
 use crate::error::EngineError;
 #[cfg(test)]

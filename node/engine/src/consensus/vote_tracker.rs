@@ -36,6 +36,7 @@ struct Tracked {
     /// The time at which this node entered the epoch.
     began: Instant,
     validators: Vec<ValidatorActivity>,
+    /// The chain parameter that sets the period of the validators' Status messages.
     status_ms: u32,
     tip: Height,
     view: View,
@@ -200,7 +201,8 @@ impl Tracked {
         let misses_view_change = self.changing.is_some_and(|(target, since)| {
             is_stalled && validator.view_change < target && age(since) >= RESPONSE_TIMEOUT
         });
-        // R26: a ViewChange cannot be withdrawn, although the requests that led to it can.
+        // A validator that has sent a ViewChange can never vote in its old view again, even if the others stay there
+        // (rule R26 in `docs/internals/protocol.md`).
         let has_left = self.changing.is_none()
             && validator.view_change > self.view
             && age(validator.view_change_at) >= RESPONSE_TIMEOUT;
@@ -235,7 +237,8 @@ impl VoteTracker {
                     validator.connect(Instant::now());
                 }
             }
-            // The block may never commit, and a longer period only delays a verdict.
+            // The block with the new parameters may never commit, so the longer period stays. That only delays the
+            // report of a silent validator.
             Input::Parameters { parameters, .. } => {
                 let mut tracked = self.0.lock();
                 tracked.status_ms = tracked.status_ms.max(parameters.status_ms);

@@ -1,4 +1,7 @@
 //! The thread that owns the ledger. It stores, validates, executes and commits blocks.
+//!
+//! Blocks go to the journal, an append-only log that is synced (flushed to disk) separately. The state store follows
+//! the journal.
 
 mod block_jobs;
 
@@ -85,11 +88,11 @@ impl Executor {
             let mut this = self;
             // A panic must be reported before it closes the channels in `this`, which ends other threads.
             let _watched = failed.watch("executor");
-            let keep = this.run(&queue).unwrap_or_else(|error| {
+            let mempool_file = this.run(&queue).unwrap_or_else(|error| {
                 failed.failed("the ledger", &this.ledger.cause(error));
                 None
             });
-            let _ = this.links.mempool.send(MempoolJob::Stop(keep));
+            let _ = this.links.mempool.send(MempoolJob::Stop(mempool_file));
             drop((queue, this.links));
             others.into_iter().for_each(|thread| drop(thread.join()));
         };
@@ -134,7 +137,7 @@ impl Executor {
         match job {
             Job::Store(block) => self.store(&block, Some(block.hash()))?,
             Job::Validate(block) => {
-                // The core asks for the body to be stored as soon as it receives the verdict.
+                // The core will ask for a valid block's body to be stored, so that begins now.
                 if self.validate(&block)
                     && let Err(error) = self.store(&block, None)
                     && error.is_fatal()
@@ -146,7 +149,8 @@ impl Executor {
             Job::Discard(block) => self.ledger.discard(block),
             Job::Commit(block, certificate, path) => {
                 self.commit(&block, certificate, path, Ledger::settle)?;
-                // The next commit must wait for this one to be durable (R47b), and may come before another body does.
+                // The next commit must wait until this one is durable (rule R47b in `docs/internals/protocol.md`). Its
+                // block is already executed, so it may arrive before the next body causes a sync.
                 if self.ledger.has_executed_blocks() {
                     self.sync_later(None);
                 }

@@ -1,4 +1,5 @@
-//! The thread that syncs the journal, so that the executor does not wait for the disk (R61).
+//! The thread that syncs the journal, so that the executor does not wait for the disk (rule R61 in
+//! `docs/internals/protocol.md`).
 
 use crate::error::EngineError;
 #[cfg(test)]

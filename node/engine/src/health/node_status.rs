@@ -1,4 +1,6 @@
 //! Collects the status and the diagnosis that the API reports, and the report that peers request.
+//!
+//! The chain tolerates f Byzantine validators, so a statement counts once f + 1 validators make it.
 
 use super::configuration_checks::Findings;
 use super::participation::{self, Participation, VotingSigns};
@@ -163,6 +165,7 @@ impl StatusTask {
         let report = self.own_report(&snapshot, &verdicts);
         let mut diagnosis = self.diagnosis(&snapshot, &verdicts, &status, &report);
         topology.diagnose(Instant::now(), &snapshot.voters(&status, &report.common), &mut diagnosis);
+        // Votes that were missed for a known cause, or while this node did not vote itself, are not held against a validator.
         let is_own_fault = snapshot.own.is_some_and(|own| diagnosis.not_voting.contains_key(&own));
         for (index, _) in snapshot.core.validators.iter() {
             let cause = diagnosis.not_voting.get(&index);
@@ -212,6 +215,7 @@ impl StatusTask {
             elsewhere: on_other_chains.get(&key).and_then(|chain| chain.parse().ok()),
         });
         let peers = snapshot.connected.iter().map(|key| PeerInfo {
+            // The peer's latest response to a status request.
             said: neighbours.get(key).map(Received::status),
             network: PublicKey(key.0),
             validator: core.validators.index_of(*key),
@@ -237,9 +241,10 @@ impl StatusTask {
     }
 
     fn own_report(&self, snapshot: &StatusInputs, verdicts: &[Participation]) -> OwnReport {
-        // Every validator is unconfirmed at the start of an epoch, and a report would outlive that moment.
+        // At the start of an epoch, no validator has been seen voting yet. Peers keep a report for longer than that
+        // lasts, so such validators are not listed as not voting.
         let excused = self.tracker.is_epoch_new().then_some(NotVoting::Unconfirmed);
-        let those = |is_wanted: &dyn Fn(&Participation) -> bool| {
+        let validators_with = |is_wanted: &dyn Fn(&Participation) -> bool| {
             let validators =
                 (0..).map(ValidatorIndex).zip(verdicts).filter(|(_, verdict)| is_wanted(verdict));
             List::new(validators.map(|(index, _)| index).collect()).unwrap_or_default()
@@ -253,8 +258,8 @@ impl StatusTask {
             uptime_s: self.started.elapsed().as_secs(),
             epoch: snapshot.core.epoch,
             role: snapshot.role(),
-            voting: those(&|verdict| *verdict == Participation::Voting),
-            not_voting: those(
+            voting: validators_with(&|verdict| *verdict == Participation::Voting),
+            not_voting: validators_with(
                 &|verdict| matches!(verdict, Participation::NotVoting(why) if Some(*why) != excused),
             ),
             routes: self.network.is_relaying().then_some(routes),
@@ -303,10 +308,12 @@ impl StatusTask {
         diagnosis.is_starting = self.started.elapsed() < STARTING_FOR;
         diagnosis.is_partial = snapshot.is_uninformed_observer();
         let present = status.validators.iter().filter(|validator| validator.present).count();
-        let is_level = present >= size.q() && status.highest <= snapshot.progress.height.next();
+        // The trusted checkpoint's epoch is reported as unreached only if this node has caught up and no validator is
+        // in a later epoch.
+        let has_caught_up = present >= size.q() && status.highest <= snapshot.progress.height.next();
         let is_any_later = snapshot.validator_reports().any(|report| report.epoch > status.epoch);
         diagnosis.unreached_trust =
-            self.trusted.filter(|epoch| *epoch > status.epoch && is_level && !is_any_later);
+            self.trusted.filter(|epoch| *epoch > status.epoch && has_caught_up && !is_any_later);
         Findings {
             certificates: diagnosis.certificates,
             stale_peers: diagnosis.stale_peers,

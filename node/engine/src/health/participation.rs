@@ -9,7 +9,8 @@ use quorate_rpc::NotVoting;
 use quorate_types::ValidatorIndex;
 use quorate_types::quorum::Quorum;
 
-/// Validators reject each other's blocks when their clocks differ by more than this, in milliseconds (R6).
+/// Validators reject each other's blocks when their clocks differ by more than this, in milliseconds (rule R6 in
+/// `docs/internals/protocol.md`).
 const CLOCKS_APART_MS: u64 = 2 * 3_600_000;
 
 /// A clock that differs by more than this can explain missed proposals, in milliseconds.
@@ -47,6 +48,7 @@ pub(super) fn assess(
     is_stalled: bool,
 ) -> Vec<Participation> {
     let mut verdicts = classify_each(all, own);
+    // If no quorum seems to vote, the validators that would vote once it does are counted too, so that they are not blamed.
     let is_willing = |one: &VotingSigns, verdict: &Participation| {
         let is_excused = match verdict {
             // A Byzantine primary can withhold its proposals from an honest validator, and then report itself as halted.
@@ -69,8 +71,8 @@ pub(super) fn assess(
     verdicts
 }
 
-/// Completes the verdicts of an observer that reaches only other observers, such as relays. Those report only the validators
-/// that they are connected to themselves, so a report cannot circulate.
+/// Completes the verdicts of an observer that reaches only other observers, such as relays. An observer reports only
+/// the validators that it is connected to itself, so outdated information cannot circle between observers.
 pub(super) fn follow_observers<'a>(
     verdicts: &mut [Participation],
     reports: impl Iterator<Item = &'a Report>,

@@ -1,7 +1,8 @@
-//! The node's part in proactive recovery (R54).
+//! The node's part in proactive recovery (rule R54 in `docs/internals/protocol.md`).
 //!
-//! The node audits its ledger when its supervisor restarts it for a recovery. It also reports its recovery status, and polls
-//! the other validators for theirs.
+//! In a proactive recovery, the supervisor process (`quorate supervise`) periodically restarts a validator from clean
+//! files and replaces its keys, to evict an undetected intruder. The node then audits its ledger. It also reports its
+//! recovery status, and polls the other validators for theirs.
 
 use crate::error::EngineError;
 use crate::network::wire_format::Request;
@@ -44,6 +45,7 @@ const REPAIRS_AWAITED: u32 = 16;
 /// The proactive recovery status of all validators, and the thread that audits the ledger while an audit
 /// runs.
 pub(crate) struct Recovery {
+    /// Its map `seats` has the status of each validator, by identity key.
     pub(crate) recoveries: watch::Receiver<Recoveries>,
     /// The thread that audits the ledger during a proactive recovery.
     pub(crate) audit: Option<ThrottledThread>,
@@ -93,25 +95,26 @@ fn check(
     shown: &watch::Sender<Recoveries>,
     throttle: &mut CpuThrottle,
 ) -> Option<()> {
+    // `whole` is whether the ledger is intact, once that is known.
     let show = |percent, whole| {
         shown.send_modify(|shown| {
             shown.check = shown.check.take().map(|check| Check { percent, whole, ..check })
         });
     };
-    let is_whole = verdict("blocks and state", reader, throttle, |throttle| {
+    let is_intact = verdict("blocks and state", reader, throttle, |throttle| {
         reader.audit(&mut |percent| {
             show(percent, None);
             throttle.check_stop()
         })
     })?;
-    show(100, Some(is_whole));
+    show(100, Some(is_intact));
     let changes = move |throttle: &mut CpuThrottle| {
         reader.audit_changes(&genesis, &mut || throttle.share(|| CoreShare::ThirtySecond)).map(drop)
     };
     let certificates = |throttle: &mut CpuThrottle| {
         reader.audit_certificates(&mut || throttle.share(|| CoreShare::ThirtySecond))
     };
-    if is_whole
+    if is_intact
         && !(verdict("state changes", reader, throttle, changes)?
             && verdict("older certificates", reader, throttle, certificates)?)
     {
@@ -174,6 +177,7 @@ fn is_repaired(reader: &Reader, throttle: &mut CpuThrottle) -> Option<bool> {
     }
 }
 
+/// Publishes this node's recovery status, which the supervisor writes to a file in the directory `clean`.
 async fn follow_notice(clean: PathBuf, shown: watch::Sender<Recoveries>) {
     while !shown.is_closed() {
         let clean = clean.clone();
@@ -219,7 +223,7 @@ async fn ask_others(network: Network, reader: Reader, shown: watch::Sender<Recov
         let mut answers = futures::stream::iter(validators).map(ask).buffer_unordered(ASKED_AT_ONCE);
         while let Some((identity, answer)) = answers.next().await {
             let Ok(Ok(answer)) = answer else { continue };
-            // A peer that responds as this validator has stolen its key.
+            // A peer that responds under this node's own identity has stolen its key, and is ignored.
             shown.send_modify(|shown| match parse_status(&answer) {
                 _ if shown.own == Some(identity) => {}
                 Some(status) => drop(shown.seats.insert(identity, status)),

@@ -11,8 +11,8 @@ use quorate_rpc_client::types::node::PeerSaid as PeerStatus;
 use quorate_types::{Height, ValidatorIndex};
 use std::collections::BTreeMap;
 
-/// A consistent copy of the inputs from which the node's status is computed. Each is copied out, because two
-/// borrows at once can deadlock with a writer.
+/// A consistent copy of the inputs from which the node's status is computed. Each is cloned from its watch channel,
+/// because holding two borrows at once can deadlock with a writer.
 pub(super) struct StatusInputs {
     pub(super) core: CoreStatus,
     pub(super) progress: Progress,

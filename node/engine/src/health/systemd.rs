@@ -26,8 +26,8 @@ pub(crate) async fn report_status(view: &NodeView, diagnosis: &watch::Receiver<D
         interval.tick().await;
         let diagnosed = diagnosis.borrow().clone();
         let health = view.health(&diagnosed);
-        let how = health.reason.as_deref().unwrap_or("All validators are voting.");
-        let line = format!("height {}. {how}", health.height);
+        let condition = health.reason.as_deref().unwrap_or("All validators are voting.");
+        let line = format!("height {}. {condition}", health.height);
         if line != reported {
             notify(&[NotifyState::Status(&line)]);
             reported = line;

@@ -96,7 +96,8 @@ impl<'a> Graph<'a> {
         self.largest_group(&unconnected, remaining) as usize
     }
 
-    /// Takes the validator that lacks the most connections, and tries the groups without it and with it.
+    /// Returns the size of the largest clique in `among`. `unconnected[i]` has the validators that validator i cannot reach.
+    /// The search picks the validator that lacks the most connections, and tries the groups without it and with it.
     fn largest_group(&mut self, unconnected: &[ValidatorMask], among: ValidatorMask) -> u32 {
         self.steps += 1;
         let members = unconnected.iter().enumerate().filter(|(index, _)| (among >> index) & 1 == 1);

@@ -24,14 +24,14 @@ pub(super) struct Voters<'a> {
     pub(super) reports: Vec<(ValidatorIndex, Option<&'a Report>)>,
 }
 
-/// One validator's account of its connections.
-struct Account<'a> {
+/// The connections that one validator reports.
+struct Connections<'a> {
     connected: ValidatorMask,
     relayed: ValidatorMask,
     relays: &'a [PublicKey],
 }
 
-impl<'a> Account<'a> {
+impl<'a> Connections<'a> {
     fn of(report: &'a Report) -> Self {
         let mask =
             |list: &[ValidatorIndex]| list.iter().fold(0, |mask: ValidatorMask, index| mask | bit(*index));
@@ -51,14 +51,15 @@ enum Path {
     Missing,
 }
 
-/// Returns the connection between two validators. `ends` has the account of each, if there is one, and the index of the other.
-fn path(ends: [(Option<&Account<'_>>, ValidatorIndex); 2]) -> Path {
-    let known = ends.into_iter().filter_map(|(account, other)| Some((account?, bit(other))));
-    if known.clone().any(|(account, other)| account.connected & other == 0) {
+/// Returns the connection between two validators. `ends` has the reported connections of each, if there is a report,
+/// and the index of the other.
+fn path(ends: [(Option<&Connections<'_>>, ValidatorIndex); 2]) -> Path {
+    let known = ends.into_iter().filter_map(|(reported, other)| Some((reported?, bit(other))));
+    if known.clone().any(|(reported, other)| reported.connected & other == 0) {
         return Path::Missing;
     }
-    let is_relayed = known.clone().all(|(account, other)| account.relayed & other != 0);
-    let lists = known.map(|(account, _)| account.relays);
+    let is_relayed = known.clone().all(|(reported, other)| reported.relayed & other != 0);
+    let lists = known.map(|(reported, _)| reported.relays);
     let Some(shortest) = lists.clone().min_by_key(|list| list.len()).filter(|_| is_relayed) else {
         return Path::Direct;
     };
@@ -81,11 +82,11 @@ impl Topology {
     /// Adds the findings about missing and relayed connections to a diagnosis.
     pub(super) fn diagnose(&mut self, now: Instant, voters: &Voters<'_>, diagnosis: &mut Diagnosis) {
         let before = std::mem::take(&mut self.0);
-        let accounts: Vec<_> =
-            voters.reports.iter().map(|(index, report)| (*index, report.map(Account::of))).collect();
-        let mut graph = Graph::new(voters.validators, accounts.iter().map(|(index, _)| *index));
-        for (position, (one, of_one)) in accounts.iter().enumerate() {
-            for (other, of_other) in &accounts[position + 1..] {
+        let connections: Vec<_> =
+            voters.reports.iter().map(|(index, report)| (*index, report.map(Connections::of))).collect();
+        let mut graph = Graph::new(voters.validators, connections.iter().map(|(index, _)| *index));
+        for (position, (one, of_one)) in connections.iter().enumerate() {
+            for (other, of_other) in &connections[position + 1..] {
                 let path = path([(of_one.as_ref(), *other), (of_other.as_ref(), *one)]);
                 if matches!(path, Path::Direct) {
                     continue;
@@ -112,7 +113,7 @@ impl Topology {
     }
 }
 
-/// Returns this node's account of its relayed connections. `capable` has the connected peers that report that they relay.
+/// Returns this node's report of its relayed connections. `capable` has the connected peers that report that they relay.
 pub(super) fn routes(
     validators: &ValidatorKeys,
     relayed: &BTreeMap<NetworkKey, NetworkKey>,

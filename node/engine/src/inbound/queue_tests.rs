@@ -175,8 +175,11 @@ async fn all_that_a_peer_says_is_heard() {
 async fn nobody_but_its_primary_sends_a_proposal_for_the_first_time() {
     let mut between = Between::start().await;
     let (message, block) = proposal(transactions(0..20, 200));
-    let frame =
-        compact_proposals::first(message.clone(), &VerifiedTransactions::default(), &Default::default());
+    let frame = compact_proposals::first_frame(
+        message.clone(),
+        &VerifiedTransactions::default(),
+        &Default::default(),
+    );
     let transactions = block.transactions.to_vec();
     let verdict = None;
     let bytes = Bytes::new();

@@ -44,7 +44,7 @@ const URGENT: ClassLimits = ClassLimits {
     of_peer: REQUESTS_MAX / 4,
     waiting_of_peer: REQUESTS_OF_PEER_MAX,
     bytes_per_second: 64 * 1024 * 1024,
-    rests: 0,
+    pause_factor: 0,
 };
 /// The limits for serving old blocks, which can take much longer to read than to send.
 const PAST: ClassLimits = ClassLimits {
@@ -52,7 +52,7 @@ const PAST: ClassLimits = ClassLimits {
     of_peer: 1,
     waiting_of_peer: RANGES_OF_PEER_MAX,
     bytes_per_second: 8 * 1024 * 1024,
-    rests: 3,
+    pause_factor: 3,
 };
 
 /// The limits for serving state snapshots. Each range (part of a snapshot) is verified before it is sent, and
@@ -62,7 +62,7 @@ const SNAPSHOTS: ClassLimits = ClassLimits {
     of_peer: 1,
     waiting_of_peer: 8,
     bytes_per_second: TRANSFER_BYTES_PER_SECOND,
-    rests: 3,
+    pause_factor: 3,
 };
 /// The minimum interval between two log messages about the same peer requesting pruned blocks.
 const WARN_EVERY: Duration = Duration::from_secs(600);
@@ -146,7 +146,7 @@ impl Server {
     pub(crate) fn answer(&self, from: NetworkKey, request: &[u8], responder: Responder) {
         let request = match decode::<Request>(request) {
             Ok(request) => request,
-            // A later release may ask in ways that this one does not know.
+            // A later release may have kinds of request that this one does not know.
             Err(error) => {
                 return tracing::debug!(
                     peer = %from,

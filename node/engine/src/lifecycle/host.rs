@@ -65,10 +65,10 @@ impl Host {
     /// ledger's options. The probe runs this program again, so an embedded node has none.
     pub(super) fn ledger_options(&self, options: &LedgerOptions) -> LedgerOptions {
         let mut options = options.clone();
-if self.dedicated { options.probe = Some(Arc::new(probe)); }
-options } else {
-            options.clone()
+        if self.dedicated {
+            options.probe = Some(Arc::new(probe));
         }
+        options
     }
 
     /// Makes the process exit if the shutdown that begins now hangs.

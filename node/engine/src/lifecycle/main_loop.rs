@@ -91,6 +91,7 @@ impl Run {
         self.fatal.stopping();
         self.running.send_replace(None);
         self.host.start_shutdown_deadline();
+        // A restart rebuilds a damaged state store from the journal.
         let rebuilds =
             tasks.reader.is_store_damaged() && rebuilt_at.is_none_or(|at| at.elapsed() > REBUILD_GRACE);
         let restarts = failure.is_some() && (rebuilds || self.fatal.must_restart());

@@ -22,6 +22,7 @@ pub(super) async fn stop(
         let index_saved = servers.stop().await;
         if planned {
             tasks.core.hand_over(&tasks.network).await;
+            // This lets a primary that nobody has replaced continue in the same view after its restart.
             tasks.core.give_lease_back().await;
         }
         let votes = tasks.core.votes.clone();

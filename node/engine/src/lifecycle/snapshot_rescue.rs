@@ -60,7 +60,7 @@ pub(crate) fn rescue(config: &NodeConfig, host: &Host) -> Result<(), EngineError
             SyncReason::Repair(None),
             &sources.offers(&trusted_peers, &throttle),
         );
-        // A snapshot within the journal repairs the ledger without costing it a block, so those come first.
+        // Snapshots at heights that the journal has reached come first, because the ledger then keeps all its blocks.
         choices.iter_mut().for_each(|choice| {
             choice.discards_older_blocks &= last.is_none_or(|last| last.height < choice.id.height)
         });

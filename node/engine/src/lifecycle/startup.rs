@@ -30,7 +30,7 @@ use tokio::runtime::Handle;
 use tokio::sync::mpsc;
 
 /// The number of committed blocks below the tip that the consensus core is given at startup, so that it can
-/// check a new view's anchor (the block on which it starts) at those heights (R17).
+/// check a new view's anchor (the block on which it starts) at those heights (rule R17 in `docs/internals/protocol.md`).
 const ANCESTORS: u64 = 64;
 
 /// How far the clock may be before the genesis time when the node starts, in milliseconds. It is less than
@@ -70,9 +70,9 @@ pub(crate) async fn wait_for_genesis(begins: TimestampMs, host: &Host) {
 /// Checks that the file descriptor limit leaves room for clients and peers. Otherwise the node would run but
 /// could accept no connections.
 pub(crate) fn check_files(peers: usize) -> Result<(), EngineError> {
-    let nothing = Path::new("/dev/null");
-    let files = (0..SPARE_FILES + 2 * peers).map(|_| File::open(nothing)).collect::<Result<Vec<_>, _>>();
-    files.map(drop).map_err(EngineError::file("open", nothing))
+    let null = Path::new("/dev/null");
+    let files = (0..SPARE_FILES + 2 * peers).map(|_| File::open(null)).collect::<Result<Vec<_>, _>>();
+    files.map(drop).map_err(EngineError::file("open", null))
 }
 
 /// The ledger, keys and other stored state that the node opens before it joins the network.
@@ -126,7 +126,7 @@ pub(crate) fn open(config: &NodeConfig, options: &Options, host: &Host) -> Resul
     let data = config.home.join("data");
     let genesis = config.genesis_state()?;
     let new = !data.join("chain").exists();
-    // A new data directory is bound to a chain only if its validator can vote there.
+    // Opening a new data directory ties it to this chain, so the validator's keys and vote log are checked first.
     if new && config.signer.is_none() {
         LocalSigner::new(&config.home, genesis.chain).select_key(config.genesis.validator_set(), new)?;
     }
@@ -152,7 +152,8 @@ pub(crate) fn open(config: &NodeConfig, options: &Options, host: &Host) -> Resul
     let mut signer = signer(config, host)?;
     let held = signer.keys()?;
     let voter = signer.select_key(&tip.validators, new)?;
-    // A remote signer's votes may be those of another node, for which this one is the standby. Its blocks then come from peers.
+    // With a remote signer, this node may be the standby of another node that cast the recorded votes. It then fetches
+    // the blocks from peers.
     let needs_own_bodies = config.signer.is_none() || tip.validators.validators().len() == 1;
     if let Some(voter) = voter.as_ref().filter(|_| needs_own_bodies) {
         expect_voted_bodies(&opened.ledger, voter);
@@ -180,11 +181,13 @@ pub(crate) fn open(config: &NodeConfig, options: &Options, host: &Host) -> Resul
     })
 }
 
-/// Has the ledger report a loss if it lacks a block that the vote log shows it to have stored (R43).
+/// Has the ledger report a loss if it lacks a block that the vote log shows it to have stored (rule R43 in
+/// `docs/internals/protocol.md`).
 fn expect_voted_bodies(ledger: &Ledger, voter: &Voter) {
     let tip = ledger.tip();
     let me = tip.validators.index_of(voter.key);
-    // A recorded Prepare can precede its body, but one in a certificate was sent. In a later epoch, the ledger does not know the signers.
+    // The vote log can record a Prepare before the block's body is durable. But a Prepare in a certificate was really sent,
+    // which happens only after that. For a later epoch the signers' indices are unknown, so every certificate counts.
     let prepared = voter.record.highest_prepared.iter().filter(|prepared| {
         prepared.vote.epoch > tip.epoch
             || prepared.signatures.iter().any(|signed| Some(signed.validator) == me)

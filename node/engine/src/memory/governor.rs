@@ -48,7 +48,7 @@ impl Governor {
         self.limit
     }
 
-    /// Returns whether the node has stayed above its budget although the caches have nothing left to give.
+    /// Returns whether the node has stayed above its budget although the caches are at their minimum size.
     pub(super) const fn is_exceeded(&self) -> bool {
         self.steps_above >= EXCESS_STEPS
     }

@@ -1,4 +1,4 @@
-//! Keeps the node within its memory budget (ADR 39).
+//! Keeps the node within its memory budget (record 39 in `docs/adr/`).
 //!
 //! Most parts have a fixed limit that [`MemoryBudget`](quorate_config::MemoryBudget) derives from the budget. Four times per
 //! second, `monitor.rs` measures the parts and the process, and `governor.rs` computes the size of the state caches that

@@ -45,8 +45,8 @@ pub(crate) enum Urgency {
     /// The transactions have been pending for a while, so one more round trip matters less than downloading a
     /// second copy.
     Repetition,
-    /// The peer is measuring how fast this node, as the primary, proposes the announced transactions (R60).
-    /// Waiting for another peer to deliver them would let that peer make this node look slow.
+    /// The peer is measuring how fast this node, as the primary, proposes the announced transactions (rule R60 in
+    /// `docs/internals/protocol.md`). Waiting for another peer to deliver them would let that peer make this node look slow.
     Probe,
 }
 
@@ -54,8 +54,8 @@ pub(crate) struct Puller {
     runtime: Handle,
     sources: Sources,
     claims: Claims<TransactionId>,
-    /// The semaphores that limit each peer's announcements and requests. The map is small because only
-    /// allowlisted peers can connect.
+    /// Each peer's two semaphores, which limit its announcements and the requests to it, in that order. The map is
+    /// small because only allowlisted peers can connect.
     places: HashMap<NetworkKey, [Arc<Semaphore>; 2]>,
 }
 
@@ -89,6 +89,7 @@ impl Sources {
         pulls: &Semaphore,
     ) -> Option<()> {
         let ids = self.lacking(from, ids).await?;
+        // Gossip may still deliver the transactions. The wait is shorter for a probe, which times this node.
         tokio::time::sleep(grace(&self.network, from) / if urgency == Urgency::Probe { 3 } else { 1 }).await;
         let _place = pulls.acquire().await.ok()?;
         let claim = claims.claim(ids.to_vec());

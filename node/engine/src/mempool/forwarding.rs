@@ -74,6 +74,7 @@ pub(crate) struct Forwarder {
     direct_batches: mpsc::Sender<DirectBatch>,
     /// The bytes of clients' transactions that are on their way to the mempool, and will be sent from there.
     reserved: Arc<AtomicUsize>,
+    /// Limits the rate of gossip to what the links carry.
     bucket: Arc<Mutex<TokenBucket>>,
 }
 
@@ -155,10 +156,11 @@ impl Forwarder {
         let bytes = transactions.iter().map(|one| one.bytes().len()).sum();
         let now = Instant::now();
         self.bucket.lock().spend(bytes);
-        let is_little = self.load.lock().add(bytes, now);
-        if is_little
+        let is_load_low = self.load.lock().add(bytes, now);
+        if is_load_low
             && let Some(direct_period) = self.commit_latency.direct_period()
-            && transactions.iter().all(is_common)
+            // Transactions that older releases cannot decode take the other path, which checks each peer's version.
+&& transactions.iter().all(is_common)
             && let Ok(place) = self.direct_batches.try_reserve()
             && self.to_primary(&transactions)
         {

@@ -1,6 +1,7 @@
 //! Holds clients' transactions back while the links to the validators have no room for them.
 //!
-//! They wait before the mempool, so a rejection means that no other node has seen them, and no timer runs for them.
+//! They are not in the mempool yet. A rejection therefore means that no other node has seen them, and they start no
+//! view change timer.
 
 use quorate_rpc::Submission;
 use quorate_types::Rejection;

@@ -38,7 +38,7 @@ use tokio::sync::{mpsc, watch};
 /// The number of signatures at which a group of incoming transactions is closed and verified as one batch. A
 /// larger batch is cheaper per signature, but delays the next group.
 const GROUP_SIGNATURES_MAX: usize = 1_024;
-/// The bytes at which a group takes no more transactions from peers, and those at which it takes no more from
+/// The size limit of a verification group in bytes, which applies separately to the transactions of peers and of
 /// clients. Several groups can be on their way to the mempool.
 const GROUP_BYTES: usize = 1024 * 1024;
 /// The capacity of the queue that gives the transaction intake thread the batches restored after a restart,
@@ -110,6 +110,7 @@ pub(crate) struct Intake {
     /// The reason why the node is paused, such as low disk space. Submissions are rejected while it is set.
     pub(crate) disk_low: watch::Receiver<DiskLow>,
     pub(crate) known: VerifiedTransactions,
+    /// Decides how long to wait for more transactions before a batch is verified.
     pub(crate) commit_latency: CommitLatency,
     pub(crate) metrics: Metrics,
 }
@@ -219,7 +220,7 @@ impl Intake {
             if nothing && !runtime.block_on(inputs.wait()) {
                 return;
             }
-            // Large batches are cheaper per signature, so only a full one starts beside another.
+            // Large batches are cheaper per signature, so while a worker is busy, only a full batch starts on another.
             let was_busy = !workers.is_idle_within(Duration::ZERO);
             if was_busy {
                 if !self.has_full_batch(&inputs) && !workers.is_idle_within(POLL_INTERVAL) {
@@ -325,7 +326,8 @@ impl Intake {
         for candidate in candidates {
             let terms = terms.as_ref().map_err(|error| InvalidTransaction::from(error.clone()));
             match terms.and_then(|terms| Ok((terms, self.check(&candidate.transaction, height, terms)?))) {
-                // A peer may be ahead of this node, so it is not blamed for that.
+                // Only clients' transactions are rejected for lack of room or for a nonce that is too far ahead,
+                // because a peer may be at a later height than this node.
                 Ok((terms, next)) if candidate.client.is_some() => {
                     match self.check_room(&candidate.transaction, next, limit.as_mut(), terms) {
                         Ok(()) => checked.push(candidate),
@@ -360,7 +362,9 @@ impl Intake {
     ) -> Result<(), Rejection> {
         mempool_limits().check_nonce(next, transaction.body().nonce)?;
         let Some(limit) = limit else { return Ok(()) };
-        // A repeated transaction passes while it is in the signature cache, so that its client learns that it is pending.
+        // The claim is the transaction's demand on its payer's fair share of a block. Governance proposals (decisions)
+        // are exempt. So is a repeated transaction that is still in the signature cache, so that its client learns that
+        // it is pending.
         let claim = || {
             let must_pass = transaction.is_decision() || self.known.has(transaction);
             (!must_pass).then(|| claim_in(&self.reader, parameters, rules, transaction)).transpose()

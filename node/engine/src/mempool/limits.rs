@@ -48,7 +48,8 @@ pub(crate) const fn estimated_memory(transactions: u64, bytes: u64) -> u64 {
 /// The cost of verifying an Ed25519 signature, in work units (the cost measure for quotas and block limits).
 const ED25519_WORK: u64 = 15;
 
-/// Returns the cost of verifying a transaction's signatures, as a number of Ed25519 signatures (C31).
+/// Returns the cost of verifying a transaction's signatures, as a number of Ed25519 signatures (rule C31 in
+/// `docs/internals/contracts.md`).
 pub(crate) fn signature_weight(transaction: &Transaction) -> u64 {
     transaction.signature_work(ED25519_WORK).div_ceil(ED25519_WORK)
 }
@@ -60,7 +61,8 @@ pub(crate) fn check_contents(
     rules: &ProtocolVersion,
 ) -> Result<(), InvalidTransaction> {
     check_policy(tip, transaction, tip.chain_parameters())?;
-    // From protocol version 3, even a transaction without a contract call can be too large for any block (C31).
+    // From protocol version 3, even a transaction without a contract call can be too large for any block (rule C31 in
+    // `docs/internals/contracts.md`).
     let work = rules.work(transaction);
     let max = tip.chain_parameters().block_work_max;
     if work > max {

@@ -1,8 +1,10 @@
-//! Rejects the submissions that an overloaded network would leave waiting, before their signatures are verified (R75).
+//! Rejects the submissions that an overloaded network would leave waiting, before their signatures are verified (rule
+//! R75 in `docs/internals/protocol.md`).
 //!
-//! While a backlog stands, the rate of commits is the network's capacity. The backlog may then hold as many transactions as
-//! that commits in the allowed wait (Little's law). Above it, a transaction is rejected only if it would wait behind at least half
-//! of the backlog, or behind a rejected nonce. Blocks are shared fairly, so a flood does not shut out other organisations.
+//! While the mempool has a backlog, the rate of commits equals the network's capacity. The backlog may then hold as
+//! many transactions as the network commits within the allowed wait (Little's law). Above it, a transaction is rejected
+//! only if it would wait behind at least half of the backlog, or behind a rejected nonce. Blocks are shared fairly, so
+//! a flood does not shut out other organisations.
 
 mod nonce_gaps;
 
@@ -30,7 +32,7 @@ pub(crate) struct Overload {
     progress: watch::Receiver<Progress>,
     /// The longest wait that the backlog may cause. Zero allows any.
     allowed_wait: Duration,
-    /// The number of committed transactions at the last look.
+    /// The number of committed transactions at the last call of [`Self::limit`].
     committed: u64,
     /// When the current measurement began, and the number of committed transactions then.
     measuring: Option<(Instant, u64)>,
@@ -81,7 +83,8 @@ impl Overload {
             self.gaps = NonceGaps::default();
             return None;
         };
-        // A block interval lowers the measured rate, so the backlog must be able to fill a block, which ends the wait (R76).
+        // A minimum block interval lowers the measured rate, but a full block is proposed without waiting for it (rule
+        // R76 in `docs/internals/protocol.md`). So the backlog may always exceed one block by a quarter.
         let wait = self.allowed_wait + in_transit + Duration::from_millis(pacing.interval_ms);
         let allowed = ((wait.as_secs_f64() * per_second) as usize).max(pacing.block_transactions * 5 / 4);
         // A peer can send any number of useless transactions, so they count for no more than the backlog itself.
@@ -109,8 +112,9 @@ impl Overload {
 }
 
 impl Limit<'_> {
-    /// Decides whether a client's transaction is accepted. Its account has the nonce `next`. `claim` is computed only if
-    /// that is in doubt, and is `None` for a transaction that must pass.
+    /// Decides whether a client's transaction is accepted. Its account has the nonce `next`. `claim` returns the
+    /// transaction's demand on its payer's fair share of a block, or `None` if it is exempt. It is called only when the
+    /// transaction may be rejected. An admin's freeze of an account is always accepted.
     pub(super) fn accepts(
         &mut self,
         transaction: &Transaction,

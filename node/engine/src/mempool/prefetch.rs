@@ -5,7 +5,8 @@
 use quorate_types::state::{StateKey, StateReader};
 use quorate_types::{AssetId, Instruction, Transaction};
 
-/// The steps for which entries are read. The mempool may still refuse the transaction, which then costs its sender nothing.
+/// The number of a transaction's first instructions for which entries are read. It is small because the mempool may
+/// still refuse the transaction, and its sender then pays nothing for the reads.
 const STEPS: usize = 4;
 
 pub(super) fn prefetch(state: &impl StateReader, transaction: &Transaction) {

@@ -11,5 +11,6 @@ pub(super) const PROBES_MAX: usize = 128;
 #[derive(Default)]
 pub(super) struct Probes {
     pub(super) offered: Vec<TransactionId>,
+    /// The time before which no further probe is offered.
     pub(super) paused_until: Option<Instant>,
 }

@@ -1,4 +1,7 @@
 //! The thread that owns the mempool. It inserts transactions, follows the commits and selects the transactions for proposals.
+//!
+//! This file has the state and the loop, and the submodules have the methods. A *decision* is a governance proposal,
+//! and a *probe* is a transaction by which a backup measures how fast the primary proposes.
 
 mod block_interval;
 mod block_selection;
@@ -62,13 +65,15 @@ pub(crate) struct MempoolService {
     committed_transactions: u64,
     /// The governance proposals in the mempool.
     decisions: GovernanceQueue,
-    /// When the mempool was last examined, if a transaction in it was then about to become valid for a block
-    /// through the passing of time.
+    /// The time of the last check, if that found a transaction that is not valid yet but will be soon.
     early_since: Option<Instant>,
+    /// Delays the transactions that would cause far more disk writes than their size.
     pace: WriteThrottle,
+    /// Limits submissions while the node is above its memory budget.
     gate: SubmissionGate,
     replacements: ReplacementRate,
     overdue: OverdueSearch,
+    /// The state under the chain's minimum block interval.
     pacing: Pacing,
     unproposed: Unproposed,
     /// The height of the last proposal for which transactions were selected under a block interval.
@@ -225,6 +230,7 @@ impl MempoolService {
 
     /// Returns whether a quorum of the validators, including this one, can decode the transaction.
     fn is_readable(&self, transaction: &Transaction) -> bool {
+        // Every release can decode the first generation of formats.
         let since = transaction.readable_since();
         since <= 1 || self.links.readers.make_quorum(self.tip.validators(), since)
     }

@@ -1,11 +1,12 @@
 //! Spreads the gossip of clients' transactions evenly over time.
 //!
-//! Acknowledgements wait behind the data of the opposite direction, and then arrive together. A window alone answers them with a
-//! burst, which delays the peer's acknowledgements in turn, and the link is idle between the bursts.
+//! A peer's acknowledgements queue behind the data that it sends, and then arrive together. A sender that is limited
+//! only by its window would respond with a burst, which delays its own acknowledgements in turn, and the link would be
+//! idle between the bursts.
 
 use std::time::Instant;
 
-/// The bytes that may be sent at once after a pause, at least.
+/// The minimum burst size, which is the number of bytes that may be sent at once after a pause.
 const BURST_BYTES: f64 = 16.0 * 1024.0;
 /// The seconds for which an unused rate is saved up.
 const BURST_SECONDS: f64 = 0.025;

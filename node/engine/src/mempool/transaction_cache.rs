@@ -184,9 +184,9 @@ impl VerifiedTransactions {
         (verified as u64, self.0.arrived.lock().lanes.bytes() as u64)
     }
 
-    /// Applies a measurement of the memory. Above the budget, it limits peers' gossip and shrinks the cache of verified
-    /// transactions. After an overload, that is full of transactions that the mempool had no room for, and no
-    /// commit removes those.
+    /// Reacts to a measurement of the node's memory. Above the memory budget, it limits peers' gossip and shrinks the
+    /// cache of verified transactions. After an overload, the cache is full of transactions that the mempool had no
+    /// room for, and no commit removes those.
     pub(crate) fn apply_measurement(&self, is_above_budget: bool) {
         self.0.gossip.lock().renew(is_above_budget);
         self.0.inner.lock().verified.reduce(is_above_budget);
@@ -205,7 +205,8 @@ impl VerifiedTransactions {
     /// Queues a peer's transactions for verification, where compact proposals can already find them. Returns
     /// `false` if the peer's queue is full, or if all of them are gossip for which the node has no memory.
     pub(crate) fn arrived(&self, mut delivery: Delivery) -> bool {
-        // Trimmed gossip keeps its verdict, because the sender of a forgery in any other delivery is banned.
+        // A gossiped batch keeps its verdict handle even if transactions are removed from it. Without one it would
+        // count as sent directly, and an invalid signature in it would ban the sender.
         if let Some(verdict) = &mut delivery.verdict {
             verdict.is_whole = self.0.gossip.lock().admit(delivery.from, &mut delivery.transactions);
             if !verdict.is_whole && delivery.transactions.is_empty() {

@@ -91,7 +91,8 @@ pub(super) struct Verification {
 }
 
 impl Verification {
-    /// Verifies the signatures of a group of transactions, and fetches what they will change. Several threads can do so at once.
+    /// Verifies the signatures of a group of transactions, and loads the state that they will change into the cache.
+    /// Several threads can do so at once.
     pub(super) fn verify(&self, group: &VerificationGroup) -> Vec<Verdict> {
         let by = |candidate: &Candidate| Some(group.deliveries.get(candidate.delivery?)?.delivery.from);
         let with_origins: Vec<_> =

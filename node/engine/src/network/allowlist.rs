@@ -1,6 +1,6 @@
-//! Maintains the list of peers that may connect (R50).
+//! Maintains the list of peers that may connect (rule R50 in `docs/internals/protocol.md`).
 //!
-//! The list has the current validators, those of the last ten minutes, newcomers and observers with a file in
+//! The list has the current validators, those of the last ten minutes, future validators and observers with a file in
 //! `HOME/peers/`, configured peers, and during a recovery the peers that the supervisor names. It follows changes of all
 //! of these while the node runs. A setting or file does not admit a key that its validator has rotated.
 
@@ -93,7 +93,8 @@ impl Admission {
         if self.epoch != Some(tip.epoch) {
             self.enter(&tip, now);
         }
-        // Leavers are needed until the epoch has a certificate, however long that takes (R46).
+        // Former validators stay until the new epoch has committed a block, however long that takes, because they may
+        // hold the only certificate that ended the old one (R46).
         if !tip.ends_epoch {
             self.former.retain(|_, ended| is_recent(*ended, now));
         }
@@ -102,7 +103,7 @@ impl Admission {
         outdated.retain(|key, _| {
             !self.former.contains_key(key) && self.present.iter().all(|peer| peer.network != *key)
         });
-        // Nobody dials them: at their address another key may answer by now.
+        // Former validators get no address and are not dialled, because another key may be in use there by now.
         let former = self.former.keys().map(|network| PeerConfig { network: *network, address: None });
         let mut peers = self.configured.clone();
         self.present
@@ -227,6 +228,7 @@ impl PeerFile {
 #[derive(Default)]
 struct PeerFiles {
     directory: PathBuf,
+    /// The path, length and modification time of each file at the last listing.
     files: Vec<(PathBuf, u64, SystemTime)>,
     admitted: BTreeMap<PathBuf, PeerFile>,
 }
@@ -243,7 +245,7 @@ impl PeerFiles {
         let listed = match std::fs::read_dir(&self.directory) {
             Ok(entries) => Some(entries.filter_map(file).collect::<Vec<_>>()),
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => Some(Vec::new()),
-            // A passing lack of file descriptors must not disconnect anybody.
+            // A temporary lack of file descriptors must not disconnect anybody.
             Err(error) => {
                 tracing::warn!(
                     %error,
@@ -266,7 +268,8 @@ impl PeerFiles {
         let block_time = reader.tip().timestamp_ms;
         // Ignore a descriptor once its validator has joined. It would otherwise admit those keys forever.
         self.admitted.retain(|path, file| {
-            let in_set =
+            // `Seated` exists for every consensus key that has ever been in the validator set.
+let in_set =
                 file.consensus.is_some_and(|key| matches!(reader.get(&StateKey::Seated(key)), Ok(Some(_))));
             if in_set {
                 let _ = std::fs::remove_file(path);

@@ -1,4 +1,5 @@
-//! Looks up whether the network keys that the operator has listed belonged to validators in past epochs (R50).
+//! Looks up whether the network keys that the operator has listed belonged to validators in past epochs (rule R50 in
+//! `docs/internals/protocol.md`).
 
 use quorate_ledger::Reader;
 use quorate_types::{Epoch, PublicKey};

@@ -11,7 +11,8 @@ pub(crate) const DISTANT: Duration = Duration::from_millis(4);
 pub(crate) const SMALL_BLOCK_BYTES: usize = 256 * 1024;
 /// The longest wait for transactions that are probably on their way.
 const GRACE_AT_MOST: Duration = Duration::from_millis(400);
-/// The factor by which gossip may be faster than the windows carry, so that they can grow. With 1.4, bursts return.
+/// The factor by which the rate of gossip may exceed what the links' send windows carry per round trip, so that the
+/// windows can grow. A factor of 1.4 already makes the traffic bursty.
 const PACE_GAIN: f64 = 1.25;
 
 /// This node's links to the other validators. A link that is stalled or not measured is left out.
@@ -50,8 +51,9 @@ impl ValidatorLinks {
 
     /// Returns how many bytes of transactions can be gossiped now without being queued.
     ///
-    /// All links advance together, so that the validators have the same transactions when a proposal names them. A link may
-    /// fall behind only while a quorum's links are half idle, so f slow validators cannot hold up the others.
+    /// The room is normally that of the fullest link, so that all validators have the same transactions when a proposal
+    /// lists them. But the links of a quorum may always fill half of their windows, so that a slow minority cannot hold
+    /// up the others.
     pub(crate) fn room(&self) -> usize {
         let left = |window: u64, link: &Link| window.saturating_sub(link.outstanding_bytes);
         let Some(in_all) = self.links.iter().map(|link| left(link.window_bytes, link)).min() else {
@@ -90,6 +92,7 @@ pub(crate) fn grace(network: &Network, peer: NetworkKey) -> Duration {
     let Some(link) = network.link(peer).filter(|link| link.base_round_trip >= DISTANT) else {
         return Duration::ZERO;
     };
+    // The wait is the one-way delay plus three times the current queueing delay.
     (link.base_round_trip / 2 + 3 * link.round_trip.saturating_sub(link.base_round_trip)).min(GRACE_AT_MOST)
 }
 

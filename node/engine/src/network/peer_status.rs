@@ -31,7 +31,7 @@ const SILENT_AFTER_MS: u64 = 2_300;
 /// milliseconds.
 const CLOCK_STEP_MS: u64 = 100;
 
-/// The latest status of each peer, including peers that have disconnected.
+/// The latest status of each peer (neighbour), including peers that have disconnected.
 pub(crate) type PeerStatuses = BTreeMap<NetworkKey, Received>;
 
 /// A peer's status, with the monotonic time of its arrival.

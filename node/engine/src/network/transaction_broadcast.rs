@@ -1,7 +1,7 @@
 //! Sends transactions to peers, by gossip or directly.
 //!
-//! Older program versions treat a transaction that they cannot decode as damaged, and its sender as faulty (R51). Such a
-//! transaction is therefore sent only to peers that report a recent enough version.
+//! Older program versions treat a transaction that they cannot decode as damaged, and its sender as faulty (rule R51 in
+//! `docs/internals/protocol.md`). Such a transaction is therefore sent only to peers that report a recent enough version.
 
 use super::peer_status::PeerStatuses;
 use super::wire_format::{BATCH_BYTES_MAX, BATCH_TRANSACTIONS_MAX, Batch, Frame, Ids, bytes_in_batch};
@@ -19,13 +19,16 @@ const WHOLE_BYTES: usize = 1_024;
 /// The size of a peer's send backlog, in bytes, above which no transactions are repeated to it.
 const BACKLOG_BYTES: usize = 256 * 1024;
 
-// The largest transaction fits a batch, with its own length prefix and that of the list (C6).
+// The largest transaction fits a batch, with its own length prefix and that of the list (rule C6 in
+// `docs/internals/contracts.md`).
 const _: () = assert!(TRANSACTION_BYTES_MAX + 8 <= BATCH_BYTES_MAX);
 
 /// Checks whether every running peer can decode a transaction from this node's mempool.
 ///
-/// The mempool takes a transaction that needs protocol version 3 only once that version is active, and older releases stop
-/// there (C1). The proposal that activates it does not need version 3, so it goes only to peers that are recent enough.
+/// That holds for the oldest transaction formats, and for a transaction that needs protocol version 3 or later. The
+/// mempool takes one only once that version is active, and older releases stop when it becomes active (rule C1 in
+/// `docs/internals/contracts.md`). The governance proposal that activates it is in neither group, so it goes only to
+/// peers that are recent enough.
 pub(crate) fn is_common(transaction: &Transaction) -> bool {
     transaction.readable_since() <= 1 || transaction.protocol_version() >= 3
 }
@@ -65,10 +68,11 @@ impl TransactionSender {
 
     /// Gossips transactions in as few batches as possible.
     pub(crate) fn publish(&self, transactions: Vec<Transaction>) {
-        let common = self.send_late(transactions, &self.network.connected());
+        let common = self.send_newer_formats(transactions, &self.network.connected());
         for batch in batches(common) {
             if let Err(error) = self.network.publish(encode(&batch).into()) {
-                // The transactions wait in the pool; the relay brings them to the others (R33).
+                // A validator sends its oldest pending transactions to all others if they are not committed in time
+                // (rule R33 in `docs/internals/protocol.md`).
                 tracing::debug!(
                     %error,
                     "cannot gossip a batch of transactions. They stay in the mempool and are sent again later"
@@ -81,7 +85,7 @@ impl TransactionSender {
     /// lack. A peer with a send backlog is skipped.
     pub(crate) fn repeat(&self, transactions: Vec<Transaction>) {
         let peers = self.network.connected();
-        for batch in batches(self.send_late(transactions, &peers)) {
+        for batch in batches(self.send_newer_formats(transactions, &peers)) {
             self.announce(peers.iter().copied(), batch.iter().map(Transaction::id));
         }
     }
@@ -89,7 +93,7 @@ impl TransactionSender {
     /// Sends these transactions directly to the other validators (R33), or only their ids if the batch
     /// exceeds `WHOLE_BYTES`. A validator with a send backlog is skipped.
     pub(crate) fn relay(&self, validators: &ValidatorKeys, transactions: Vec<Transaction>) {
-        let Ok(batch) = Batch::new(self.send_late(transactions, validators.keys())) else { return };
+        let Ok(batch) = Batch::new(self.send_newer_formats(transactions, validators.keys())) else { return };
         let ids: Vec<_> = batch.iter().map(Transaction::id).collect();
         let own = self.network.present_key();
         let whole: Bytes = encode(&Frame::Transactions(batch)).into();
@@ -130,9 +134,9 @@ impl TransactionSender {
 
     /// Sends the transactions that older releases cannot decode to those of `peers` that can. Returns the
     /// other transactions.
-    fn send_late(&self, transactions: Vec<Transaction>, peers: &[NetworkKey]) -> Vec<Transaction> {
-        let (common, late): (Vec<_>, Vec<_>) = transactions.into_iter().partition(is_common);
-        for transaction in late {
+    fn send_newer_formats(&self, transactions: Vec<Transaction>, peers: &[NetworkKey]) -> Vec<Transaction> {
+        let (common, newer): (Vec<_>, Vec<_>) = transactions.into_iter().partition(is_common);
+        for transaction in newer {
             let since = transaction.readable_since();
             let Ok(batch) = Batch::new(vec![transaction]) else { continue };
             let frame: Bytes = encode(&Frame::Transactions(batch)).into();
@@ -216,6 +220,6 @@ mod tests {
         assert!(able());
         // While no peer has reported its version, the transaction is held back and not gossiped.
         let network = lone().await.0;
-        assert_eq!(broadcaster(&network).send_late(transactions(0..2, 200), &[]).len(), 2);
+        assert_eq!(broadcaster(&network).send_newer_formats(transactions(0..2, 200), &[]).len(), 2);
     }
 }

@@ -1,4 +1,6 @@
-//! Runs the relay for other nodes' vaults, if the node has a `[vault_relay]` table.
+//! Runs the relay for other nodes' vaults, if `config.toml` has a `[vault_relay]` table.
+//!
+//! A vault stores an organisation's private records. The relay connects vaults that cannot dial each other.
 
 use crate::error::EngineError;
 use quorate_config::NodeConfig;

@@ -42,7 +42,8 @@ pub(crate) enum Frame {
     /// A message for the consensus core.
     Consensus(Message) = 1,
     /// Transactions for the mempool that bypass gossip. They are relayed by a validator that waits for their
-    /// commit (R33), forwarded only to the primary, or too new for older releases to decode.
+    /// commit (rule R33 in `docs/internals/protocol.md`), forwarded only to the primary, or too new for older releases
+    /// to decode.
     Transactions(Batch) = 2,
     /// A compact proposal, which goes to the consensus core once its transactions have been found.
     Proposal(CompactProposal) = 3,
@@ -119,7 +120,7 @@ pub(crate) enum Request {
     Outcome(Height, u64) = 11,
 }
 
-/// A node's account of its own state and of the validators that it sees.
+/// A node's report of its own state and of the validators that it sees.
 #[derive(Clone, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub(crate) struct Report {
     /// A random number that is drawn at each start. It tells two running copies of a node apart.
@@ -142,7 +143,7 @@ pub(crate) struct Report {
     pub(crate) routes: Option<Routes>,
 }
 
-/// A node's account of its relayed connections to validators. It is empty if there are none.
+/// A node's report of its relayed connections to validators. It is empty if there are none.
 #[derive(Clone, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub(crate) struct Routes {
     /// The validators that the node reaches through a relay.
@@ -195,6 +196,7 @@ pub(crate) type TransactionsResponse = Option<List<Transaction, 1, BLOCK_TRANSAC
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub(crate) struct CertifiedBlock {
     pub(crate) block: Block,
+    /// The headers that link the block to a descendant, if the certificate is that descendant's.
     pub(crate) path: List<Header, 0, PATH_HEADERS_MAX>,
     pub(crate) certificate: CommitCertificate,
 }

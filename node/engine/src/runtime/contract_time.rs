@@ -2,8 +2,9 @@
 //!
 //! A block full of gas can take a hundred times as long as the blocks before it, and any account can cause one. That delay is
 //! not the primary's fault, and a new primary would have to execute the same block. The core's clock therefore is paused
-//! while this node executes a block with contract calls. Gas bounds that time (C26, C27), and a primary that proposes nothing
-//! causes no execution, so it is replaced as quickly as before.
+//! while this node executes a block with contract calls. Gas bounds that time (rules C26, C27 in
+//! `docs/internals/contracts.md`), and a primary that proposes nothing causes no execution, so it is replaced as
+//! quickly as before.
 
 use super::clock::monotonic;
 use parking_lot::Mutex;

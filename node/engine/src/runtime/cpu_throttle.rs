@@ -1,7 +1,7 @@
 //! Limits a background thread to a share of one core, and tells it when to stop.
 //!
 //! The share is measured in the thread's CPU time. With wall-clock time, a busy machine would throttle the thread for having
-//! waited, and snapshots would fall behind just when the disk fills fastest.
+//! waited, and the creation of state snapshots, which pruning needs, would fall behind just when the disk fills fastest.
 
 use rustix::time::{ClockId, clock_gettime};
 use std::ops::ControlFlow;

@@ -138,7 +138,7 @@ impl Fetcher {
             if plan.committed(tip, Instant::now()) {
                 last_commit = Instant::now();
             }
-            self.go_on(&mut plan, &mut asking);
+            self.advance(&mut plan, &mut asking);
             tokio::select! {
                 job = jobs.recv() => match job {
                     Some(SyncJob::Body(hash)) => bodies.fetch(&self, hash),
@@ -188,7 +188,7 @@ impl Fetcher {
 
     /// Sends requests to all available peers, and passes the consensus core as many blocks as it has room
     /// for.
-    fn go_on(&self, plan: &mut Scheduler<Certified>, asking: &mut JoinSet<scheduler::Answer<Certified>>) {
+    fn advance(&self, plan: &mut Scheduler<Certified>, asking: &mut JoinSet<scheduler::Answer<Certified>>) {
         let now = Instant::now();
         plan.connected(&self.network.connected(), now);
         let links = self.network.links();

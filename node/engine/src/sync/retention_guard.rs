@@ -1,9 +1,10 @@
 //! Decides whether state transfer may delete this node's blocks.
 //!
-//! A node that continues from a peer's snapshot loses all blocks below it. It may do so only if its retention
-//! settings no longer cover any block that it has, if it has no blocks and cannot obtain the first one, or if
-//! its operator has agreed and the node either cannot obtain its next block or has not caught up since it
-//! started with an empty ledger.
+//! A node that continues from a peer's state snapshot loses all blocks below it. It may do so in three cases:
+//!
+//! - Its retention settings no longer cover any block that it has.
+//! - It has no blocks, and cannot obtain the first one.
+//! - Its operator has agreed, and it cannot obtain its next block or has not caught up since it started with an empty ledger.
 
 use quorate_config::Retention;
 use quorate_types::{Height, TimestampMs};
@@ -29,8 +30,8 @@ pub(crate) struct Situation {
 }
 
 impl Situation {
-    /// Counts the blocks above the tip in journal segments that were set aside (R71) among the node's blocks. `last`
-    /// bounds their height and time.
+    /// Raises the tip to include the blocks that the node has moved aside after damage to its journal, and can still
+    /// restore (rule R71 in `docs/internals/protocol.md`). `last` is an upper bound on their height and time.
     pub(crate) fn with_set_aside(self, last: Option<(Height, TimestampMs)>) -> Self {
         let Some((height, time)) = last else { return self };
         Self { tip: Point { height, time: time.max(self.tip.time) }, is_joining: false, ..self }

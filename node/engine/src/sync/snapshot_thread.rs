@@ -1,7 +1,8 @@
 //! The only thread that writes state snapshots (the `bases/` directory).
 //!
 //! It creates, scrubs and repairs snapshots, prunes old blocks, repairs the journal, runs state transfer when the node
-//! is far behind, and fetches the retained blocks that this has skipped. A failure in any of these does not stop the node.
+//! is far behind, and afterwards fetches the skipped blocks that the retention settings cover (the backfill). A scrub
+//! is a background check for damage. A failure in any of these does not stop the node.
 
 mod backfill;
 mod backfill_state;
@@ -57,6 +58,7 @@ struct Thread {
     network: Network,
     neighbours: watch::Receiver<PeerStatuses>,
     core: watch::Receiver<CoreStatus>,
+    /// Decides when the node may restart without costing the validators their quorum.
     turn: RestartTurn,
     /// Tells block sync to pause while a state snapshot is being downloaded.
     is_transferring: watch::Sender<bool>,
@@ -172,6 +174,7 @@ impl Thread {
             if self.throttle.check_stop().is_break() {
                 return;
             }
+            // The catalog shows this reason in the node's health report.
             let waits =
                 self.stuck.clone().filter(|_| self.is_surely_behind()).or_else(|| self.failed.clone());
             self.reader.snapshot_catalog().wait(waits);

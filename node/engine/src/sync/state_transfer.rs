@@ -1,4 +1,7 @@
 //! Downloads a state snapshot from peers. Its functions block, so they must not run on an async task.
+//!
+//! Each peer's *offer* lists its snapshots (`bases`) and its first block. At most f validators are Byzantine, so a
+//! statement of f + 1 of them is trusted. A node is *stranded* if it cannot obtain its next block.
 
 use crate::messages::ValidatorKeys;
 use crate::network::wire_format::Request;
@@ -21,8 +24,8 @@ use tokio::runtime::Handle;
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 /// The remaining wait for snapshot offers once enough have arrived that one must be from an honest peer.
 const GRACE: Duration = Duration::from_millis(300);
-/// The pause before a download learns of a failed request, and repeats it. It gives a peer time to reconnect,
-/// which can take three seconds, before the last request that it gets.
+/// The pause before a download learns of a failed request, and repeats it. A peer gets only a few attempts, and can
+/// need three seconds to reconnect.
 const FAILURE_PAUSE: Duration = Duration::from_secs(2);
 /// The interval at which a state snapshot download checks for overdue requests.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
@@ -86,9 +89,9 @@ impl TrustedPeers {
         count >= 2 * self.enough - 1 || enough_since.is_some_and(|since| now >= since + GRACE)
     }
 
-    /// Reviews a running download, and spends a round trip on `fresh_offers` only if they can change the result.
-    /// Offers can replace a snapshot that too few peers vouch for. Otherwise they can only permit more, by showing
-    /// that the node is stranded.
+    /// Checks whether a running download `is_wanted` still, and spends a round trip on `fresh_offers` only if they can
+    /// change the result. For a snapshot with an honest source, offers can only turn a no into a yes, by showing that
+    /// the node is stranded. Any other snapshot may have to give way to a better offer.
     pub(crate) fn review(
         &self,
         choice: &Choice,
@@ -128,6 +131,7 @@ async fn request(network: &Network, peer: NetworkKey, ask: SnapshotRequest) -> O
     answer
 }
 
+/// Requests offers and snapshots from the peers.
 pub(crate) struct Sources {
     network: Network,
     runtime: Handle,
@@ -170,7 +174,7 @@ impl Sources {
         let keys = ValidatorKeys::of(validators);
         let is_validator = keys.index_of(self.network.present_key()).is_some();
         let mut peers: BTreeSet<_> = keys.keys().iter().copied().collect();
-        if !is_validator || self.trust.is_some_and(|pin| pin.epoch > epoch) {
+        if !is_validator || self.trust.is_some_and(|checkpoint| checkpoint.epoch > epoch) {
             peers.extend(&self.named);
         }
         TrustedPeers { peers, enough: validators.quorum().one_honest(), is_validator }
@@ -217,7 +221,7 @@ impl Sources {
     ) -> Result<Result<(), Option<String>>, LedgerError> {
         let trust = self
             .trust
-            .filter(|pin| pin.epoch > epoch)
+            .filter(|checkpoint| checkpoint.epoch > epoch)
             .unwrap_or(TrustedCheckpoint { epoch, set: validators.hash() });
         let trusted_peers = self.trusted_peers((epoch, validators));
         let mut failed = None;

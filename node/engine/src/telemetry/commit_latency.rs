@@ -69,7 +69,7 @@ impl CommitLatency {
     ///
     /// Transactions wait for the block in flight anyway, on average for half the commit latency, so another
     /// quarter adds little. If commits are slow because the CPU is busy, batches grow and each transaction
-    /// costs less. Network time does not count, because blocks are pipelined.
+    /// costs less. Network time, which is one and a half round trips per commit, does not count, because blocks are pipelined.
     pub(crate) fn gather_for(&self) -> Duration {
         self.commit()
             .map_or(GATHER_MAX, |commit| (commit.saturating_sub(self.distance() * 3 / 2) / 4).min(GATHER_MAX))
@@ -82,6 +82,7 @@ impl CommitLatency {
     pub(crate) fn direct_period(&self) -> Option<Duration> {
         let commit =
             self.commit().filter(|commit| *commit <= DIRECT_PERIOD_MAX / 2 && self.distance().is_zero())?;
+        // The factor 4 allows twice the last latency for each of the two blocks.
         Some((4 * commit).clamp(DIRECT_PERIOD_MIN, DIRECT_PERIOD_MAX))
     }
 

@@ -31,6 +31,7 @@ pub(super) struct PeerHeights {
 
 impl PeerHeights {
     pub(super) fn of(status: &NodeStatus) -> Self {
+        // `said` is a peer's latest response to a status request.
         let responding = status.peers.iter().filter_map(|peer| {
             Some((peer.validator, peer.said.as_ref().filter(|reported| is_recent(reported))?.height))
         });

@@ -3,7 +3,8 @@
 
 use quorate_vault::VaultMetrics;
 
-/// The vault's deletion of an erased private record is overdue after this time, in milliseconds (P22).
+/// The vault's deletion of an erased private record is overdue after this time, in milliseconds (rule P22 in
+/// `docs/internals/private-data.md`).
 const OVERDUE_MS: u64 = 60_000;
 
 /// Returns a note for the health report about each problem of a running private data vault.

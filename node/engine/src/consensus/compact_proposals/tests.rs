@@ -11,7 +11,7 @@ use tokio::time::timeout;
 
 fn compact(message: &Message) -> Verified<CompactProposal> {
     let Frame::Proposal(compact) =
-        first(message.clone(), &VerifiedTransactions::default(), &CommitLatency::default())
+        first_frame(message.clone(), &VerifiedTransactions::default(), &CommitLatency::default())
     else {
         panic!("it is sent whole")
     };
@@ -85,7 +85,7 @@ fn few_bytes_are_sent_with_their_proposal_and_more_are_named() {
         let (message, block) = proposal(transactions(0..2, bytes));
         let known = VerifiedTransactions::default();
         assert_eq!(
-            first(message.clone(), &known, &CommitLatency::default()) == Frame::Consensus(message),
+            first_frame(message.clone(), &known, &CommitLatency::default()) == Frame::Consensus(message),
             whole,
             "{bytes}"
         );

@@ -1,7 +1,7 @@
 //! Dates each proposal by the time for which its transactions were selected.
 //!
-//! The core dates a block by the clock of the step that receives its batch. The validity of a transaction can end at any
-//! millisecond, so that step is given the clock reading of the request.
+//! The consensus core requests a batch of transactions from the mempool, and gives the block the time at which that
+//! batch arrives. A transaction can expire in between, so the core is told that it is still the time of the request.
 
 use super::Core;
 use crate::messages::{BatchRequest, Job};

@@ -1,4 +1,5 @@
-//! Switches to the consensus key that belongs to the new epoch's validator set, with that key's vote log (R46, R47).
+//! Switches to the consensus key that belongs to the new epoch's validator set, with that key's vote log (rules R46,
+//! R47 in `docs/internals/protocol.md`).
 
 use super::Core;
 use quorate_consensus::Input;
@@ -30,11 +31,12 @@ impl Core {
         }
     }
 
-    /// Erases the keys that have left the validator set, together with their vote logs (R46). A failed
-    /// erasure is retried at the next start or epoch.
+    /// Erases the keys that have left the validator set, together with their vote logs (rule R46 in
+    /// `docs/internals/protocol.md`). A failed erasure is retried at the next start or epoch.
     pub(super) async fn erase_old_keys(&self) {
         let Some(held) = self.votes.keys().await else { return };
         for key in held.consensus {
+            // The state records the epoch in which each key joined the validator set.
             let joined_in = match self.reader.get(&StateKey::Seated(key)) {
                 Ok(Some(StateValue::Seated(epoch))) => Some(epoch),
                 _ => None,

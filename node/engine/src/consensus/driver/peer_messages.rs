@@ -1,4 +1,5 @@
-//! Turns peers' messages into inputs for the core. Votes are verified here, and only if they can still count (R59).
+//! Turns peers' messages into inputs for the core. Votes are verified here, and only if they can still affect the
+//! outcome (rule R59 in `docs/internals/protocol.md`).
 
 use super::Core;
 use crate::messages::PeerEvent;
@@ -10,6 +11,8 @@ impl Core {
     pub(super) async fn on_peer_event(&mut self, event: PeerEvent) {
         let Some(input) = self.input(event) else { return };
         if let Input::Message(message) = &input {
+            // Late votes are stored unverified. Those that this message conflicts with or asks for must be verified and
+            // processed first.
             for vote in self.replica.needs_first(message.get()) {
                 let signer = vote.signer(&self.context.borrow()).and_then(|index| self.validators.key(index));
                 if let Some(PeerEvent::Message(vote)) = signer.and_then(|from| self.verify(from, vote)) {
@@ -22,7 +25,7 @@ impl Core {
 
     fn verify(&self, from: NetworkKey, vote: Message) -> Option<PeerEvent> {
         let verdict = self.message_verifier.message(from, vote, Instant::now());
-        verdict.map_err(|unheard| unheard.blame(from, &self.broadcaster.network)).ok()
+        verdict.map_err(|reason| reason.blame(from, &self.broadcaster.network)).ok()
     }
 
     /// Converts a peer's message into an input for the core. Returns `None` if it concerns no validator, or

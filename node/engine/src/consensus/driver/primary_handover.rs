@@ -1,4 +1,5 @@
-//! Hands the view to the next primary before a planned stop, so that the network waits for no time-out (R10, R58).
+//! Hands the view to the next primary before a planned stop, so that the network waits for no time-out (rules R10, R58
+//! in `docs/internals/protocol.md`).
 
 use super::RunningCore;
 use crate::messages::ReplicaRequest;
@@ -28,6 +29,7 @@ impl RunningCore {
             sleep(GRACE).await;
             let others =
                 network.connected().into_iter().filter_map(|peer| status.validators.index_of(peer)).count();
+            // The next primary needs a quorum, which this node helps to form before it stops.
             if others == 0 || others + 1 < Quorum::of(status.validators.keys().len()).q() {
                 return;
             }

@@ -1,8 +1,10 @@
 //! Keeps the consensus core from voting until the check after a start has finished (`sync/startup_check.rs`).
 //!
-//! The core signs nothing before its records are durable (R10 to R12) and a quorum has answered its question about its own
-//! votes (R47). The gate delays both inputs, which to the core is the same as a slow disk and a slow network. Certified blocks
-//! pass, and if they carry votes that the vote log lacks, the core notices the loss.
+//! The core signs nothing before its vote log records are durable (rules R10 to R12 in `docs/internals/protocol.md`), and
+//! before a quorum of validators has sent it the newest votes of its own that they hold, which would reveal an outdated vote
+//! log (rule R47 in `docs/internals/protocol.md`). The gate delays both inputs, which to the core is the same as a slow
+//! disk and a slow network. Committed blocks from peers pass. If their certificates contain votes of this validator
+//! that its vote log lacks, the core notices the loss.
 
 use quorate_consensus::{Input, Message};
 use quorate_types::ValidatorIndex;

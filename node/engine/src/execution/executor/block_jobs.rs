@@ -86,7 +86,8 @@ impl Executor {
             };
             tracing::warn!(height = block.height().0, block = %block.hash(), %error, "{message}");
         }
-        // R6 in a stricter reading, for votes on fresh blocks only: what is certified is committed whatever it weighs.
+        // In addition to the validity rules (rule R6 in `docs/internals/protocol.md`), this node does not vote for a new block
+        // that would cause excessive disk writes. A block that already has a certificate is committed regardless.
         let parent = self.ledger.reader_at(block.header().parent);
         let heavy = verdict.is_ok() && parent.is_some_and(|state| is_too_heavy(&state, block.block()));
         if heavy {
@@ -149,9 +150,11 @@ impl Executor {
         let path = Path::new(path)
             .map_err(|error| LedgerError::Damaged { height: block.height(), what: error.0 })?;
         self.execute_timed(block)?;
-        // R47b: a quorum of Commits is enough to publish the block. The journal is synced afterwards.
+        // A quorum of Commits is enough to show the block to clients (rule R47b in `docs/internals/protocol.md`). The
+        // journal is synced afterwards.
         let committed = settle(&mut self.ledger, block.hash(), path, certificate)?;
-        // R62: the mempool may already be waiting for this. If its thread has ended, the node is stopping.
+        // The mempool may already be waiting for this report, because it must process every commit that clients can see
+        // (R62). If its thread has ended, the node is stopping.
         let state = self.ledger.tip_state();
         let written = self.ledger.written();
         let _ = self.links.commits.send(Committed { block: Arc::clone(&committed), state, written });

@@ -21,7 +21,7 @@ pub(super) struct ClassLimits {
     pub(super) bytes_per_second: u32,
     /// The minimum time from the start of a peer's response to the start of its next one, as a multiple of
     /// the time that the first took to build.
-    pub(super) rests: u32,
+    pub(super) pause_factor: u32,
 }
 
 /// The minimum size that a response is charged as, because even an empty one has a cost.
@@ -30,7 +30,7 @@ const ANSWER_BYTES_MIN: usize = 64 * 1024;
 /// The scheduler for one class of peer requests. Clones share its slots.
 #[derive(Clone, Debug)]
 pub(super) struct RequestScheduler {
-    share: ClassLimits,
+    limits: ClassLimits,
     places: Arc<Semaphore>,
     of_observers: Arc<Semaphore>,
     /// The state of each peer. The map is small because only allowlisted peers can connect.
@@ -48,7 +48,7 @@ struct PeerQueue {
 /// A request that has been admitted to the queue.
 #[derive(Debug)]
 pub(super) struct Waiting {
-    turns: RequestScheduler,
+    scheduler: RequestScheduler,
     peer: PeerQueue,
     _place: OwnedSemaphorePermit,
 }
@@ -56,30 +56,30 @@ pub(super) struct Waiting {
 /// The permission to serve one request of a peer. Its slots are released when it is dropped.
 #[derive(Debug)]
 pub(super) struct Permit {
-    share: ClassLimits,
+    limits: ClassLimits,
     began: Instant,
     free: Arc<Mutex<Instant>>,
     _places: Vec<OwnedSemaphorePermit>,
 }
 
 impl RequestScheduler {
-    pub(super) fn new(share: ClassLimits) -> Self {
+    pub(super) fn new(limits: ClassLimits) -> Self {
         let places = |count: usize| Arc::new(Semaphore::new(count));
-        let all = places(share.at_once);
-        let of_observers = places(share.at_once.div_ceil(2));
-        Self { share, places: all, of_observers, peers: Arc::default() }
+        let all = places(limits.at_once);
+        let of_observers = places(limits.at_once.div_ceil(2));
+        Self { limits, places: all, of_observers, peers: Arc::default() }
     }
 
     /// Admits a peer's request to the queue. Returns `None` if the peer already has too many pending.
     pub(super) fn enter(&self, from: NetworkKey) -> Option<Waiting> {
         let mut peers = self.peers.lock();
         let peer = peers.entry(from).or_insert_with(|| PeerQueue {
-            waiting: Arc::new(Semaphore::new(self.share.waiting_of_peer)),
-            places: Arc::new(Semaphore::new(self.share.of_peer)),
+            waiting: Arc::new(Semaphore::new(self.limits.waiting_of_peer)),
+            places: Arc::new(Semaphore::new(self.limits.of_peer)),
             free: Arc::new(Mutex::new(Instant::now())),
         });
         let place = Arc::clone(&peer.waiting).try_acquire_owned().ok()?;
-        Some(Waiting { turns: self.clone(), peer: peer.clone(), _place: place })
+        Some(Waiting { scheduler: self.clone(), peer: peer.clone(), _place: place })
     }
 }
 
@@ -93,19 +93,19 @@ impl Waiting {
             tokio::time::sleep_until(free.into()).await;
         }
         if !is_validator {
-            places.push(place(&self.turns.of_observers).await.ok()?);
+            places.push(place(&self.scheduler.of_observers).await.ok()?);
         }
-        places.push(place(&self.turns.places).await.ok()?);
-        let share = self.turns.share;
+        places.push(place(&self.scheduler.places).await.ok()?);
+        let limits = self.scheduler.limits;
         let free = Arc::clone(&self.peer.free);
-        Some(Permit { share, began: Instant::now(), free, _places: places })
+        Some(Permit { limits, began: Instant::now(), free, _places: places })
     }
 }
 
 impl Permit {
     /// Ends the serving of a request, and charges the peer for a response of `bytes` bytes.
     pub(super) fn end(self, bytes: usize) {
-        let pause = self.share.pause(bytes, self.began.elapsed());
+        let pause = self.limits.pause(bytes, self.began.elapsed());
         let mut free = self.free.lock();
         *free = (*free).max(self.began) + pause;
     }
@@ -115,7 +115,7 @@ impl ClassLimits {
     /// Returns the minimum time from the start of one response to the start of the same peer's next one.
     fn pause(self, bytes: usize, took: Duration) -> Duration {
         let sent = bytes.max(ANSWER_BYTES_MIN) as f64 / f64::from(self.bytes_per_second);
-        Duration::from_secs_f64(sent).max(took * self.rests)
+        Duration::from_secs_f64(sent).max(took * self.pause_factor)
     }
 }
 
@@ -124,8 +124,13 @@ mod tests {
     use super::*;
     use futures::FutureExt;
 
-    const SHARE: ClassLimits =
-        ClassLimits { at_once: 4, of_peer: 2, waiting_of_peer: 3, bytes_per_second: 1024 * 1024, rests: 3 };
+    const SHARE: ClassLimits = ClassLimits {
+        at_once: 4,
+        of_peer: 2,
+        waiting_of_peer: 3,
+        bytes_per_second: 1024 * 1024,
+        pause_factor: 3,
+    };
     const PEERS: [NetworkKey; 4] =
         [NetworkKey([1; 32]), NetworkKey([2; 32]), NetworkKey([3; 32]), NetworkKey([4; 32])];
 
@@ -136,8 +141,8 @@ mod tests {
 
     #[tokio::test]
     async fn nobody_takes_all_places_and_observers_no_more_than_half() {
-        let turns = RequestScheduler::new(SHARE);
-        let of = |peer: usize| turns.enter(PEERS[peer]);
+        let scheduler = RequestScheduler::new(SHARE);
+        let of = |peer: usize| scheduler.enter(PEERS[peer]);
         let observer: Vec<_> = std::iter::from_fn(|| of(0)).collect();
         assert_eq!(observer.len(), SHARE.waiting_of_peer, "more are refused");
         let others = [of(1).unwrap(), of(2).unwrap(), of(3).unwrap(), of(3).unwrap()];
@@ -158,9 +163,9 @@ mod tests {
         assert_eq!(SHARE.pause(3 * 1024 * 1024, short), 3 * second);
         assert_eq!(SHARE.pause(1024, 2 * second), 6 * second);
         assert_eq!(SHARE.pause(0, short), second / 16, "nothing is for nothing");
-        let turns = RequestScheduler::new(SHARE);
-        let one = turns.enter(PEERS[0]).unwrap();
-        let other = turns.enter(PEERS[1]).unwrap();
+        let scheduler = RequestScheduler::new(SHARE);
+        let one = scheduler.enter(PEERS[0]).unwrap();
+        let other = scheduler.enter(PEERS[1]).unwrap();
         turn(&one, true).unwrap().end(usize::MAX / 1024);
         assert!(turn(&one, true).is_none());
         assert!(turn(&other, true).is_some());

@@ -1,8 +1,10 @@
 //! Remembers the nonces that an overloaded node has rejected.
 //!
-//! A later transaction of the same account would be accepted as soon as there is room, and would then wait until its client
-//! sends the rejected one again, or expire. So it is rejected too. The signatures are not verified yet, but a forged transaction
-//! only makes the node insist that the account's nonces arrive in order, and only while a flood competes with its payer.
+//! A later transaction of the same account would be accepted as soon as there is room, and would then wait behind the
+//! gap until its client sends the rejected one again, or until it expires. So it is rejected too.
+//!
+//! Signatures are not verified yet at this point, so a forged transaction can open a gap for another account. That only
+//! forces the account's nonces to arrive in order, and only while the node is overloaded.
 
 use hashbrown::HashMap;
 use quorate_types::{AccountId, Nonce, Transaction};
@@ -10,12 +12,12 @@ use std::time::{Duration, Instant};
 
 /// The number of senders at which all gaps are forgotten.
 const SENDERS_MAX: usize = 50_000;
-/// A gap is forgotten this long after its sender last lacked room, when the client has retried. A steady sender would
-/// otherwise stay one retry behind for good.
+/// A gap is forgotten this long after the last rejection for lack of room, by which time the client has retried.
+/// Otherwise a client that sends steadily would have each new transaction rejected once, forever.
 pub(super) const KEPT_FOR: Duration = Duration::from_secs(2);
 
-/// An account and its sponsor. The sponsor's organisation decides about a rejection, so a flooder could otherwise open
-/// gaps for anybody by naming itself.
+/// An account and its sponsor, which is another account that pays for the transaction. The load from the sponsor's organisation
+/// decides about a rejection, so a flooding client could otherwise open a gap for any account by naming itself as the sponsor.
 type Sender = (AccountId, Option<AccountId>);
 
 pub(super) fn sender_of(transaction: &Transaction) -> Sender {

@@ -1,4 +1,5 @@
-//! Follows the chain's minimum block interval, and decides when a primary's next block must not wait for it (R76).
+//! Follows the chain's minimum block interval, and decides when a primary's next block must not wait for it (rule R76
+//! in `docs/internals/protocol.md`).
 //!
 //! A block is due if it is full, or if a transaction that it can hold has already waited for a whole interval. The second case
 //! covers every other limit that can cut a block short, such as a quota, the write throttle or a governance proposal.
@@ -13,8 +14,9 @@ use quorate_types::{Block, Nonce, TimestampMs, Transaction, TransactionId};
 
 /// How long the result of a search for a transaction that has waited for a whole interval is kept, in milliseconds.
 const SEARCH_EVERY_MS: u64 = 100;
-/// How long that search pauses after a nearly empty block, in milliseconds, unless the base timeout is shorter. A backlog behind
-/// a quota or the write throttle would otherwise cause a block whenever one of its transactions is covered.
+/// How long that search pauses after a nearly empty block, in milliseconds, unless the base timeout is shorter.
+/// Transactions that wait for an account's usage quota or for the limit on disk writes would otherwise cause a block
+/// whenever one of them can go ahead.
 const SEARCH_PAUSE_MS: u32 = 1_000;
 
 impl MempoolService {
@@ -77,6 +79,7 @@ impl MempoolService {
         if space.transactions > 0 {
             self.pacing.block_transactions = space.capacity(parameters, usize::MAX);
         }
+        // A governance proposal (decision) is always alone in its block, so such a block does not count as nearly empty.
         let had_room = self.unproposed.is_nearly_empty(space, parameters)
             && !block.transactions.iter().any(Transaction::is_decision);
         let pause_ms = if had_room { SEARCH_PAUSE_MS.min(parameters.timeout_base_ms) } else { 0 };

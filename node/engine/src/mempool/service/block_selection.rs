@@ -58,7 +58,7 @@ impl MempoolService {
     /// Selects transactions other than governance proposals.
     fn ordinary(&mut self, request: BatchRequest, state: &BlockState, at: TimestampMs) -> Vec<Transaction> {
         let parameters = state.chain_parameters();
-        // Without the chain id, admission rejects every governance proposal.
+        // This `Admission` is not given the chain id, which makes it reject every governance proposal.
         let mut admission = Admission::new(state, parameters, at);
         let mut allowance = self.pace.allowance();
         let mut rejected = Vec::new();
@@ -83,8 +83,9 @@ impl MempoolService {
         batch
     }
 
-    /// Defers the accounts whose next transaction is among these and is invalid in the committed state. They
-    /// receive nothing, so they would otherwise stay first in their organisation and hide its other accounts.
+    /// Defers the accounts whose next transaction is among these and is invalid in the committed state. Each block
+    /// serves the accounts that have had the least space first. These accounts never get any, so they would otherwise
+    /// stay first in their organisation and keep its other accounts from being considered.
     fn defer_invalid(&mut self, rejected: &[Transaction]) {
         let is_stuck = |transaction: &&Transaction| {
             !transaction.is_decision()

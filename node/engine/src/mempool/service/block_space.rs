@@ -1,7 +1,9 @@
-//! How much of a block's limits its transactions take (C31).
+//! How much of a block's limits its transactions take (rule C31 in `docs/internals/contracts.md`).
 //!
-//! A contract call takes the work and the gas of its gas limit, however little it uses. Two transactions can therefore fill a
-//! block, and the checks for a censoring or slow primary (R38, R60) must not mistake such a block for an empty one.
+//! Blocks have limits on their transaction count, bytes, gas and work, which is the cost measure for all kinds of
+//! transactions. A contract call counts with its whole gas limit, however little it uses. Two transactions can
+//! therefore fill a block, and the checks for a censoring or slow primary (rules R38, R60 in
+//! `docs/internals/protocol.md`) must not mistake such a block for an empty one.
 
 use quorate_chain::EXCESS_MAX;
 use quorate_ledger::BlockState;
@@ -85,7 +87,7 @@ impl BlockSpace {
     }
 }
 
-/// Returns a transaction's claim on the block space of its payer and of the payer's organisation.
+/// Returns how much a transaction counts against the fair share of block space that its payer and the payer's organisation get.
 pub(super) fn claim(state: &BlockState, transaction: &Transaction) -> Result<Claim, InvalidTransaction> {
     claim_in(state, state.chain_parameters(), state.rules()?, transaction)
 }
@@ -101,7 +103,8 @@ pub(crate) fn claim_in(
     let id = body.sponsor.unwrap_or(body.account);
     let mut payer = state.account_entry(id)?.ok_or(InvalidTransaction::UnknownAccount(id))?;
     if payer.organisation.is_some() && rules.version >= 4 && is_independent(state, id, &payer)? {
-        // An admin without an organisation would get a chain admin's priority for its freezes.
+        // An account that has not consented to its organisation counts as having none. It also loses its roles here,
+        // because an admin without an organisation would get a chain admin's priority for freezing accounts.
         payer.roles = Roles::MEMBER;
         payer.organisation = None;
     }

@@ -33,6 +33,7 @@ impl MempoolService {
         self.count_commit(block);
         self.review_probes(block);
         let waiting = self.waiting();
+        // The core counts the blocks that had room for a waiting transaction, to detect a censoring primary.
         if self.had_room(block, &waiting) {
             self.answer(Input::Room(height));
         }

@@ -1,7 +1,7 @@
 //! The governance proposals in the mempool, in the order of their arrival.
 //!
 //! One validator can sign any number of key rotations, and anyone can wrap a signed proposal in transactions of their own.
-//! Each subject therefore has only a few places, and cannot keep other proposals waiting.
+//! The copies of one proposal therefore get only a few slots in the mempool, and cannot keep other proposals waiting.
 
 use crate::messages::PendingProposal;
 use quorate_mempool::Mempool;
@@ -31,6 +31,8 @@ impl Subject {
     /// Returns the key that groups the copies of a transaction's governance proposal, or `None` for any other
     /// transaction.
     pub(super) fn of(transaction: &Transaction, is_next: bool, validators: &ValidatorSet) -> Option<Self> {
+        // The leading number separates the kinds of proposal. `Seat` changes the validator set: `leaves` is the
+        // validator that is removed or replaced, and `card` describes the one that joins.
         let bytes = match decision_of(transaction)? {
             GovernanceProposal::Parameters(parameters, rules) => encode(&(0_u8, parameters, rules)),
             GovernanceProposal::Admin(account) => encode(&(1_u8, account)),

@@ -1,4 +1,7 @@
 //! The mempool's insertion, expiry, and reports of waiting transactions to other tasks.
+//!
+//! Backups suspect a primary, and eventually replace it, if it leaves out a transaction that is *due*. An *excused*
+//! transaction may be included, but need not be. A *decision* is a governance proposal.
 
 use super::block_space::{BlockSpace, claim};
 use super::governance_queue::{COPIES_MAX, Subject};
@@ -45,8 +48,10 @@ struct Candidate {
     transaction: Transaction,
     /// The sender's next nonce.
     next: Nonce,
+    /// The transaction's demand on its payer's fair share of a block.
     claim: Claim,
-    /// Whether the transaction replaces a pending one by a marker or a higher fee.
+    /// Whether the transaction replaces a pending one with the same nonce, because it is marked as a replacement or
+    /// offers a higher fee.
     is_replacement: bool,
 }
 
@@ -62,7 +67,8 @@ impl MempoolService {
         let unreadable = self.decisions.waiting(&self.pool).filter(|one| !self.is_readable(one));
         let unreadable: Vec<_> = unreadable.map(Transaction::id).collect();
         let mut is_any_early = self.decisions.waiting(&self.pool).any(|one| earliest_block_time(one) > at);
-        // A transaction that no primary could include now must not start the backups' timers (R33).
+        // A transaction that no primary could include now must not start the backups' timers (rule R33 in
+        // `docs/internals/protocol.md`).
         let mut allowance = self.pace.allowance();
         let clock = now().max(at);
         let eligibility = |transaction: &Transaction| {
@@ -78,7 +84,9 @@ impl MempoolService {
             }
             match check_at(at) {
                 Ok(_) => {}
-                // C32: it need not wait for the margin, because a primary that leaves it out is not suspected.
+                // An Ethereum transaction whose quota has just refilled counts at once, without the margin for slow
+                // clocks (rule C32 in `docs/internals/contracts.md`). That is safe because `Excused` means that no
+                // primary is suspected for leaving it out.
                 Err(InvalidTransaction::Quota { retry_ms: Some(ms), .. })
                     if transaction.ethereum_raw().is_some() =>
                 {
@@ -121,11 +129,11 @@ impl MempoolService {
         self.publish_with(waiting);
     }
 
-    /// Publishes the mempool's state like `show`, using an earlier result of `waiting`.
+    /// Publishes the mempool's state like [`Self::publish`], using an earlier result of `waiting`.
     pub(super) fn publish_with(&mut self, Upcoming { any, oldest, .. }: Upcoming) {
         let oldest = oldest.as_ref().map(Transaction::id);
         self.update_pacing(any);
-        // Told again after each commit: the core forgets it when a batch turns out empty.
+        // The report is repeated even if nothing has changed, because the core forgets it when a batch turns out empty.
         if any || self.pending {
             let parameters = self.tip.chain_parameters();
             let count = parameters.block_transactions_max;
@@ -191,7 +199,7 @@ impl MempoolService {
             self.publish();
             return clients;
         }
-        // Makes room for the next batch of ingest.
+        // This frees a slot, so that the intake thread can send its next batch.
         let _ = self.links.inserted.try_recv();
         self.publish();
         clients
@@ -330,6 +338,7 @@ impl MempoolService {
         some.cloned().collect()
     }
 
+    /// Returns batches of local clients' transactions that were last sent to peers at least `age` ago.
     pub(super) fn sent_before(&mut self, age: Duration, batches: usize) -> Vec<Vec<Transaction>> {
         // Quotas refill over time, and on an idle chain no other event would report that.
         self.publish();

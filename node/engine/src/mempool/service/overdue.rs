@@ -1,4 +1,5 @@
-//! Finds a transaction that has waited too long, by which the consensus core limits the primary's term (R41).
+//! Finds a transaction that has waited too long. The consensus core uses it as a reason to replace the primary (rule
+//! R41 in `docs/internals/protocol.md`).
 
 use super::{MempoolService, OverdueSearch};
 use crate::mempool::limits::check_contents;
@@ -8,8 +9,9 @@ use quorate_types::{TimestampMs, Transaction, TransactionId};
 impl MempoolService {
     /// Returns a transaction that is valid for the next block and has waited too long. `now` is the mempool's time.
     ///
-    /// The write throttle excuses only a sender that has itself just written much, because a primary can keep the bucket empty with
-    /// transactions of its own.
+    /// The write throttle, a token bucket for disk writes that all senders share, delays write-heavy transactions. Such
+    /// a delay is accepted only if the sender has itself just written much, because a primary can keep the bucket empty
+    /// with transactions of its own.
     pub(super) fn overdue(&mut self, now: TimestampMs) -> Option<TransactionId> {
         if now >= self.overdue.again_at {
             let timeout_ms = u64::from(self.tip.chain_parameters().timeout_base_ms);

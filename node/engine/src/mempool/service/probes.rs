@@ -1,6 +1,7 @@
-//! Chooses the transactions by which the consensus core times the primary (R60).
+//! Chooses the transactions by which the consensus core times the primary (rule R60 in `docs/internals/protocol.md`).
 //!
-//! A probe must be a transaction that a correct primary has no reason to delay. Otherwise a client could depose primaries.
+//! A backup announces such a transaction, called a probe, to the primary and measures the time until a block contains it. A
+//! probe must be a transaction that a correct primary has no reason to delay. Otherwise a client could cause view changes.
 
 use super::block_space::BlockSpace;
 use super::{MempoolService, next_nonce, quota_time};
@@ -104,6 +105,7 @@ impl MempoolService {
             allowance = allowance.after(state, transaction)?;
             ids.push(transaction.id());
         }
+        // The last id is that of the probe itself.
         ids.pop().map(|_| ids)
     }
 }

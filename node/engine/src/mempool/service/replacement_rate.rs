@@ -13,10 +13,10 @@ const TIME_PER_BYTE: Duration = Duration::from_micros(16);
 /// The time by which a sender may be ahead of the rate.
 const BURST: Duration = Duration::from_secs(1);
 
-/// Those who share a rate.
+/// The key under which replacements share one rate limit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Sender {
-    /// The long replacements of an organisation's accounts.
+    /// The replacements above [`LONG_ABOVE`] bytes of all of an organisation's accounts.
     Organisation(OrganisationId),
     /// All other replacements count for their account, so that nobody else can keep it from cancelling a payment.
     Account(AccountId),

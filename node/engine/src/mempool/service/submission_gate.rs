@@ -11,14 +11,15 @@ use quorate_types::transaction::TRANSACTION_BYTES_MAX;
 use quorate_types::{AccountId, OrganisationId, Rejection, Transaction};
 use tokio::sync::watch;
 
-/// The bytes of an organisation's short transactions that pass between two measurements of the memory, and as
-/// many of its long ones. As many again are reserved for each payer's first short one, so that a flood from a few
-/// accounts does not shut out the others.
+/// The bytes that an organisation may submit between two measurements of the memory. Its short and its long
+/// transactions each have this allowance. The first short transaction of each payer may exceed it by the same amount,
+/// so that a flood from a few accounts does not shut out the others.
 const ALLOWANCE_BYTES: usize = 64 * 1024;
 const _: () = assert!(ALLOWANCE_BYTES >= TRANSACTION_BYTES_MAX);
 
 /// The part of an allowance that a transaction takes if it is accepted.
 pub(super) struct Charge {
+    /// The organisation, and whether the transaction is long.
     allowance: (Option<OrganisationId>, bool),
     payer: AccountId,
     bytes: usize,

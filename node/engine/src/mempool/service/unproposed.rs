@@ -1,7 +1,8 @@
-//! Estimates whether the transactions that no block has taken yet would fill one (R76).
+//! Estimates whether the transactions that no block has taken yet would fill one (rule R76 in `docs/internals/protocol.md`).
 //!
-//! A trial selection after every arrival would cost too much, so arrivals are added up and blocks are subtracted. The sum also
-//! counts transactions that were evicted or cannot be included. It therefore restarts after a block that is less than half full.
+//! A full block is proposed without waiting for the chain's minimum block interval. A trial selection after every
+//! arrival would cost too much, so arrivals are added up and blocks are subtracted. The sum also counts transactions
+//! that were evicted or cannot be included. It therefore restarts after a block that is less than half full.
 
 use super::block_space::BlockSpace;
 use crate::mempool::limits::mempool_limits;
@@ -20,7 +21,8 @@ impl Unproposed {
     /// Adds a transaction, with which its account has `queued` transactions without a nonce gap.
     pub(super) fn add(&mut self, transaction: BlockSpace, queued: u64) {
         self.space = self.space.plus(transaction);
-        // Proposed transactions stay in the queue until their commit, so it counts only at half of its limit and at the limit.
+        // An account's queue includes its proposed transactions until they are committed. If any length above half counted,
+        // those would cause a block at every arrival, so only reaching half of the limit and the limit itself count.
         let limit = mempool_limits().per_account_max as u64;
         self.is_any_queue_long |= queued == limit / 2 || queued >= limit;
     }

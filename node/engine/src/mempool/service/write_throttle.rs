@@ -11,7 +11,8 @@
 //!   not full    │ no        │ absent: no timer runs (R32)
 //! ```
 //!
-//! In every case, a transaction that keeps waiting ends the primary's term (R41), unless its own sender has just drained the bucket.
+//! In every case, a transaction that keeps waiting ends the primary's term (rule R41 in `docs/internals/protocol.md`),
+//! unless its own sender has just drained the bucket.
 //!
 //! A contract call is also due if the bucket covers it with a second's refill to spare. A primary could otherwise censor all
 //! calls by emitting a few logs in each block.
@@ -55,15 +56,15 @@ const REFILL: Duration = Duration::from_secs(EXCESS_MAX / EXCESS_PER_SECOND);
 /// leave, unless it is full. It covers a call with the highest gas limit.
 const HEAVY_WRITERS_LEAVE: u64 = TRANSACTION_GAS_MAX / GAS_PER_BYTE;
 
-/// The time after a sender's heavy write during which its throttled transactions are not overdue (R41). An honest primary
-/// includes the next one within [`REFILL`], unless other senders write too.
+/// The time after a sender's heavy write during which its throttled transactions are not overdue (rule R41 in
+/// `docs/internals/protocol.md`). An honest primary includes the next one within [`REFILL`], unless other senders write too.
 const PACED_FOR: Duration = REFILL.saturating_mul(2);
 
 /// The number of heavy writers that the write throttle remembers.
 const HEAVY_WRITERS: usize = 16;
 
-/// The latest senders whose transactions wrote more than their share. Each is identified by the last eight
-/// bytes of its id, which keeps [`Allowance`] cheap to copy.
+/// The latest senders whose transactions wrote more than their share. A transaction's share is [`WRITTEN_PER_BYTE`] times its
+/// size. Each sender is identified by the last eight bytes of its id, which keeps [`Allowance`] cheap to copy.
 #[derive(Clone, Copy, Debug, Default)]
 struct HeavyWriters([Option<[u8; 8]>; HEAVY_WRITERS]);
 
@@ -138,7 +139,8 @@ impl WriteThrottle {
         let spent = self.bucket.spent(Instant::now());
         let proposed = self.proposed.values().sum();
         let left = (EXCESS_MAX - spent).saturating_sub(proposed);
-        // With a full bucket, backups expect every transaction, and they may not know of the call.
+        // Nothing is reserved in a full bucket. Backups then expect every transaction to be included, and may not know
+        // of the waiting call.
         let has_waited = |call: &ThrottledCall| (REFILL..2 * REFILL).contains(&call.since.elapsed());
         let reserved = self.throttled.filter(|call| spent > 0 && has_waited(call));
         let heavy_writers =
@@ -191,7 +193,8 @@ impl WriteThrottle {
         let mut heavy: Vec<_> =
             calls.filter(|(call, receipt)| shows_heavy_call(call, receipt)).map(|(call, _)| call).collect();
         if measured_excess(transactions, written) > 0 {
-            // A receipt does not show a call's changes of storage. They are known only if nobody else can have caused the excess.
+            // A receipt does not show a call's changes of storage. A call is therefore blamed for the block's excess
+            // only if no other sender can have caused it.
             let throttled: Vec<_> = transactions.iter().filter(|one| is_throttled(state, one)).collect();
             let has_one_sender =
                 throttled.iter().all(|one| one.body().account == throttled[0].body().account);
@@ -242,7 +245,8 @@ fn is_throttled<R: StateReader>(state: &R, transaction: &Transaction) -> bool {
     excess(state, transaction, 0).is_ok_and(|bytes| bytes > 0)
 }
 
-/// Returns the most bytes that a transaction's operations have written. A receipt shows only their gas.
+/// Returns an upper bound on the bytes that a transaction's calls of the chain's native service have written. A receipt
+/// shows only their gas.
 fn written_by_service(receipt: &Receipt) -> u64 {
     let written = receipt.events.iter().filter_map(|event| match event {
         Event::ContractRan { gas_used, .. } if reply(event).is_some() => {

@@ -1,4 +1,5 @@
-//! Limits the long transactions that each peer may gossip while this node is above its memory budget.
+//! Limits the long transactions (above [`LONG_ABOVE`] bytes) that each peer may gossip while this node is above its
+//! memory budget.
 //!
 //! A peer with more memory goes on accepting submissions at full speed, and would fill this node's queues and
 //! mempool. Only gossip is ignored. The node still requests the transactions that a proposal or an announcement
@@ -9,8 +10,8 @@ use hashbrown::HashMap;
 use quorate_p2p::NetworkKey;
 use quorate_types::Transaction;
 
-/// The bytes of a peer's long transactions that pass between two measurements of the memory. A peer that is
-/// above its own budget sends this much for four organisations.
+/// The bytes of a peer's long transactions that pass between two measurements of the memory. It is four times what a
+/// peer that is above its own budget accepts from one organisation.
 const ALLOWANCE_BYTES: usize = 256 * 1024;
 
 #[derive(Debug, Default)]

@@ -19,7 +19,7 @@ const ARRIVED_BYTES_MIN: usize = 16 * 1024 * 1024;
 pub(crate) struct Delivery {
     pub(crate) from: NetworkKey,
     pub(crate) transactions: Vec<Transaction>,
-    /// The verdict that is due if the batch came by gossip.
+    /// For a gossiped batch, the handle through which the gossip layer learns whether the batch is valid.
     pub(crate) verdict: Option<DueVerdict>,
     /// The frame from which the transactions were decoded. It counts against the peer's receive limit until
     /// it is dropped.

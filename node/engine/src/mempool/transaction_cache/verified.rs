@@ -72,7 +72,7 @@ impl Verified {
         while let Some(share) = self.shares.get_mut(&by)
             && let Some(oldest) = share.order.front().copied()
         {
-            // It may have been removed, and then brought by another.
+            // The transaction may have been removed, and then added again by another source.
             let is_there = self.all.get(&oldest).is_some_and(|(of, _)| *of == by);
             if is_there && share.bytes <= bytes_max && share.order.len() <= EACH_MAX {
                 return;

@@ -41,8 +41,10 @@ pub(super) struct Peer {
     strikes: u32,
     /// The time of the peer's last strike (failed block request).
     failed_at: Instant,
-    is_backing_off: Instant,
+    backoff_until: Instant,
+    /// The response size to ask for next.
     bytes: usize,
+    /// The time of the last request.
     asked: Option<Instant>,
 }
 
@@ -55,7 +57,7 @@ impl Peer {
             lacks: (Height(u64::MAX), now),
             strikes: 0,
             failed_at: now,
-            is_backing_off: now,
+            backoff_until: now,
             bytes: START_BYTES,
             asked: None,
         }
@@ -70,7 +72,7 @@ impl Peer {
     /// Records a failed request as `weight` strikes, which delay the next request to the peer.
     pub(super) fn strike(&mut self, now: Instant, weight: u32) {
         self.strikes = (self.strikes(now) + weight).min(STRIKES_MAX);
-        (self.failed_at, self.is_backing_off) = (now, now + BACKOFF_UNIT * (1 << self.strikes));
+        (self.failed_at, self.backoff_until) = (now, now + BACKOFF_UNIT * (1 << self.strikes));
         self.bytes = START_BYTES;
         self.lacks(Height::ZERO, now);
     }
@@ -98,7 +100,7 @@ impl Peer {
     }
 
     pub(super) fn is_backing_off(&self, now: Instant) -> bool {
-        self.is_backing_off > now
+        self.backoff_until > now
     }
 
     /// Returns a sort key in which the best source for `height` is lowest. It prefers peers with few strikes,
@@ -115,7 +117,8 @@ impl Peer {
         self.bytes
     }
 
-    /// Adapts the request size to the speed of a response, so that the next response takes about a second.
+    /// Adapts the request size to the speed of a response, so that the next response takes about a second. `filled`
+    /// says that the peer has sent all that was requested, and `late` that the request had already timed out.
     pub(super) fn answered(&mut self, now: Instant, bytes: usize, took: Duration, filled: bool, late: bool) {
         if took > SLOW {
             self.bytes = (self.bytes / 2).max(START_BYTES / 2);

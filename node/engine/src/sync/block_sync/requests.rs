@@ -61,7 +61,7 @@ pub(super) async fn range(
 /// Merges the responses to the concurrent requests (stripes) for one block range.
 pub(super) fn join<B>(ask: RangeRequest, stripes: Vec<Answer<B>>) -> Answer<B> {
     let took = stripes.iter().map(|stripe| stripe.took).max().unwrap_or_default();
-    // The answer is complete if it has all blocks up to the first ones that were left out of the request.
+    // The stripes skip blocks that are already fetched. The response counts as complete if it reaches the first such gap.
     let first_run = stripes.chunk_by(|one, next| one.ask.to.next() == next.ask.from).next();
     let to = first_run.and_then(<[_]>::last).map_or(ask.to, |stripe| stripe.ask.to);
     let mut joined = Answer {

@@ -260,7 +260,7 @@ impl<B: Clone> Scheduler<B> {
         let bytes = peer.ask(now);
         let heights = bytes / self.block_bytes.max(1);
         let wanted = bytes.div_ceil(STRIPE_BYTES).max(heights.div_ceil(ANSWER_BLOCKS_MAX));
-        // The smallest size follows a failure or a slow answer, which more requests would only repeat.
+        // A peer at the smallest request size has just failed or been slow, so it does not get concurrent requests.
         let (to, stripes) = if peer.is_distant && bytes > START_BYTES {
             let count = wanted.min(STRIPES_MAX);
             // The peer's last blocks are spread over all stripes too.
@@ -295,8 +295,9 @@ impl<B: Clone> Scheduler<B> {
         free.filter(|height| !is_here(height)).take(count as usize).collect()
     }
 
-    /// Returns the timeout for a request of `bytes` bytes. It allows for a block that is larger than
-    /// requested, and for a slow local link.
+    /// Returns the timeout for a request of `bytes` bytes. It is three times the expected transfer time, which allows
+    /// for a block that is larger than requested. Its minimum grows with up to three consecutive timeouts, which allows
+    /// for a slow local link.
     fn request_timeout(&self, bytes: usize) -> Duration {
         let usual = bytes.max(self.block_bytes) as f64 / self.rate;
         let slow = Duration::from_secs_f64(3.0 * usual).min(LATE_AFTER_AT_MOST);
@@ -329,7 +330,7 @@ impl<B: Clone> Scheduler<B> {
             } else {
                 let asked = ranges().map(|(first, _)| first).filter(|first| *first > from);
                 let waiting = self.waiting.range(from..).next().map(|(height, _)| *height);
-                // Whoever has the last of them may have some more.
+                // The range may end above the highest claim, because a peer may have committed more blocks since.
                 let next = asked.chain(waiting).min().unwrap_or(Height(u64::MAX));
                 return Some((from, next.previous()));
             }
@@ -354,6 +355,7 @@ impl<B: Clone> Scheduler<B> {
             // The peer already got a strike when the request timed out.
             Err(Fault::Silent) if late => return,
             Err(Fault::Silent) => return peer.strike(now, 1),
+            // An invalid response counts as four failures.
             Err(Fault::Wrong) => return peer.strike(now, 4),
         };
         let count = blocks.len();

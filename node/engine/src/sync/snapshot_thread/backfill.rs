@@ -1,4 +1,7 @@
-//! Fetches the retained blocks below the ledger's first one while the node votes, and decides when it restarts to serve them (R77).
+//! The backfill: after a state transfer, fetches the skipped blocks that the retention settings cover, while the node
+//! votes (rule R77 in `docs/internals/protocol.md`).
+//!
+//! The ledger adds the fetched blocks only when it is opened, so this module also decides when the node restarts.
 
 use super::backfill_state::{Backfilling, Running};
 use super::{AGAIN_AFTER, Thread};
@@ -35,7 +38,8 @@ fn pace(throttle: &mut CpuThrottle) -> ControlFlow<()> {
 impl Thread {
     /// Checks whether the ledger lacks blocks that it should have.
     pub(super) fn start_backfill(&mut self) {
-        // The operator has chosen a node without the earlier blocks, which lasts when the option is removed.
+        // With `state_transfer = true` on an archive node, the operator has accepted the loss of the earlier blocks.
+        // That is recorded, so it still holds after the setting is removed.
         let started = if self.retention.may_discard_retained && self.retention.upkeep.is_archive() {
             Backfill::give_up(self.reader.snapshot_catalog()).map(|()| None)
         } else {

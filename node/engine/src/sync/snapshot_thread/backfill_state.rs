@@ -1,4 +1,5 @@
-//! What the snapshot thread remembers of the backfill between two turns.
+//! The state of the backfill, which fetches the old blocks that a state transfer has skipped. The snapshot thread keeps
+//! it while it does other work.
 
 use quorate_ledger::Backfill;
 use quorate_p2p::NetworkKey;
@@ -21,6 +22,8 @@ pub(super) struct Running {
     /// The time that each validator has taken for its responses. The one with the least is asked first, so a slow
     /// validator takes no more time than any other.
     pub(super) waited: BTreeMap<NetworkKey, Duration>,
+    /// The time since which no peer has supplied the next block.
     pub(super) blocked_since: Option<Instant>,
+    /// Whether enough blocks are fetched to justify the restart that adds them to the ledger.
     pub(super) is_worth_restart: bool,
 }

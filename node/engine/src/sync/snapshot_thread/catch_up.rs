@@ -1,4 +1,7 @@
 //! Decides when a node that is behind continues from a peer's state snapshot instead of fetching every block.
+//!
+//! Each peer's *offer* lists its snapshots (`bases`) and its first block. A snapshot is *proven* once the certificate
+//! of its block is verified. A node is *stranded* if it cannot obtain its next block.
 
 use super::missing_block::{GIVE_UP_AFTER, MissingBlock};
 use super::{AGAIN_AFTER, ASK_EVERY, Thread, is_due, reason};
@@ -102,7 +105,8 @@ impl Thread {
                 Some(_) => self.is_still_wanted(choice, header, need, &trusted_peers),
             };
             (is_refused, is_proven) = (is_refused || !is_wanted, is_proven || header.is_some());
-            // Block sync must go on while a block counts as lost, because its arrival saves the node's history.
+            // Block sync pauses during the download, unless the next block seems lost. If that block arrives after all,
+            // the node need not delete its earlier blocks.
             self.is_transferring
                 .send_replace(is_wanted && !is_lost && trusted_peers.has_honest_source(choice));
             is_wanted
@@ -120,7 +124,7 @@ impl Thread {
         };
         self.is_transferring.send_replace(false);
         self.transfer_at = Instant::now() + if is_refused && is_proven { AGAIN_AFTER } else { ASK_EVERY };
-        // The disk may have failed after the step that counts.
+        // A download can report a disk error after its snapshot has taken effect. The ledger must then be reopened too.
         catalog.first() > self.reader.tip().height.next()
     }
 
@@ -135,7 +139,8 @@ impl Thread {
     /// the wait is over.
     ///
     /// Returns whether peers that are ahead do not supply the block. Their copies may be damaged, which their
-    /// offers do not show. A node that damage has set back (R71) suspects this before it gives up on the block.
+    /// offers do not show. A node that has lost blocks to damage in its own journal (rule R71 in
+    /// `docs/internals/protocol.md`) assumes this even before it gives up on the block.
     fn track_missing_block(
         &mut self,
         need: SyncReason,
@@ -256,7 +261,8 @@ impl Thread {
         let highest = self.heights().into_iter().max();
         let lacks = highest.map_or(0, |highest| highest.0.saturating_sub(tip.0));
         self.is_joining &= highest.is_none() || lacks > 0;
-        // R36: another node's state must not hide the reason why this node has halted.
+        // A halted node keeps its own state, which is the evidence of why it has halted (rule R36 in
+        // `docs/internals/protocol.md`).
         if lacks == 0 || self.core.borrow().halted.is_some() {
             (self.behind, self.stuck, self.last_logged) = (None, None, (tip, Instant::now()));
             self.missing = MissingBlock::default();

@@ -1,7 +1,10 @@
 //! Connects the repair of the journal to the peers, the executor and the consensus core.
 //!
-//! Damaged segments are repaired with blocks from peers while the node votes (R70). The blocks in segments that were set
-//! aside at the start go to the core, as if a peer had sent them (R71). So does a missing block that a last request obtains.
+//! The journal is the ledger's append-only log, and a segment is one of its files. Damaged segments are repaired with
+//! blocks from peers while the node votes (rule R70 in `docs/internals/protocol.md`). If damage kept the ledger from
+//! opening, the later segments were moved aside at the start. Their blocks go to the core, as if a peer had sent them
+//! (rule R71 in `docs/internals/protocol.md`). This module also makes the last request for a missing block before the
+//! node gives up on it.
 
 use crate::messages::{Job, ValidatorKeys};
 use crate::network::wire_format::{Blocks, Request};
@@ -89,6 +92,7 @@ impl JournalRepairs {
         let mut fetch =
             |peer: usize, from| self.fetch(peers[peer], from, &throttle.borrow()).unwrap_or_default();
         let validators = ValidatorKeys::of(&self.reader.tip().validators);
+        // Fetches a block's execution result, receipts and state changes, from validators only.
         let mut outcome = |peer: usize, height, offset| {
             validators.index_of(peers[peer])?;
             self.request(peers[peer], &Request::Outcome(height, offset), &throttle.borrow())?

@@ -33,6 +33,7 @@ impl Pacer {
             overdue_share,
             largest_task: (Height::ZERO, 0),
             was_overdue: false,
+            // This is between a quarter and three quarters.
             head_start: 64 + chance / 2,
         }
     }
@@ -59,12 +60,14 @@ impl Pacer {
         if self.was_overdue { self.overdue_share.min(CoreShare::Half) } else { CoreShare::Eighth }
     }
 
-    /// Returns the share of a CPU core for creating a state snapshot when the journal has `grown` beyond a
-    /// snapshot, and `done` of its `total` work is done, all in bytes.
+    /// Returns the share of a CPU core for creating the snapshot at `height`. The journal has `grown` since that
+    /// height, and `done` of the `total` work is done, all in bytes.
     ///
-    /// A snapshot has time until the next one is due, at about twice its work. It hurries only while it is behind that schedule,
-    /// because all validators create it together. An eighth of a core cannot keep up with a node that has several cores for its
-    /// transactions. Pruning waits for snapshots, so the journal would then grow without a bound unless the limit is raised.
+    /// The next snapshot is due when the journal has grown by about twice the total work. To be on schedule, the
+    /// journal may grow by the head start plus 1.5 times the work done. The share rises to an eighth only behind that
+    /// schedule, because all validators create the snapshot at the same time. An overdue snapshot gets more, because an
+    /// eighth cannot keep up with a node that has several cores for transactions. Pruning waits for snapshots, so the
+    /// journal would otherwise grow without a bound.
     fn snapshot_share(&mut self, height: Height, grown: u64, done: u64, total: u64) -> CoreShare {
         let largest = if self.largest_task.0 == height { self.largest_task.1.max(total) } else { total };
         self.largest_task = (height, largest);

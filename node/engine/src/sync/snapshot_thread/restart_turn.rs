@@ -1,4 +1,5 @@
-//! Decides when a node may restart for work that can wait, so that the other validators keep a quorum (R77).
+//! Decides when a node may restart for work that can wait, so that the other validators keep a quorum (rule R77 in
+//! `docs/internals/protocol.md`).
 
 use crate::network::peer_reports::OwnReport;
 use crate::network::peer_status::{self, PeerStatuses};
@@ -34,6 +35,7 @@ impl RestartTurn {
         let Some(report) = report.filter(|report| report.common.epoch == tip.epoch) else { return false };
         let recoveries = self.recoveries.borrow().clone();
         let is_recovering = |index: ValidatorIndex| {
+            // A validator has a stage while its supervisor process is restarting it for a proactive recovery.
             let supervised =
                 tip.validators.get(index).and_then(|validator| recoveries.seats.get(&validator.identity));
             supervised.is_some_and(|supervised| supervised.stage.is_some())
