@@ -7,7 +7,7 @@ use std::io::{self, Read, Write};
 use std::path::PathBuf;
 use std::process::{Child, ChildStdin, Command, ExitStatus, Stdio};
 
-/// The `age` keys with which a file relay encrypts and decrypts files.
+/// The `age` keys with which a relay (the process that serves a shared folder) encrypts and decrypts files.
 #[derive(Clone, Debug)]
 pub struct Age {
     /// The path of the identity file, in the format that `age-keygen` writes.

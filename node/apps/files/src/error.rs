@@ -1,4 +1,4 @@
-//! The error type of operations on a shared folder.
+//! The error type of operations on a shared folder. The relay is the local process that serves the folder as files.
 
 use quorate_rpc_types::folder::{Damage, FILE_BYTES_MAX, FILE_NAME_BYTES_MAX, Key, Name};
 use quorate_types::TransactionId;

@@ -1,5 +1,5 @@
-//! A store of a shared folder's entries without replication or proofs. Benchmarks use it to measure the file
-//! relay without a chain.
+//! A store of a shared folder's entries without replication or proofs. Benchmarks use it to measure the relay, which
+//! serves the folder as local files, without a chain.
 
 use crate::error::{FileError, Result};
 use crate::now;

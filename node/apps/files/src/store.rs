@@ -1,4 +1,5 @@
-//! The [`Store`] trait, through which a shared folder reads its data entries and commits atomic changes.
+//! The [`Store`] trait, through which a relay (the process that serves a shared folder as local files) reads the
+//! folder's data entries and commits atomic changes.
 
 use crate::error::Result;
 use quorate_rpc_types::folder::{Entry, Key};

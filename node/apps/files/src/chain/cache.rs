@@ -16,6 +16,7 @@ pub(crate) const CACHED_CHUNKS_MAX: usize = 4 * 1024;
 /// still arrive.
 const OWN_TRANSACTIONS: usize = 256;
 
+/// The cache of one relay, which is the process that serves the folder as local files.
 #[derive(Debug)]
 pub(super) struct Cache {
     /// The cached data entries, each with a height at which it is known to have been current.

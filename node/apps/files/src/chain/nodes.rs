@@ -1,5 +1,5 @@
-//! The nodes that a file relay queries, with failover. The relay keeps using one node until a request to it
-//! fails.
+//! The nodes that a relay (the process that serves a shared folder as local files) queries, with failover. It keeps
+//! using one node until a request to it fails.
 
 use crate::error::{FileError, Result};
 use parking_lot::Mutex;

@@ -1,5 +1,5 @@
-//! Turns a shared folder's changes into transactions with consecutive nonces, and finds out what became of
-//! each.
+//! Turns the changes of a relay (the process that serves a shared folder as local files) into transactions with
+//! consecutive nonces, and determines the outcome of each.
 
 use super::{Chain, Node};
 use crate::error::{FileError, Result};

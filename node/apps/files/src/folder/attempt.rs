@@ -1,5 +1,5 @@
-//! One attempt at an optimistic transaction. It records the folder's data entries that it reads, and makes
-//! those that it requires or writes conditions of its change.
+//! One attempt at an optimistic transaction on a shared folder's data entries (key-value pairs on the chain). It
+//! records the entries that it reads, and makes those that it requires or writes conditions of its change.
 
 use super::overlay::{PENDING, View};
 use crate::error::{FileError, Result};

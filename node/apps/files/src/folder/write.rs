@@ -1,5 +1,8 @@
 //! Stores a new version of a file: the chunks that differ, then one transaction that publishes them. A small file needs only
 //! that transaction.
+//!
+//! Before that transaction, a cleanup slot (a data entry) records the uploaded chunks, so that a periodic sweep can
+//! delete them if the upload is never finished.
 
 use super::attempt::Attempt;
 use super::content::Content;

@@ -1,6 +1,6 @@
-//! A shared folder with open files, which WebDAV, FUSE and NFS all use. Writes are buffered in a *draft* on
-//! top of the version that was opened. This machine sees a draft at once, and others see it when it is
-//! published. A new file has no name on the chain until then.
+//! The relay: a shared folder with this machine's open files, which WebDAV, FUSE and NFS all use. Writes are buffered
+//! in a *draft* on top of the version that was opened. This machine sees a draft at once, and others see it when it is
+//! published (committed). A new file has no name on the chain until then.
 //!
 //! | File | Contents |
 //! | --- | --- |

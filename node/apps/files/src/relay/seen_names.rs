@@ -1,5 +1,5 @@
-//! Records the name by which this file relay's users found each inode, and the version that they last read of
-//! each name.
+//! Records the name by which the local users of a shared folder found each inode, and the version that they last read
+//! of each name. This detects when a save would overwrite another machine's version that nobody here has read.
 
 use crate::folder::NameInDirectory;
 use hashlink::LruCache;

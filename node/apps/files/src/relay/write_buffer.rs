@@ -1,4 +1,4 @@
-//! Bounds the memory of all file writes that are buffered and not committed yet.
+//! Bounds the memory of all uncommitted file writes in a relay (the process that serves a shared folder).
 
 use crate::error::{FileError, Result};
 use std::sync::Arc;
@@ -9,6 +9,7 @@ const GATHERED_BYTES_MAX: u64 = 512 * 1024 * 1024;
 /// A reservation in the file relay's write buffer, which is released when it is dropped.
 #[derive(Debug, Default)]
 pub(super) struct Reservation {
+    /// The bytes that all reservations hold together, of which `own` belong to this one.
     all: Arc<AtomicU64>,
     own: u64,
 }
