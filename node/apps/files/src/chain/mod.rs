@@ -100,19 +100,15 @@ impl Chain {
     /// Fails if the account is not a shared folder, or if the nodes cannot provide what the settings require.
     pub fn open(settings: Settings) -> Result<Arc<Self>> {
         let Settings { folder, nodes, trusted, keys, strict, patience } = settings;
-        let nodes = Nodes::new(nodes, trusted, patience)?;
-        let limits =
-            Mutex::new(AccountLimits { signers: Err(FileError::NotWriter), space: Space::default() });
-        let transaction_bytes_max = AtomicUsize::new(TRANSACTION_BYTES_BEFORE_V3);
         let chain = Arc::new(Self {
             folder,
-            nodes,
+            nodes: Nodes::new(nodes, trusted, patience)?,
             keys,
             strict,
             cache: Mutex::default(),
-            limits,
+            limits: Mutex::new(AccountLimits { signers: Err(FileError::NotWriter), space: Space::default() }),
             sender: Sender::default(),
-            transaction_bytes_max,
+            transaction_bytes_max: AtomicUsize::new(TRANSACTION_BYTES_BEFORE_V3),
         });
         let (height, mark) = chain.nodes.once(|node| chain.proven(node, &[Key::Mark]))?;
         if !matches!(&mark[..], [Some(mark)] if mark.value == MARK || mark.value == MARK_ENCRYPTED) {

@@ -38,12 +38,10 @@ impl Node {
     /// As [`Client::with_access`].
     pub fn new(url: &str, access: Access) -> Result<Self, ClientError> {
         let client = Client::with_access(url, access)?;
-        let for_commits = client.within(COMMIT_TIMEOUT)?;
-        let client = client.within(READ_TIMEOUT)?;
         Ok(Self {
             url: url.to_owned(),
-            client,
-            for_commits,
+            for_commits: client.within(COMMIT_TIMEOUT)?,
+            client: client.within(READ_TIMEOUT)?,
             verifiers: Mutex::default(),
             attesting: Arc::default(),
         })

@@ -140,10 +140,15 @@ pub(super) struct Put {
 
 impl Put {
     pub(super) fn begin(request: Request, upload: Upload, options: &OpenOptions) -> Box<dyn DavFile> {
-        let upload = Some(upload);
-        let appends = options.append;
-        let announced = options.size;
-        Box::new(Self { request, upload, appends, position: 0, announced, received: 0, done: None })
+        Box::new(Self {
+            request,
+            upload: Some(upload),
+            appends: options.append,
+            position: 0,
+            announced: options.size,
+            received: 0,
+            done: None,
+        })
     }
 }
 

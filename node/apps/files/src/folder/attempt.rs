@@ -33,8 +33,14 @@ pub(super) struct Attempt<'a> {
 
 impl<'a> Attempt<'a> {
     pub(super) fn new(view: View<'a>) -> Self {
-        let (read, required, written) = Default::default();
-        Self { view, read, required, written, tries: 0, requires_mark: true }
+        Self {
+            view,
+            read: BTreeMap::new(),
+            required: BTreeSet::new(),
+            written: BTreeMap::new(),
+            tries: 0,
+            requires_mark: true,
+        }
     }
 
     /// Runs `work`, and again with fresh data entries if the folder appears to be damaged.

@@ -44,12 +44,10 @@ pub(crate) struct Transfer {
 
 impl Transfer {
     pub(crate) fn new(folder: &Folder, number: InodeNumber) -> Self {
-        let folder = folder.clone();
-        let generation = rand::random();
         Self {
-            folder,
+            folder: folder.clone(),
             number,
-            generation,
+            generation: rand::random(),
             slot: None,
             sent: BTreeMap::new(),
             next_place: 0,

@@ -62,18 +62,17 @@ pub fn mount(relay: Relay, place: &Path) -> std::io::Result<Mounted> {
         MountOption::NoAtime,
     ];
     config.n_threads = Some(THREADS);
-    let (files, listings, nodes, locks, waiting, last, id, ended) = Default::default();
-    let refused = Mutex::new(LruCache::new(1_024));
+    let ended = Arc::default();
     let mount = Arc::new(Mount {
         relay,
-        files,
-        listings,
-        nodes,
-        locks,
-        waiting,
-        refused,
-        last,
-        id,
+        files: Mutex::default(),
+        listings: Mutex::default(),
+        nodes: Arc::default(),
+        locks: locks::Locks::default(),
+        waiting: waiting::Waiting::default(),
+        refused: Mutex::new(LruCache::new(1_024)),
+        last: AtomicU64::new(0),
+        id: OnceLock::new(),
         ended: Arc::clone(&ended),
     });
     let session = fuser::spawn_mount(Requests(Arc::clone(&mount)), place, &config)?;

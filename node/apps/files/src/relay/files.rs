@@ -116,12 +116,11 @@ impl File {
             unsettled: Vec::new(),
             reservation,
         };
-        let is_dirty = Flag(is_new.into());
         Self {
             number,
             edit_lock: Mutex::default(),
             draft: RwLock::new(draft),
-            is_dirty,
+            is_dirty: Flag(is_new.into()),
             is_shared: Flag::default(),
             was_read: Flag::default(),
             is_upload: Flag::default(),
