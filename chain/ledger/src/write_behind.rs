@@ -51,6 +51,7 @@ enum Work {
 /// The state of writing into the store. Only the holder of its lock may write.
 #[derive(Debug)]
 struct WriteState {
+    /// The position up to which the current batch of commits has been written.
     at: Cursor,
     runs: Writer,
     repair: IndexRepair,
@@ -77,19 +78,13 @@ pub(super) struct WriteBehind {
 impl WriteBehind {
     /// Creates the background writer of the state store, which writes index files through `runs`.
     pub(super) fn new(shared: Arc<Shared>, runs: Writer) -> Self {
+        let merging = AtomicBool::new(runs.is_busy());
+        let repair = IndexRepair::default();
+        let state = WriteState { at: Cursor::Start, runs, repair, checkpointed: (0, 0), tree_at: None };
         Self {
-            merging: AtomicBool::new(runs.is_busy()),
-            write_state: Mutex::new(
-                Rank::WriteState,
-                WriteState {
-                    at: Cursor::Start,
-                    runs,
-                    repair: IndexRepair::default(),
-                    checkpointed: (0, 0),
-                    tree_at: None,
-                },
-            ),
+            write_state: Mutex::new(Rank::WriteState, state),
             shared,
+            merging,
             closing: AtomicBool::new(false),
             checkpoint_heights: AtomicU64::new(CHECKPOINT_HEIGHTS),
         }

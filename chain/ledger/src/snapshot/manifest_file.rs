@@ -6,8 +6,9 @@ use quorate_types::codec::List;
 use quorate_types::state::tree::Digest;
 use quorate_types::{Epoch, Header, Height, ValidatorSet};
 
-/// Maximum number of ancestor headers stored with a snapshot's own header. A node that starts from the snapshot thus
-/// knows the hashes and results of the 64 blocks before it, which consensus needs (rule R17 in `docs/internals/protocol.md`).
+/// Maximum number of ancestor headers stored with a snapshot's own header. Each header has its parent's hash and result, so a
+/// node that starts from the snapshot knows those of the 64 blocks before it. Consensus may have to vote again for such a
+/// block (rule R17 in `docs/internals/protocol.md`).
 pub(crate) const EARLIER_MAX: usize = 63;
 
 /// The identity of a state snapshot. All honest nodes compute the same value for the same height.

@@ -149,9 +149,8 @@ struct Segment {
 fn segments(log: &File) -> io::Result<Vec<Segment>> {
     let mut segments = Vec::new();
     let mut numbers = [[0; 8]; 2];
-    for offset in
-        (0..log.metadata()?.len().saturating_sub(SEGMENT_HEADER_BYTES - 1)).step_by(SEGMENT_BYTES as usize)
-    {
+    let end = log.metadata()?.len().saturating_sub(SEGMENT_HEADER_BYTES - 1);
+    for offset in (0..end).step_by(SEGMENT_BYTES as usize) {
         log.read_exact_at(numbers.as_flattened_mut(), offset + 4)?;
         let [position, last] = numbers.map(|number| i64::from_le_bytes(number) ^ i64::MAX);
         if let Some(position) = u64::try_from(position).ok().filter(|position| position % SEGMENT_BYTES == 0)
@@ -179,7 +178,7 @@ pub(super) fn cut_back(directory: &Path) -> io::Result<()> {
     }
     let segments = segments(&log)?;
     // Once a header shows that sled has written past a segment, sled may reuse the space of the data that this segment
-    // replaced. If that has happened above the floor, cutting could lose data, so the log is left to sled's own recovery.
+    // replaced. If that has happened above the floor, sled's own recovery is more likely to succeed than a truncation.
     if segments
         .iter()
         .any(|segment| segment.written.saturating_sub(1) / SEGMENT_BYTES > floor / SEGMENT_BYTES)

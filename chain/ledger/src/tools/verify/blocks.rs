@@ -52,10 +52,9 @@ impl Blocks {
         let first = catalog.first();
         let mut tip = Tip::genesis(genesis)?;
         let mut link = Link::tip(&tip);
-        if let Some(snapshot) =
-            catalog.intact().into_iter().find(|snapshot| snapshot.id.height.next() == first)
-        {
-            tip = catalog.tip(&snapshot)?;
+        let intact = catalog.intact();
+        if let Some(snapshot) = intact.iter().find(|snapshot| snapshot.id.height.next() == first) {
+            tip = catalog.tip(snapshot)?;
             link = Link::tip(&tip);
         } else if catalog.is_pruned() {
             let (epoch, validators) = catalog.validators_at(first)?;
