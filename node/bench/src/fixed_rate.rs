@@ -161,7 +161,7 @@ impl Run<'_> {
         let mut timeline = self.timeline.lock();
         let mut any = false;
         for (id, succeeded) in transactions {
-            let Some(signed) = self.work.numbers.get(id) else { continue };
+            let Some(signed) = self.work.number_of(id) else { continue };
             let number = self.tally.scheduled_as(signed);
             any = true;
             if self.tally.commit(number, *succeeded) {

@@ -90,15 +90,7 @@ pub fn run(options: &Options, output: Output) -> Result<(), BenchError> {
     let assets = assets::issue(&options.mix, &network, &accounts, output, &stop)?;
     let hostile =
         hostile.iter().map(|account| HostileClient::new(account, network.chain)).collect::<Result<_, _>>()?;
-    let workload = WorkloadSettings {
-        chain: network.chain,
-        mix: &options.mix,
-        payload: options.payload,
-        token,
-        assets: &assets,
-        operation: options.operation.as_deref().unwrap_or_default(),
-        gas: options.gas,
-    };
+    let workload = WorkloadSettings { chain: network.chain, options, token, assets: &assets };
     let mut bench =
         Bench { options, network: &network, accounts, workload, hostile, lanes, output, stop: &stop };
     let (best, steps) =

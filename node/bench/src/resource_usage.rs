@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 /// A process whose resource usage is sampled.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 struct Process {
     name: String,
     directory: PathBuf,
@@ -52,9 +52,9 @@ impl Processes {
             let home = home.to_string_lossy();
             let arguments = std::fs::read(directory.join("cmdline")).ok()?;
             let is_it = arguments.split(|byte| *byte == 0).any(|argument| argument == home.as_bytes());
-            is_it.then(|| Process::new(node.name.clone(), directory))
+            is_it.then(|| Process { name: node.name.clone(), directory, ..Process::default() })
         };
-        let own = Process::new("bench".to_owned(), PathBuf::from("/proc/self"));
+        let own = Process { name: "bench".to_owned(), directory: "/proc/self".into(), ..Process::default() };
         Self(nodes.iter().filter_map(of_node).chain([own]).collect())
     }
 
@@ -71,10 +71,6 @@ impl Processes {
 }
 
 impl Process {
-    fn new(name: String, directory: PathBuf) -> Self {
-        Self { name, directory, last: None, usage: Usage::default() }
-    }
-
     fn sample(&mut self) {
         let now = Instant::now();
         let Some((cpu, rss_bytes)) = read(&self.directory) else { return };

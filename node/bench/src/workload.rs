@@ -3,7 +3,7 @@
 use crate::accounts::{Account, Accounts};
 use crate::erc20::Token;
 use crate::error::BenchError;
-use crate::options::Kind;
+use crate::options::{Kind, Options};
 use crate::schedule::Schedule;
 use crate::setup::check_running;
 use quorate_rpc_client::types::operations::Operation;
@@ -60,27 +60,20 @@ fn short(id: &TransactionId) -> ShortId {
     std::array::from_fn(|index| id.0[index])
 }
 
-/// The number of each transaction of a run, by its id.
-#[derive(Debug)]
-pub(crate) struct Numbers(HashMap<ShortId, u32>);
-
-impl Numbers {
-    /// Returns the number of a transaction, or `None` if it does not belong to the run.
-    pub(crate) fn get(&self, id: &TransactionId) -> Option<usize> {
-        self.0.get(&short(id)).map(|number| *number as usize)
-    }
-}
-
 /// All signed transactions of a run.
 #[derive(Debug)]
 pub(crate) struct Workload {
     /// The transactions of each sending connection (lane).
     pub(crate) lanes: Vec<LaneWork>,
     /// The mapping from transaction ids to their numbers in the run.
-    pub(crate) numbers: Numbers,
+    numbers: HashMap<ShortId, u32>,
 }
 
 impl Workload {
+    /// Returns the number of a transaction, or `None` if it does not belong to the run.
+    pub(crate) fn number_of(&self, id: &TransactionId) -> Option<usize> {
+        self.numbers.get(&short(id)).map(|number| *number as usize)
+    }
     /// Returns the mean size of a transaction in bytes.
     pub(crate) fn mean_bytes(&self) -> f64 {
         let count: usize = self.lanes.iter().map(|lane| lane.ends.len()).sum();
@@ -94,18 +87,12 @@ impl Workload {
 pub(crate) struct WorkloadSettings<'a> {
     /// The id of the chain for which the transactions are signed.
     pub(crate) chain: ChainId,
-    /// The kinds of transaction, which are used in rotation.
-    pub(crate) mix: &'a [Kind],
-    /// The size of each transfer's memo or data entry's value, in bytes.
-    pub(crate) payload: usize,
+    /// The options, which give the kinds of transaction and their contents.
+    pub(crate) options: &'a Options,
     /// The token contract of the `erc20` workload.
     pub(crate) token: Option<Token>,
     /// The issued asset of each kind of transaction that has one. The other kinds move the native asset.
     pub(crate) assets: &'a [(Kind, AssetId)],
-    /// The text of a service's operation.
-    pub(crate) operation: &'a str,
-    /// The gas limit of a service's operation, or `None` for the default.
-    pub(crate) gas: Option<u64>,
 }
 
 /// Signs all transactions of the schedule, on one thread per core, but at most one per connection.
@@ -136,15 +123,14 @@ pub(crate) fn sign(
     });
     check_running(stop)?;
     signed.sort_unstable_by_key(|(lane, _)| *lane);
-    let mut work =
-        Workload { lanes: Vec::with_capacity(lanes), numbers: Numbers(HashMap::with_capacity(count)) };
+    let mut work = Workload { lanes: Vec::with_capacity(lanes), numbers: HashMap::with_capacity(count) };
     for (lane, done) in signed {
         let (transactions, ids) = done.map_err(|error| {
             BenchError::Invalid(format!("cannot build the benchmark's transactions: {}", error.0))
         })?;
         let numbered = ids.into_iter().enumerate();
         // A number fits into 32 bits, because it is below `SIGNED_AHEAD_MAX`.
-        work.numbers.0.extend(numbered.map(|(place, id)| (id, schedule.number(lane, place) as u32)));
+        work.numbers.extend(numbered.map(|(place, id)| (id, schedule.number(lane, place) as u32)));
         work.lanes.push(transactions);
     }
     Ok(work)
@@ -200,14 +186,14 @@ fn make(
     lanes: usize,
     number: usize,
 ) -> Result<Transaction, DecodeError> {
+    let Options { mix, payload, operation, gas, .. } = settings.options;
     let at = number % accounts.len();
     let round = number / accounts.len();
     let own = &accounts[at];
     let next = &accounts[(at + lanes) % accounts.len()];
     let nonce = Nonce(own.nonce.0 + round as u64);
-    let kind =
-        settings.mix.get((number + round) % settings.mix.len().max(1)).copied().unwrap_or(Kind::Transfer);
-    let text = vec![b'x'; settings.payload];
+    let kind = mix.get((number + round) % mix.len().max(1)).copied().unwrap_or(Kind::Transfer);
+    let text = vec![b'x'; *payload];
     let asset =
         settings.assets.iter().find(|(of, _)| *of == kind).map_or(AssetId::NATIVE, |(_, asset)| *asset);
     let pay = |to: AccountId, memo| Instruction::Transfer { to, asset, amount: Amount(1), memo };
@@ -221,14 +207,14 @@ fn make(
         }
         Kind::Data => {
             let key = Bytes::new(format!("bench-{}", nonce.0 % DATA_KEYS).into_bytes())?;
-            let value = Bytes::new(random_value(own.address, nonce, settings.payload))?;
+            let value = Bytes::new(random_value(own.address, nonce, *payload))?;
             let put = Instruction::PutData { namespace: own.address, key, value };
             (vec![put.into()], vec![&own.key])
         }
         Kind::Service => {
-            let operation = settings.operation.replace("{account}", &at.to_string());
-            let operation = Bytes::new(format!("{operation:0$}", settings.payload).into_bytes())?;
-            let call = Operation::CallService { operation }.instruction_with_gas(settings.gas);
+            let operation = operation.as_deref().unwrap_or_default().replace("{account}", &at.to_string());
+            let operation = Bytes::new(format!("{operation:0$}", *payload).into_bytes())?;
+            let call = Operation::CallService { operation }.instruction_with_gas(*gas);
             (vec![call.into()], vec![&own.key])
         }
         Kind::Atomic => {
@@ -274,12 +260,9 @@ mod tests {
         let schedule = Schedule::new(rate, Duration::from_secs(1), lanes);
         let settings = WorkloadSettings {
             chain: CHAIN,
-            mix,
-            payload: 9,
+            options: &Options { mix: mix.to_vec(), payload: 9, ..Options::default() },
             token: None,
             assets: &[],
-            operation: "",
-            gas: None,
         };
         (schedule, sign(settings, accounts, schedule, &AtomicBool::new(false)).unwrap())
     }
@@ -289,7 +272,7 @@ mod tests {
         let accounts = accounts(6);
         for mix in [&[Kind::Transfer][..], &[Kind::Transfer, Kind::Data, Kind::Atomic]] {
             let (schedule, work) = work(20, 3, &accounts, mix);
-            assert_eq!(work.numbers.0.len(), 20);
+            assert_eq!(work.numbers.len(), 20);
             let mut next: BTreeMap<AccountId, (usize, Nonce)> = BTreeMap::new();
             for (lane, transactions) in work.lanes.iter().enumerate() {
                 let count = schedule.of_lane(lane);
@@ -297,7 +280,7 @@ mod tests {
                 for (place, transaction) in decode::<Many>(&list).unwrap().iter().enumerate() {
                     assert!(transaction.verify_signatures(CHAIN));
                     let number = schedule.number(lane, place);
-                    assert_eq!(work.numbers.get(&transaction.id()), Some(number));
+                    assert_eq!(work.number_of(&transaction.id()), Some(number));
                     let body = transaction.body();
                     let (of, nonce) = next.entry(body.account).or_insert((lane, Nonce(5)));
                     assert_eq!((*of, *nonce), (lane, body.nonce), "one lane, in order");
@@ -313,7 +296,7 @@ mod tests {
         let (_, work) = work(10, 1, &accounts(2), &[Kind::Transfer]);
         let list = [&3_u32.to_le_bytes(), work.lanes[0].encoded_range(4..7)].concat();
         let numbers: Vec<_> =
-            decode::<Many>(&list).unwrap().iter().map(|t| work.numbers.get(&t.id()).unwrap()).collect();
+            decode::<Many>(&list).unwrap().iter().map(|t| work.number_of(&t.id()).unwrap()).collect();
         assert_eq!(numbers, [4, 5, 6]);
         assert!(work.lanes[0].encoded_range(4..4).is_empty());
     }
@@ -324,12 +307,9 @@ mod tests {
         let first = make(
             WorkloadSettings {
                 chain: CHAIN,
-                mix: &[],
-                payload: 9,
+                options: &Options { payload: 9, ..Options::default() },
                 token: None,
                 assets: &[],
-                operation: "",
-                gas: None,
             },
             &accounts(2).0,
             1,
@@ -351,12 +331,9 @@ mod tests {
         assert_eq!(schedule.count, SIGNED_AHEAD_MAX);
         let settings = WorkloadSettings {
             chain: CHAIN,
-            mix: &[Kind::Data],
-            payload: 0,
+            options: &Options { mix: vec![Kind::Data], ..Options::default() },
             token: None,
             assets: &[],
-            operation: "",
-            gas: None,
         };
         let stop = AtomicBool::new(true);
         let told = |count: u64| {

@@ -35,13 +35,13 @@ impl ChainSettings {
                 "--protocol-version must be between 1 and {RULES_LATEST}"
             )));
         }
-        if protocol_version < 3 && options.contracts.is_some() {
-            let why = "--contracts needs protocol version 3. Omit --protocol-version or --contracts";
-            return Err(DevnetError::Invalid(why.to_owned()));
-        }
-        if protocol_version < 3 && options.private {
-            let why = "--private needs protocol version 3. Omit --protocol-version or --private";
-            return Err(DevnetError::Invalid(why.to_owned()));
+        for (option, is_given) in
+            [("--contracts", options.contracts.is_some()), ("--private", options.private)]
+        {
+            if protocol_version < 3 && is_given {
+                let why = format!("{option} needs protocol version 3. Omit --protocol-version or {option}");
+                return Err(DevnetError::Invalid(why));
+            }
         }
         let mode = options.contracts.unwrap_or(ContractMode::Open);
         let contracts = (protocol_version >= 3).then(|| ContractSettings::new(mode, EVM_CHAIN_ID));

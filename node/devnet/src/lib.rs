@@ -69,7 +69,7 @@ pub fn run(options: &Options, output: Output) -> Result<(), DevnetError> {
     let generated = directory.generated()?;
     let plan = Plan::new(options, generated)?;
     let links = emulated_links::Links::new(options, plan)?;
-    plan.check_ports()?;
+    plan.check_ports_from(0)?;
     if options.ethereum_port.is_some() {
         plan.check_ethereum_ports()?;
     }

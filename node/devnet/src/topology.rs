@@ -190,13 +190,9 @@ impl Plan {
         Quorum::of(usize::from(self.validators)).q()
     }
 
-    /// Fails if an API, peer or vault port of the devnet stays in use for three seconds. The ports of the
-    /// Ethereum API and of emulated links are not checked.
-    pub(crate) fn check_ports(self) -> Result<(), DevnetError> {
-        self.check_ports_from(0)
-    }
-
-    fn check_ports_from(self, first: u16) -> Result<(), DevnetError> {
+    /// Fails if an API, peer or vault port of the validators from the index `first` on stays in use for three seconds. The ports of
+    /// the Ethereum API and of emulated links are not checked.
+    pub(crate) fn check_ports_from(self, first: u16) -> Result<(), DevnetError> {
         let deadline = Instant::now() + PORTS_FREE;
         let addresses = |index| [self.rpc(index), self.p2p(index)].into_iter().chain(self.vault(index));
         for address in (first..self.validators).flat_map(addresses) {

@@ -151,12 +151,12 @@ pub(crate) fn proposal_at(height: Height, transactions: Vec<Transaction>) -> (Me
 
 /// Returns a tracker of which transactions peers can decode, to which no peer has reported its version.
 pub(crate) fn readers() -> Readers {
-    Readers::new(watch::channel(PeerStatuses::new()).1)
+    Readers(watch::channel(PeerStatuses::new()).1)
 }
 
 /// Returns the handle through which a node sends transactions on this network.
 pub(crate) fn broadcaster(network: &Network) -> TransactionSender {
-    TransactionSender::new(network.clone(), readers())
+    TransactionSender { network: network.clone(), readers: readers() }
 }
 
 /// Returns the status of a voting validator's consensus core, in a view whose primary has this key.

@@ -80,10 +80,10 @@ fn latencies(figures: &RunResults) -> Plot {
 fn percentiles(figures: &RunResults) -> Plot {
     let nines = |percent: f64| -((100.0 - percent).max(0.001) / 100.0).log10();
     let points = PERCENTILES.map(|percent| (nines(percent), figures.timeline.all.percentile_ms(percent)));
-    let plot = Plot::new("Latency by percentile", "percentile", "ms").with("latency", points.to_vec());
-    plot.with_ticks(
-        [0.0, 50.0, 90.0, 99.0, 99.9, 99.99].map(|percent| (nines(percent), format!("{percent} %"))).to_vec(),
-    )
+    let mut plot = Plot::new("Latency by percentile", "percentile", "ms").with("latency", points.to_vec());
+    let tick = |percent| (nines(percent), format!("{percent} %"));
+    plot.ticks = Some([0.0, 50.0, 90.0, 99.0, 99.9, 99.99].map(tick).to_vec());
+    plot
 }
 
 /// Plots the use of one resource, with a line for each process.

@@ -22,7 +22,8 @@ pub(super) struct Plot {
     across: &'static str,
     up: &'static str,
     lines: Vec<(String, Vec<(f64, f64)>)>,
-    ticks: Option<Vec<(f64, String)>>,
+    /// The positions and labels that replace the evenly spaced ticks of the horizontal axis.
+    pub(super) ticks: Option<Vec<(f64, String)>>,
 }
 
 impl Plot {
@@ -34,12 +35,6 @@ impl Plot {
     /// Adds a line to the plot.
     pub(super) fn with(mut self, name: &str, points: Vec<(f64, f64)>) -> Self {
         self.lines.push((name.to_owned(), points));
-        self
-    }
-
-    /// Replaces the evenly spaced ticks of the horizontal axis with these.
-    pub(super) fn with_ticks(mut self, ticks: Vec<(f64, String)>) -> Self {
-        self.ticks = Some(ticks);
         self
     }
 

@@ -1,8 +1,7 @@
 //! Responds to API calls that the ledger cannot serve, such as mempool contents, attestations (signed
 //! statements of this validator's position) and evidence of double signing.
 
-use super::mempool_pages;
-use super::mempool_pages::{Page, READERS_MAX};
+use super::mempool_pages::{self, Page, READERS_MAX};
 use crate::consensus::evidence_store;
 use crate::consensus::vote_log_writer::VoteLogHandle;
 use crate::messages::{CoreStatus, MempoolJob, ReplicaRequest};

@@ -12,7 +12,7 @@ use quorate_config::NodeConfig;
 use quorate_ethereum_api::{EthereumApi, Metrics as EthereumMetrics, Tracer};
 use quorate_explorer::{Pages, PreviousChain};
 use quorate_governance::disaster_recovery::last_block;
-use quorate_history::{Follower, History, Options};
+use quorate_history::{Follower, Options};
 use quorate_ledger::Reader;
 use quorate_platform::ErrorContext;
 use quorate_rpc::{Diagnosis, NodeView, Recoveries, Server as RpcServer, Sources};
@@ -29,17 +29,13 @@ pub(crate) struct Servers {
     tasks: Vec<tokio::task::JoinHandle<()>>,
     /// The servers stop when this is dropped.
     stop: watch::Sender<()>,
-    index: Follower,
+    /// The index that serves the API's lists and queries of past state.
+    pub(crate) index: Follower,
     vault: Option<RunningVault>,
     audit: AuditThread,
 }
 
 impl Servers {
-    /// Returns a handle to the index that serves the API's lists and queries of past state.
-    pub(crate) fn history(&self) -> History {
-        self.index.history()
-    }
-
     /// Stops the servers, waits for their open requests, and then stops the private data vault. Returns the
     /// task that saves the history index.
     pub(crate) async fn stop(self) -> tokio::task::JoinHandle<()> {
@@ -167,10 +163,8 @@ pub(crate) async fn start(
         servers.push(server);
     }
     if let Some(admin) = config.admin()? {
-        let server = clients
-            .spawn(RpcServer::bind_admin(guarded(config, limited(admin)), view))
-            .await
-            .map_err(ended)??;
+        let server = RpcServer::bind_admin(guarded(config, limited(admin)), view);
+        let server = clients.spawn(server).await.map_err(ended)??;
         tracing::info!(admin = %server.local_addr(), "listening for admin API requests");
         servers.push(server);
     }

@@ -158,10 +158,7 @@ impl StatusTask {
                 reports.filter(|report| report.epoch == snapshot.core.epoch),
             );
         }
-        let status = NodeStatus {
-            stalled_since: stalled_since.map(wall_time_of),
-            ..self.status(&snapshot, &verdicts)
-        };
+        let status = self.status(&snapshot, &verdicts, stalled_since);
         let report = self.own_report(&snapshot, &verdicts);
         let mut diagnosis = self.diagnosis(&snapshot, &verdicts, &status, &report);
         topology.diagnose(Instant::now(), &snapshot.voters(&status, &report.common), &mut diagnosis);
@@ -201,7 +198,12 @@ impl StatusTask {
         snapshot.core.validators.iter().map(of).collect()
     }
 
-    fn status(&self, snapshot: &StatusInputs, verdicts: &[Participation]) -> NodeStatus {
+    fn status(
+        &self,
+        snapshot: &StatusInputs,
+        verdicts: &[Participation],
+        stalled_since: Option<Instant>,
+    ) -> NodeStatus {
         let StatusInputs { core, progress, neighbours, .. } = snapshot;
         let on_other_chains = self.network.on_other_chains();
         let unreached = self.network.unreached();
@@ -233,7 +235,7 @@ impl StatusTask {
             record_lost: core.record_lost.clone(),
             peers: peers.collect(),
             mempool_transactions: progress.waiting,
-            stalled_since: None,
+            stalled_since: stalled_since.map(wall_time_of),
             highest: snapshot.highest.max(progress.height),
             validators: validators.collect(),
             unreached: unreached.collect(),

@@ -65,7 +65,7 @@ impl Run {
         self.fatal.set_starting(true);
         let (tasks, view, servers) = self.start(stored).await.inspect_err(|_| self.fatal.stopping())?;
         self.fatal.set_starting(false);
-        let sources = tasks.memory_sources(servers.history());
+        let sources = tasks.memory_sources(servers.index.history());
         if self.config.vault.is_some() {
             sources.metrics.memory.hide_private_records();
         }

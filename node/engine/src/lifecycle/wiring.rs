@@ -120,8 +120,8 @@ impl Tasks {
         let (context_tx, context) = watch::channel(Arc::new(context));
         let (answer, answers) = mpsc::unbounded_channel();
         let (neighbours, reports) = peer_status::start(network.clone(), fatal);
-        let readers = Readers::new(neighbours.clone());
-        let broadcaster = TransactionSender::new(network.clone(), readers.clone());
+        let readers = Readers(neighbours.clone());
+        let broadcaster = TransactionSender { network: network.clone(), readers: readers.clone() };
         let (links, MempoolHandles { progress, probes, inserting }) =
             service::Links::new(answer.clone(), readers, metrics.clone());
         let (mempool, commits) = MempoolService::new(&opened.ledger, links);
@@ -321,7 +321,7 @@ impl Tasks {
             self.network.clone(),
             self.reader.clone(),
             signer_expiry,
-            admission.outdated(),
+            admission.outdated.subscribe(),
         );
         tokio::spawn(checks.run(self.findings.clone()));
     }

@@ -3,13 +3,15 @@
 //! Cheap checks come first, on one thread. A pool of workers then verifies the signatures in batches, and passes the valid
 //! transactions to the mempool in the order of their arrival.
 
+mod signatures;
+
 use super::forwarding::Forwarder;
 use super::held_submissions::HeldSubmissions;
 use super::limits::{check_for_mempool, mempool_limits, with_true_retry_time};
 use super::overload::{Limit, Overload};
 use super::service::claim_in;
 use super::transaction_cache::{Delivery, VerifiedTransactions};
-use super::verification::{Verification, VerificationGroup};
+use super::verification::VerificationGroup;
 use crate::error::EngineError;
 use crate::messages::{DiskLow, Incoming, MempoolJob};
 use crate::network::wire_format::Batch;
@@ -190,13 +192,13 @@ impl Intake {
     ) -> Result<mpsc::Sender<Incoming>, EngineError> {
         let (incoming, queue) = mpsc::channel(WAITING_MAX);
         let workers = WorkerPool::start("signatures", self.workers, fatal)?;
-        fatal.thread("tx-intake", move || self.run(overload, workers, queue, clients))?;
+        fatal.thread("tx-intake", move || Arc::new(self).run(overload, workers, queue, clients))?;
         Ok(incoming)
     }
 
     /// Validates incoming transactions until every sender is gone.
     fn run(
-        self,
+        self: Arc<Self>,
         mut overload: Overload,
         mut workers: WorkerPool,
         incoming: mpsc::Receiver<Incoming>,
@@ -209,15 +211,13 @@ impl Intake {
             held: HeldSubmissions::default(),
             room: self.forwarder.room(),
         };
-        let runtime = self.runtime.clone();
         let mut last = None::<Instant>;
-        let verification = Arc::new(self.verification());
         loop {
             self.metrics.busy.inc_by(inputs.hold() as u64);
             self.metrics.held.set(inputs.held.len() as i64);
             inputs.room = self.forwarder.room();
             let nothing = self.known.queued_batches() + inputs.submissions() + inputs.kept.len() == 0;
-            if nothing && !runtime.block_on(inputs.wait()) {
+            if nothing && !self.runtime.block_on(inputs.wait()) {
                 return;
             }
             // Large batches are cheaper per signature, so while a worker is busy, only a full batch starts on another.
@@ -239,33 +239,22 @@ impl Intake {
             }
             let limit =
                 overload.limit(self.known.unverified(), self.commit_latency.in_transit(), Instant::now());
-            self.verify(self.check_all(group, limit), &verification, &mut workers);
+            self.verify(self.check_all(group, limit), &mut workers);
             last = Some(Instant::now());
-        }
-    }
-
-    fn verification(&self) -> Verification {
-        Verification {
-            reader: self.reader.clone(),
-            forwarder: Arc::clone(&self.forwarder),
-            mempool: self.mempool.clone(),
-            inserting: self.inserting.clone(),
-            known: self.known.clone(),
-            metrics: self.metrics.clone(),
         }
     }
 
     /// Verifies the signatures of a group of transactions, and passes the valid ones to the mempool. Blocks
     /// while all workers are busy.
-    fn verify(&self, group: VerificationGroup, verification: &Arc<Verification>, workers: &mut WorkerPool) {
+    fn verify(self: &Arc<Self>, group: VerificationGroup, workers: &mut WorkerPool) {
         let of_clients = group.candidates.iter().filter(|candidate| candidate.client.is_some());
         let room =
             self.forwarder.reserve(of_clients.map(|candidate| candidate.transaction.bytes().len()).sum());
         let is_small = group.signatures < ON_WORKERS_FROM && workers.is_idle_within(Duration::ZERO);
-        let verifier = Arc::clone(verification);
-        let deliverer = Arc::clone(verification);
+        let verifier = Arc::clone(self);
+        let deliverer = Arc::clone(self);
         let span = transaction_trace::span(Stage::Verify, None);
-        let verify = move || (span.in_scope(|| verifier.verify(&group)), group);
+        let verify = move || (span.in_scope(|| verifier.verify_signatures(&group)), group);
         let deliver = move |(verdicts, group): (Vec<_>, _)| deliverer.deliver(group, &verdicts, room);
         if is_small { deliver(verify()) } else { workers.run(verify, deliver) }
     }

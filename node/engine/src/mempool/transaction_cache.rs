@@ -108,7 +108,7 @@ impl VerifiedTransactions {
 
     /// Returns the number of peers' transactions that wait for verification or are being verified.
     pub(crate) fn unverified(&self) -> usize {
-        self.0.arrived.lock().len()
+        self.0.arrived.lock().by_id.len()
     }
 
     /// Returns the transactions that are not in the cache of verified ones.
@@ -252,7 +252,7 @@ impl VerifiedTransactions {
         let mut unverified = 0;
         let waiting = self.0.arrived.lock();
         for (id, found) in ids.iter().zip(&mut transactions).filter(|(_, found)| found.is_none()) {
-            *found = waiting.get(*id).cloned();
+            *found = waiting.by_id.get(id).cloned();
             unverified += usize::from(found.is_some());
         }
         LookupResult { transactions, unverified }
@@ -264,7 +264,7 @@ impl VerifiedTransactions {
             let waiting = self.0.arrived.lock();
             ids.iter()
                 .copied()
-                .filter(|id| waiting.get(id.short()).is_some_and(|one| one.id() == *id))
+                .filter(|id| waiting.by_id.get(&id.short()).is_some_and(|one| one.id() == *id))
                 .collect()
         };
         let inner = self.0.inner.lock();

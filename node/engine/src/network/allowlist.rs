@@ -50,7 +50,7 @@ pub(crate) struct Admission {
     peer_files: PeerFiles,
     former_keys: FormerKeys,
     /// The keys in settings and files that belonged to a validator, and that the chain no longer admits.
-    outdated: watch::Sender<BTreeMap<PublicKey, FormerKey>>,
+    pub(crate) outdated: watch::Sender<BTreeMap<PublicKey, FormerKey>>,
 }
 
 impl Admission {
@@ -72,11 +72,6 @@ impl Admission {
             former_keys: FormerKeys::default(),
             outdated: watch::Sender::default(),
         }
-    }
-
-    /// Subscribes to the keys in settings and files that belonged to a validator, and that the chain no longer admits.
-    pub(crate) fn outdated(&self) -> watch::Receiver<BTreeMap<PublicKey, FormerKey>> {
-        self.outdated.subscribe()
     }
 
     /// Returns all peers that may connect at the time `now`.
@@ -242,24 +237,18 @@ impl PeerFiles {
             let file = path.metadata().ok()?;
             Some((path, file.len(), file.modified().ok()?))
         };
-        let listed = match std::fs::read_dir(&self.directory) {
-            Ok(entries) => Some(entries.filter_map(file).collect::<Vec<_>>()),
-            Err(error) if error.kind() == std::io::ErrorKind::NotFound => Some(Vec::new()),
+        let mut files = match std::fs::read_dir(&self.directory) {
+            Ok(entries) => entries.filter_map(file).collect(),
+            Err(error) if error.kind() == std::io::ErrorKind::NotFound => Vec::new(),
             // A temporary lack of file descriptors must not disconnect anybody.
             Err(error) => {
-                tracing::warn!(
-                    %error,
-                    "cannot list the peers/ directory, so the peers that it listed before remain admitted"
-                );
-                None
+                return tracing::warn!(%error, "cannot list the peers/ directory, so the peers that it listed before remain admitted");
             }
         };
-        if let Some(mut files) = listed {
-            files.sort_unstable();
-            if files != self.files {
-                self.files = files;
-                self.read();
-            }
+        files.sort_unstable();
+        if files != self.files {
+            self.files = files;
+            self.read();
         }
     }
 

@@ -35,13 +35,9 @@ pub(crate) fn is_common(transaction: &Transaction) -> bool {
 
 /// Determines which transactions each peer can decode, from the program version that it reports.
 #[derive(Clone)]
-pub(crate) struct Readers(watch::Receiver<PeerStatuses>);
+pub(crate) struct Readers(pub(crate) watch::Receiver<PeerStatuses>);
 
 impl Readers {
-    pub(crate) const fn new(neighbours: watch::Receiver<PeerStatuses>) -> Self {
-        Self(neighbours)
-    }
-
     fn can(&self, peer: NetworkKey, since: u16) -> bool {
         self.0.borrow().get(&peer).is_some_and(|received| can_decode(received.version(), since))
     }
@@ -58,14 +54,10 @@ impl Readers {
 #[derive(Clone)]
 pub(crate) struct TransactionSender {
     pub(crate) network: Network,
-    readers: Readers,
+    pub(crate) readers: Readers,
 }
 
 impl TransactionSender {
-    pub(crate) const fn new(network: Network, readers: Readers) -> Self {
-        Self { network, readers }
-    }
-
     /// Gossips transactions in as few batches as possible.
     pub(crate) fn publish(&self, transactions: Vec<Transaction>) {
         let common = self.send_newer_formats(transactions, &self.network.connected());
@@ -208,7 +200,7 @@ mod tests {
             clock_ahead_ms: 0,
         };
         let (sender, neighbours) = watch::channel(PeerStatuses::new());
-        let readers = Readers::new(neighbours);
+        let readers = Readers(neighbours);
         let able = || readers.make_quorum(&set, 2);
         sender.send_modify(|all| {
             all.insert(key(1), Received::new(said("0.2.0")));

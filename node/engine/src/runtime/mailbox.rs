@@ -30,9 +30,11 @@ pub(crate) struct Mailbox<J> {
 
 impl<J> Clone for Mailbox<J> {
     fn clone(&self) -> Self {
-        let jobs = self.jobs.clone();
-        let recipient = self.recipient.clone();
-        Self { jobs, unfinished: Arc::clone(&self.unfinished), recipient }
+        Self {
+            jobs: self.jobs.clone(),
+            unfinished: self.unfinished.clone(),
+            recipient: self.recipient.clone(),
+        }
     }
 }
 

@@ -93,25 +93,24 @@ impl Bodies {
     /// Reads a body from the local journal, or else fetches it from peers. If no slot is free, does nothing,
     /// and the core requests it again.
     fn fetch(&mut self, fetcher: &Fetcher, hash: BlockHash) {
-        if self.wanted.len() < BODIES_MAX && self.wanted.insert(hash) {
-            // A compact proposal that is being completed needs fewer bytes than the whole body.
-            let is_completing = fetcher.completing.age(hash).is_some_and(|age| age < COMPLETED_WITHIN);
-            if is_completing && !self.deferred.contains(&hash) {
-                self.deferred.truncate(BODIES_MAX);
-                self.deferred.push_front(hash);
-                self.wanted.remove(&hash);
-                return;
-            }
-            let network = fetcher.network.clone();
-            let (answer, stored) = oneshot::channel();
-            drop(fetcher.executor.send(Job::Body(hash, answer)));
-            self.asking.spawn(async move {
-                match stored.await.ok().flatten().and_then(SealedBlock::new) {
-                    Some(block) => (hash, Some(block)),
-                    None => (hash, body(&network, None, hash).await),
-                }
-            });
+        if self.wanted.len() >= BODIES_MAX || self.wanted.contains(&hash) {
+            return;
         }
+        // A compact proposal that is being completed needs fewer bytes than the whole body.
+        let is_completing = fetcher.completing.age(hash).is_some_and(|age| age < COMPLETED_WITHIN);
+        if is_completing && !self.deferred.contains(&hash) {
+            self.deferred.truncate(BODIES_MAX);
+            self.deferred.push_front(hash);
+            return;
+        }
+        self.wanted.insert(hash);
+        let network = fetcher.network.clone();
+        let (answer, stored) = oneshot::channel();
+        drop(fetcher.executor.send(Job::Body(hash, answer)));
+        self.asking.spawn(async move {
+            let stored = stored.await.ok().flatten().and_then(SealedBlock::new);
+            (hash, if stored.is_some() { stored } else { body(&network, None, hash).await })
+        });
     }
 }
 

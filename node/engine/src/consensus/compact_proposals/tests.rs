@@ -186,7 +186,7 @@ async fn what_the_sender_does_not_give_comes_with_the_block_or_not_at_all() {
         if arrives {
             assert_eq!(bench.heard().await, message);
         }
-        until("it is over", || !bench.filler.claims.1.is_claimed((bench.peer.0.local_key(), block.hash())))
+        until("it is over", || !bench.filler.by_sender.is_claimed((bench.peer.0.local_key(), block.hash())))
             .await;
     }
     until("both were given up", || bench.counted("Dropped") == 2).await;

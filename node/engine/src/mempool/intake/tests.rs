@@ -88,7 +88,8 @@ impl Bench {
     /// Runs the intake until all queued input is processed.
     fn check(&self, others: mpsc::Receiver<Incoming>, clients: mpsc::Receiver<Submission>) {
         let ingest = self.ingest.clone();
-        let checking = std::thread::spawn(move || ingest.run(unlimited(), workers(), others, clients));
+        let checking =
+            std::thread::spawn(move || Arc::new(ingest).run(unlimited(), workers(), others, clients));
         while !checking.is_finished() {
             let _ = self.taken.recv_timeout(Duration::from_millis(1));
         }
@@ -187,7 +188,7 @@ async fn clients_are_refused_while_the_disk_is_nearly_full() {
 async fn so_many_insertions_wait_and_then_the_checks_do() {
     let Bench { ingest, jobs, places, taken, low: _low, wire: _wire, _chain } = Bench::start().await;
     let (clients, queue, others) = clients();
-    let checking = std::thread::spawn(move || ingest.run(unlimited(), workers(), others, queue));
+    let checking = std::thread::spawn(move || Arc::new(ingest).run(unlimited(), workers(), others, queue));
     for nonce in 0..INSERTS_WAITING_MAX as u64 {
         assert!(clients.try_send(submitted(nonce)).is_ok());
         assert_eq!(inserted(&jobs), [nonce]);

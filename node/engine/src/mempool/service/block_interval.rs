@@ -60,7 +60,7 @@ impl MempoolService {
         if !transactions.is_empty() {
             self.selected_up_to = request.height;
         }
-        self.unproposed.limit_bytes(request.bytes);
+        self.unproposed.link_bytes = Some(request.bytes);
         self.unproposed.take(space, self.tip.chain_parameters());
         self.publish();
     }

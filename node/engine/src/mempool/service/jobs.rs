@@ -207,7 +207,7 @@ impl MempoolService {
 
     /// Returns the channel to which each measurement of the memory reports whether the node is above its budget.
     pub(crate) fn above_budget(&self) -> watch::Sender<bool> {
-        self.gate.above_budget()
+        self.gate.above_budget.clone()
     }
 
     /// Checks a transaction whose signatures are verified against the current state.

@@ -27,7 +27,7 @@ pub(super) struct Charge {
 
 pub(super) struct SubmissionGate {
     /// Whether the node is above its memory budget. Every value that is sent renews the allowances.
-    above_budget: watch::Sender<bool>,
+    pub(super) above_budget: watch::Sender<bool>,
     measurements: watch::Receiver<bool>,
     /// The bytes that have passed since the last measurement, by organisation and by whether they were long.
     passed: HashMap<(Option<OrganisationId>, bool), usize>,
@@ -40,11 +40,6 @@ impl SubmissionGate {
     pub(super) fn new() -> Self {
         let (above_budget, measurements) = watch::channel(false);
         Self { above_budget, measurements, passed: HashMap::new(), payers: HashSet::new(), rejected: 0 }
-    }
-
-    /// Returns the channel to which each measurement of the memory reports whether the node is above its budget.
-    pub(super) fn above_budget(&self) -> watch::Sender<bool> {
-        self.above_budget.clone()
     }
 
     /// Returns whether submissions are limited, and renews the allowances after a measurement.

@@ -14,7 +14,7 @@ pub(super) struct Unproposed {
     /// Whether an account is about to run out of room in the mempool, which can hold less than a block of its transactions.
     is_any_queue_long: bool,
     /// The block size in bytes to which the network links limited this node's last proposal.
-    link_bytes: Option<usize>,
+    pub(super) link_bytes: Option<usize>,
 }
 
 impl Unproposed {
@@ -25,10 +25,6 @@ impl Unproposed {
         // those would cause a block at every arrival, so only reaching half of the limit and the limit itself count.
         let limit = mempool_limits().per_account_max as u64;
         self.is_any_queue_long |= queued == limit / 2 || queued >= limit;
-    }
-
-    pub(super) const fn limit_bytes(&mut self, link_bytes: usize) {
-        self.link_bytes = Some(link_bytes);
     }
 
     /// Subtracts the transactions of a block.
@@ -87,7 +83,7 @@ mod tests {
             assert_eq!(missing(&mut Unproposed::default(), transaction, &parameters), expected);
         }
         let mut distant = Unproposed::default();
-        distant.limit_bytes(45_000);
+        distant.link_bytes = Some(45_000);
         assert_eq!(missing(&mut distant, long, &usual()), 4);
     }
 

@@ -39,7 +39,7 @@ pub(crate) struct DueVerdict {
 pub(super) struct Arrived {
     pub(super) lanes: Lanes<Delivery>,
     /// An index of the transactions that are queued for any peer or are being verified.
-    by_id: HashMap<ShortId, Transaction>,
+    pub(super) by_id: HashMap<ShortId, Transaction>,
 }
 
 impl Default for Arrived {
@@ -49,14 +49,6 @@ impl Default for Arrived {
 }
 
 impl Arrived {
-    pub(super) fn get(&self, id: ShortId) -> Option<&Transaction> {
-        self.by_id.get(&id)
-    }
-
-    pub(super) fn len(&self) -> usize {
-        self.by_id.len()
-    }
-
     /// Sets the capacity of each peer's queue of unverified transactions as close to `bytes` as the bounds
     /// allow, and returns it.
     pub(super) fn resize(&mut self, bytes: u64) -> u64 {

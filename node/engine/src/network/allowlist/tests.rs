@@ -109,7 +109,7 @@ fn r50_no_setting_or_file_admits_a_rotated_key_but_a_removed_member_can_observe(
     assert_eq!(admitted(&mut admission, later), [0, 2, 4, 11, 13]);
     let former =
         |number, is_rotated| (key(number), FormerKey { name: format!("validator-{number}"), is_rotated });
-    let outdated = admission.outdated().borrow().clone();
+    let outdated = admission.outdated.borrow().clone();
     assert_eq!(outdated, BTreeMap::from([former(1, true), former(2, false), former(3, true)]));
 }
 

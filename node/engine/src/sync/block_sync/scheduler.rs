@@ -383,13 +383,8 @@ impl<B: Clone> Scheduler<B> {
             let rate = bytes as f64 / took.as_secs_f64().max(0.001);
             self.rate = if self.rate.is_finite() { rate.max(self.rate * 0.9) } else { rate };
         }
-        let wanted = self.tip.next()..=ask.to;
-        for (height, block) in
-            (ask.from.0..).map(Height).zip(blocks).filter(|(height, _)| wanted.contains(height))
-        {
-            self.waiting.entry(height).or_insert(Waiting { block, bytes: self.block_bytes });
-        }
-        for (height, block) in beyond.into_iter().filter(|(height, _)| *height > self.tip) {
+        let first = (ask.from.0..=ask.to.0).map(Height).zip(blocks);
+        for (height, block) in first.chain(beyond).filter(|(height, _)| *height > self.tip) {
             self.waiting.entry(height).or_insert(Waiting { block, bytes: self.block_bytes });
         }
     }

@@ -89,8 +89,9 @@ impl JournalRepairs {
         let segments = self.on_executor(Ledger::release_damaged_segments)?;
         let peers = self.network.connected();
         let throttle = RefCell::new(throttle);
-        let mut fetch =
-            |peer: usize, from| self.fetch(peers[peer], from, &throttle.borrow()).unwrap_or_default();
+        let mut fetch = |peer: usize, from| {
+            self.blocks(peers[peer], &Request::Blocks(from), &throttle.borrow()).unwrap_or_default()
+        };
         let validators = ValidatorKeys::of(&self.reader.tip().validators);
         // Fetches a block's execution result, receipts and state changes, from validators only.
         let mut outcome = |peer: usize, height, offset| {
@@ -112,8 +113,8 @@ impl JournalRepairs {
     /// Asks the peers in turn for the blocks from a height on, and passes the first valid ones to the core. Returns
     /// whether there were any.
     pub(super) fn fetch_for_core(&self, from: Height, throttle: &CpuThrottle) -> bool {
-        let mut answers =
-            self.network.connected().into_iter().filter_map(|peer| self.fetch(peer, from, throttle));
+        let peers = self.network.connected().into_iter();
+        let mut answers = peers.filter_map(|peer| self.blocks(peer, &Request::Blocks(from), throttle));
         answers.any(|blocks| self.pass_to_core(blocks, from).is_some())
     }
 
@@ -127,11 +128,6 @@ impl JournalRepairs {
             let _ = self.core.send(Input::Certified { block, certificate });
         }
         Some(last)
-    }
-
-    /// Requests the blocks from a height on. Returns `None` if the peer fails or the node stops.
-    fn fetch(&self, peer: NetworkKey, from: Height, throttle: &CpuThrottle) -> Option<Vec<UnverifiedBlock>> {
-        self.blocks(peer, &Request::Blocks(from), throttle)
     }
 
     /// Sends a request for blocks. Returns `None` if the peer fails or the node stops.

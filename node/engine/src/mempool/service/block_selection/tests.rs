@@ -85,7 +85,7 @@ impl Primary {
         });
         let peers =
             validators.validators().iter().map(|validator| (NetworkKey(validator.network.0), said.clone()));
-        let readers = Readers::new(watch::channel(peers.collect()).1);
+        let readers = Readers(watch::channel(peers.collect()).1);
         let accounts = (1..=20).map(account).collect();
         let genesis = GenesisState::new(CHAIN, TimestampMs(1), validators, Parameters::default(), accounts);
         let opened = LedgerOptions::default().with_executor(block_executor).open(directory.path(), &genesis);
