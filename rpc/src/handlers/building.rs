@@ -205,8 +205,8 @@ fn check_prepared(reader: &Reader, body: &TransactionBody) -> Result<(), ApiErro
 /// Checks that a transaction calls only built-in contracts. An asset's address has no code until it is linked.
 fn check_estimable(reader: &Reader, body: &TransactionBody) -> Result<(), ApiError> {
     let calls_other_code = body.instructions.iter().any(|step| {
-            matches!(step.instruction, Instruction::CallContract { address, .. } if system_abi(address).is_none())
-        });
+        matches!(step.instruction, Instruction::CallContract { address, .. } if system_abi(address).is_none())
+    });
     if calls_other_code {
         let message =
             "a call_contract step needs a gas limit in `gas`. simulate_tx shows how much gas it uses";

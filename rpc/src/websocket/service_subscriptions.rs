@@ -43,7 +43,7 @@ impl Session {
         let interrupted = Arc::clone(&self.interrupted);
         let connection = Arc::clone(&self.connection);
         let number = self.spawn_subscription(|number, outgoing| async move {
-let _permit = permit;
+            let _permit = permit;
             while let Some(result) = notifications.next().await {
                 let text = format!(
                     r#"{{"jsonrpc":"2.0","method":"{namespace}_subscription","params":{{"subscription":"{number:#x}","result":{result}}}}}"#
