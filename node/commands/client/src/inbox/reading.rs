@@ -89,28 +89,25 @@ impl Inbox {
         let sections: &[_] =
             if selection.all { &[BoardSection::Open, BoardSection::Finished] } else { &[BoardSection::Open] };
         for &section in sections {
-            board.each(
-                &self.session,
-                &Search { section, prefix: "", payer: self.payer },
-                &mut |request| {
-                    if !seen.insert(request.id()) {
-                        return Ok(());
+            let search = Search { section, prefix: "", payer: self.payer };
+            board.each(&self.session, &search, &mut |request| {
+                if !seen.insert(request.id()) {
+                    return Ok(());
+                }
+                let Some(mut review) = self.review_or_warn(&request)? else { return Ok(()) };
+                if section == BoardSection::Open {
+                    board.archive(&review);
+                }
+                if selection.includes(&review) {
+                    if review.payments.len() > 1 {
+                        review.payments = Vec::new();
                     }
-                    let Some(mut review) = self.review_or_warn(&request)? else { return Ok(()) };
-                    if section == BoardSection::Open {
-                        board.archive(&review);
-                    }
-                    if selection.includes(&review) {
-                        if review.payments.len() > 1 {
-                            review.payments = Vec::new();
-                        }
-                        listing.requests.push(review);
-                    } else if is_pending(&review) {
-                        listing.others += 1;
-                    }
-                    Ok(())
-                },
-            )?;
+                    listing.requests.push(review);
+                } else if is_pending(&review) {
+                    listing.others += 1;
+                }
+                Ok(())
+            })?;
         }
         listing.requests.sort_by_key(|review| (review.expires_ms, review.id));
         Ok(listing)
@@ -185,14 +182,11 @@ impl Inbox {
         let mut found = BTreeMap::new();
         for section in [BoardSection::Open, BoardSection::Finished] {
             if found.is_empty() {
-                board.each(
-                    &self.session,
-                    &Search { section, prefix, payer: self.payer },
-                    &mut |request| {
-                        found.insert(request.id(), request);
-                        Ok(())
-                    },
-                )?;
+                let search = Search { section, prefix, payer: self.payer };
+                board.each(&self.session, &search, &mut |request| {
+                    found.insert(request.id(), request);
+                    Ok(())
+                })?;
             }
         }
         if found.len() > 1 {

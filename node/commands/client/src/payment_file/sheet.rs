@@ -224,19 +224,13 @@ fn check_row(
     }
     match separator {
         Some(separator) => check_shape(header, record, separator, is_rectangle),
-        None => flagged_cell(header, record).or_else(|| doubtful_cell(header, record)).map_or(
-            Ok(()),
-            |(column, cause)| {
-                let cell = excerpt(record.cell(column));
-                Err(format!("the cell {cell} in the column {} {cause}", header.describe(column)))
-            },
-        ),
+        None => check_flags(header, record).and_then(|()| check_kinds(header, record)),
     }
 }
 
-/// Returns the column and the problem of a workbook's cell that is struck through, or whose reference can change by itself.
-fn flagged_cell(header: &Header, record: &Record) -> Option<(usize, &'static str)> {
-    record.flags.iter().find_map(|&(column, flag)| {
+/// Checks that no cell of a workbook's row is struck through, and that its reference stays the same.
+fn check_flags(header: &Header, record: &Record) -> Result<(), String> {
+    for &(column, flag) in &record.flags {
         let cause = match flag {
             Flag::StruckThrough if !header.is_ignored_by_option(column) => {
                 "is struck through. Delete the row if it is not to be paid, and otherwise remove the line"
@@ -245,25 +239,31 @@ fn flagged_cell(header: &Header, record: &Record) -> Option<(usize, &'static str
                 "has a formula, and the workbook has a function such as NOW, TODAY or RAND that changes by itself. A changed \
                  reference would be paid again. Copy the column, and paste only its values"
             }
-            _ => return None,
-            };
-            Some((column, cause))
-            })
+            _ => continue,
+        };
+        return Err(cell_problem(header, record, column, cause));
+    }
+    Ok(())
 }
 
-/// Returns the column and the problem of a payment's cell in a workbook that may not hold what it shows.
-fn doubtful_cell(header: &Header, record: &Record) -> Option<(usize, &'static str)> {
-    header.columns.iter().find_map(|&(role, column)| {
+fn cell_problem(header: &Header, record: &Record, column: usize, cause: &str) -> String {
+    format!("the cell {} in the column {} {cause}", excerpt(record.cell(column)), header.describe(column))
+}
+
+/// Checks that the payment's cells in a workbook hold what they show.
+fn check_kinds(header: &Header, record: &Record) -> Result<(), String> {
+    for &(role, column) in &header.columns {
         let cell = record.cell(column);
         let cause = match record.kind(column) {
             Some(Kind::Doubtful(cause)) => cause,
             Some(Kind::Number) if role != Role::Amount && !cell.bytes().all(|byte| byte.is_ascii_digit()) => {
                 "is a formatted number, which a spreadsheet may show in another way. Enter it as text"
             }
-            _ => return None,
+            _ => continue,
         };
-        Some((column, cause))
-    })
+        return Err(cell_problem(header, record, column, cause));
+    }
+    Ok(())
 }
 
 /// Checks that the cells of a CSV file's row are below their names.
