@@ -40,7 +40,7 @@ pub(crate) fn rows(
                     "block {height} moves more of asset {asset} than the stored amounts allow"
                 ))
             })?;
-            Ok::<_>(Number(*total))
+            Ok::<_, IndexError>(Number(*total))
         };
         let sender_balance = match movement.from {
             Some(sender) => apply(balances.entry((sender, asset)).or_default(), u128::checked_sub)?,
