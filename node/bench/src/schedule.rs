@@ -54,7 +54,7 @@ mod tests {
         assert_eq!(schedule.due(1), Duration::from_nanos(333_333_333));
         assert_eq!(schedule.due(29), Duration::from_nanos(9_666_666_666));
         let long = Schedule::new(1_000_000, Duration::from_secs(86_400), 1);
-        assert_eq!(long.due(long.count()), Duration::from_secs(86_400));
+        assert_eq!(long.due(long.count), Duration::from_secs(86_400));
     }
 
     #[test]

@@ -82,7 +82,6 @@ fn poll(source: &impl FreeSpace, reserve_bytes: u64, low: &watch::Sender<DiskLow
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::runtime::shortage::Shortage;
     use crate::test_support::until;
     use quorate_ledger::LedgerError;
     use std::io;
@@ -146,7 +145,9 @@ mod tests {
         let before = fatal.shortage().borrow().clone();
         free.store(1 << 40, Ordering::SeqCst);
         shortage.changed().await.unwrap();
-        assert_eq!(*shortage.borrow(), before.map(Shortage::passed));
+        let mut expected = before.unwrap();
+        expected.over = true;
+        assert_eq!(*shortage.borrow(), Some(expected));
         assert!(
             low.borrow().is_some() && failed.try_recv().is_err(),
             "it does not vote before it has begun anew"
