@@ -2,10 +2,11 @@
 
 use crate::writes::chain::{GIVEN, genesis, give_all, owner};
 use quorate_ledger::fixture::{commit, next_block};
-use quorate_ledger::journal::{MemDisk, Options, PowerLoss};
+use quorate_ledger::journal::{self, MemDisk, Options, PowerLoss};
 use quorate_ledger::tools::{Range, Stage, VerifyOptions, export, import, repair_index, stats};
 use quorate_ledger::{LedgerError, LedgerOptions, MemoryStore, NativeExecutor, Opened, StateAt};
 use quorate_types::{Height, StateRoot};
+use std::io::ErrorKind;
 use std::ops::ControlFlow;
 use std::path::Path;
 use std::sync::Arc;
@@ -108,7 +109,10 @@ fn a_full_disk_leaves_the_block_to_be_committed_when_there_is_room() {
     disk.set_capacity(SEGMENTS.segment_bytes);
     for _ in 0..2 {
         let Err(LedgerError::Journal(error)) = give(&mut opened, 0) else { panic!("there was room") };
-        assert!(error.is_transient(), "{error}");
+        assert!(
+            matches!(&error, journal::Error::Io { source, .. } if source.kind() == ErrorKind::StorageFull),
+            "{error}"
+        );
         assert_eq!(summary(&opened), (Height(0), opened.ledger.root(), 0));
         let block = next_block(&opened.ledger, give_all(ENTRIES, 0)).hash();
         assert!(opened.ledger.executed(block).is_some(), "it is not executed again");

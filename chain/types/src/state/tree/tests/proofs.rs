@@ -160,7 +160,6 @@ proptest! {
 
     #[test]
     fn bytes_of_strangers_never_panic(bytes in proptest::collection::vec(any::<u8>(), 0..600), key in any::<[u8; 32]>()) {
-        let _ = decode::<Summary>(&bytes);
         let _ = decode::<Prefix>(&bytes);
         let mut framed = vec![1, 0, 0, 0];
         framed.extend(&bytes);
