@@ -68,11 +68,7 @@ impl<S: Service, D: Storage> Host<S, D> {
                 self.append(record);
                 self.unsynced_record = Some(id);
             }
-            Effect::StoreBody(block) => {
-                self.writes.push((Key::Body(block.hash()), encode(&block)));
-                self.unsynced_bodies.push(block.hash());
-                self.bodies.insert(block.hash(), block);
-            }
+            Effect::StoreBody(block) => self.store_body(block),
             Effect::Broadcast(outgoing) => {
                 let message = self.signed(outgoing);
                 self.broadcast(&Wire::Consensus(message));
@@ -160,6 +156,12 @@ impl<S: Service, D: Storage> Host<S, D> {
         self.writes.push((Key::Record(self.records.end), encode(&record)));
         self.records.end += 1;
         self.durable.apply(record);
+    }
+
+    fn store_body(&mut self, block: SealedBlock) {
+        self.writes.push((Key::Body(block.hash()), encode(&block)));
+        self.unsynced_bodies.push(block.hash());
+        self.bodies.insert(block.hash(), block);
     }
 
     /// Makes all pending writes durable with a single sync.
