@@ -179,6 +179,18 @@ impl Error {
         Self::Corrupt { path: path.to_path_buf(), offset, what }
     }
 
+    /// Returns whether the same call on the same `Journal` may succeed later without a repair.
+    #[must_use]
+    pub fn is_transient(&self) -> bool {
+        match self {
+            Self::Locked { .. } => true,
+            Self::Io { source, .. } => {
+                matches!(source.kind(), io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded)
+            }
+            _ => false,
+        }
+    }
+
     /// Whether stored bytes were found damaged.
     #[must_use]
     pub const fn is_corruption(&self) -> bool {

@@ -36,7 +36,6 @@ pub enum ScanItem {
 pub struct DamageScan {
     reader: Reader,
     parts: VecDeque<Part>,
-    segments: usize,
     bytes: u64,
     /// Total size of the segments that have been scanned completely, in bytes.
     done: u64,
@@ -99,7 +98,6 @@ impl DamageScan {
         let shared = Arc::new(Shared::new(disk, dir, Catalog { segments, end }));
         Ok(Self {
             reader: Reader { shared },
-            segments: parts.len(),
             parts,
             bytes,
             done: 0,
@@ -121,8 +119,8 @@ impl DamageScan {
 
     /// Returns the number of segments.
     #[must_use]
-    pub const fn segments(&self) -> usize {
-        self.segments
+    pub fn segments(&self) -> usize {
+        self.reader.shared.catalog.read().segments.len()
     }
 
     /// Returns the uncompressed size of all segments, including preallocated bytes. [`Reader::size`] has the size on disk.
@@ -210,15 +208,13 @@ impl DamageScan {
     fn leave(&mut self) -> Result<Option<ScanItem>, Error> {
         let at = self.offset;
         let Some(part) = self.pop_part() else { return Ok(None) };
-        let missing = || Error::corrupt(&part.path, at, Corruption::MissingRecord);
         match part.tail {
             // Opening the journal would fail with this error, and the scan has not reported it yet.
             Some(Err(error)) if !self.is_reported => return Ok(Some(ScanItem::Damaged(error))),
             Some(Ok(end)) => {
                 let file = self.reader.shared.file(part.number)?;
-                let path = part.path.clone();
-                let segment = part.segment;
-                let bytes = Tail { path, file: file.as_ref(), segment }.written_after(end)?;
+                let bytes = Tail { path: part.path, file: file.as_ref(), segment: part.segment }
+                    .written_after(end)?;
                 let position = Position { segment: part.number, offset: end };
                 return Ok((bytes > 0).then_some(ScanItem::Torn(TornTail { position, bytes })));
             }
@@ -229,7 +225,7 @@ impl DamageScan {
         let follows = next.and_then(|next| next.first_sequence);
         match (self.sequence, follows) {
             (Some(own), Some(next)) if own != next && !self.is_reported => {
-                Ok(Some(ScanItem::Damaged(missing())))
+                Ok(Some(ScanItem::Damaged(Error::corrupt(&part.path, at, Corruption::MissingRecord))))
             }
             _ => Ok(None),
         }

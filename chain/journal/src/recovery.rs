@@ -51,7 +51,6 @@ pub(super) struct Opened {
     pub(super) identity: [u8; 16],
     pub(super) file: Arc<dyn DiskFile>,
     pub(super) segment: Segment,
-    pub(super) next_sequence: u64,
 }
 
 /// The reaction of opening a journal to damage.
@@ -115,9 +114,8 @@ pub(super) fn open(
     damaged.extend(tail.is_damaged.then_some(header.number));
     let shared = Arc::new(Shared::new(disk, dir, Catalog { segments, end }));
     shared.damaged.lock().extend(damaged);
-    let next_sequence = tail.next_sequence;
-    let opened = Opened { shared, identity: header.identity, file, segment, next_sequence };
-    Ok((opened, Recovered { first, end, records: next_sequence - 1, torn_tail }, lock))
+    let opened = Opened { shared, identity: header.identity, file, segment };
+    Ok((opened, Recovered { first, end, records: tail.next_sequence - 1, torn_tail }, lock))
 }
 
 /// Removes the files that a crash left unfinished. Returns the numbers of the remaining segments in ascending order, and

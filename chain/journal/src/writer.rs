@@ -140,8 +140,8 @@ impl Journal {
             number: recovered.end.segment,
             segment: opened.segment,
             tail: recovered.end.offset,
-            next_sequence: opened.next_sequence,
-            durability: Durability::new(opened.next_sequence - 1, opened.file, owner, lock),
+            next_sequence: recovered.records + 1,
+            durability: Durability::new(recovered.records, opened.file, owner, lock),
             buffer: Vec::new(),
         };
         Ok((journal, recovered))

@@ -207,11 +207,11 @@ fn a_full_disk_or_a_cancellation_only_postpones_compression() {
     let expected = fill(&mut journal, 1);
     let compressor = journal.compressor(GROUP);
     disk.set_capacity(journal.disk_bytes() + 4_096);
-    assert!(compress_all(&compressor).unwrap_err().is_disk_full(), "the writer's next segment comes first");
+    assert!(compress_all(&compressor).unwrap_err().is_transient(), "the writer's next segment comes first");
     disk.set_capacity(u64::MAX);
     for budget in [0, 600, 1_500] {
         disk.fail_writes_after(Some(budget));
-        assert!(compress_all(&compressor).unwrap_err().is_disk_full());
+        assert!(compress_all(&compressor).unwrap_err().is_transient());
         assert!(!has_temporary_file(&disk));
     }
     disk.fail_writes_after(None);

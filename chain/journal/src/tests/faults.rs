@@ -50,7 +50,7 @@ fn a_full_disk_leaves_the_journal_as_it_was() {
     disk.set_capacity(4096);
     for _ in 0..3 {
         let refused = journal.append(9, &payload(9, 1500)).unwrap_err();
-        assert!(refused.is_disk_full(), "{refused}");
+        assert!(refused.is_transient(), "{refused}");
     }
     // A record that still fits into the segment is appended, and survives recovery.
     append(&mut journal, 2, 100);
@@ -73,7 +73,7 @@ fn a_short_write_is_undone() {
         let before = disk.contents(&segment(1)).unwrap();
         disk.fail_writes_after(Some(written));
         let refused = journal.append(9, &payload(9, 2000)).unwrap_err();
-        assert!(refused.is_disk_full(), "{refused}");
+        assert!(refused.is_transient(), "{refused}");
         let undone = journal.append(9, b"x");
         disk.fail_writes_after(None);
         if written < 512 {
@@ -151,7 +151,7 @@ fn a_short_write_is_erased_when_space_comes_back() {
     append(&mut journal, 0, 300);
     let before = disk.contents(&segment(1)).unwrap();
     disk.fail_writes_after(Some(1500));
-    assert!(journal.append(9, &payload(9, 2000)).unwrap_err().is_disk_full());
+    assert!(journal.append(9, &payload(9, 2000)).unwrap_err().is_transient());
     assert_eq!(disk.contents(&segment(1)).unwrap(), before);
     append(&mut journal, 1, 300);
     journal.sync().unwrap();

@@ -57,10 +57,3 @@ fn assert_prefix(journal: &Journal, bytes: &[usize]) -> usize {
     }
     found.len()
 }
-
-impl Error {
-    /// Returns whether the call failed for lack of disk space.
-    fn is_disk_full(&self) -> bool {
-        matches!(self, Self::Io { source, .. } if source.kind() == std::io::ErrorKind::StorageFull)
-    }
-}

@@ -164,15 +164,11 @@ impl History {
 
     /// Returns the assets for which a block above `height` removed the account's balance.
     pub(crate) fn removed(&self, height: Height, account: AccountId) -> Vec<AssetId> {
-        let of = |past: &'_ RetainedState| {
+        let of_account = self.above(height).flat_map(|past| {
             let from = past.removed.partition_point(|(owner, _)| *owner < account);
-            past.removed[from..]
-                .iter()
-                .take_while(|(owner, _)| *owner == account)
-                .map(|(_, asset)| *asset)
-                .collect::<Vec<_>>()
-        };
-        self.above(height).flat_map(of).collect()
+            past.removed[from..].iter().take_while(move |(owner, _)| *owner == account)
+        });
+        of_account.map(|(_, asset)| *asset).collect()
     }
 
     pub(crate) const fn bytes(&self) -> usize {

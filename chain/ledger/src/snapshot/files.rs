@@ -250,10 +250,10 @@ mod tests {
             SnapshotDirectory::new(Arc::new(disk.clone()), Path::new("journal"), ChainId([7; 32]));
         for _ in 0..2 {
             disk.fail_syncs_after(Some(0));
-            directory.keep(Kind::End, 0, &5_u64).unwrap_err();
+            directory.write_once(Kind::End, 0, &5_u64).unwrap_err();
         }
         disk.fail_syncs_after(None);
-        directory.keep(Kind::End, 0, &5_u64).unwrap();
+        directory.write_once(Kind::End, 0, &5_u64).unwrap();
         directory.sync().unwrap();
         disk.power_loss(PowerLoss::Drop);
         assert_eq!(directory.read::<u64>(Kind::End, 0).unwrap(), Some(5));

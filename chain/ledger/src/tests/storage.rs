@@ -288,7 +288,7 @@ fn a_page_of_history_has_an_end() {
     let mut batch = unwritten_commits::Batch::new(applied, opened.ledger.version.tree().clone(), 0);
     for height in 1..=last.0 {
         let key = state_and_index_updates::history_key(id(1), Height(height), 0);
-        batch.enter([(
+        batch.add_run_entries([(
             state_and_index_updates::RunKey::new(Index::History, &key),
             state_and_index_updates::RunValue::new(),
         )]);

@@ -98,11 +98,9 @@ pub(super) fn checker(watch: Arc<Watchdog>, directory: PathBuf) -> impl FnMut() 
             return;
         }
         reported = true;
-        let what = format!(
-            "a database operation in {} has used {:?} of CPU time without finishing",
-            directory.display(),
-            STUCK_AFTER
-        );
+        let path = directory.display();
+        let what =
+            format!("a database operation in {path} has used {STUCK_AFTER:?} of CPU time without finishing");
         tracing::error!(what, "the state store is damaged and will be rebuilt at the next start");
         if let Err(error) = files::write_damaged(&directory, &what) {
             tracing::error!(%error, "cannot mark the state store as damaged");

@@ -3,13 +3,12 @@
 
 use super::{Backup, BackupError, MAGIC, REQUIREMENT_FILES, refused};
 use crate::data_directory::{self, journal_directory};
-use crate::error::LedgerError;
 use crate::executor::BlockExecutor;
 use crate::file_io::failed;
 use crate::options::LedgerOptions;
 use crate::snapshot::{SnapshotCatalog, SnapshotId};
 use crate::state_sync::{ChunkWriter, SnapshotRequest, SnapshotVerifier};
-use crate::tools::{Progress, Stage, ToolError, import, report_progress};
+use crate::tools::{Progress, Stage, import, report_progress};
 use crate::writer::open_watched;
 use borsh::BorshDeserialize;
 use quorate_journal::{Disk, FsDisk};
