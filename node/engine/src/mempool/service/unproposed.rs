@@ -82,8 +82,7 @@ mod tests {
         ] {
             assert_eq!(missing(&mut Unproposed::default(), transaction, &parameters), expected);
         }
-        let mut distant = Unproposed::default();
-        distant.link_bytes = Some(45_000);
+        let mut distant = Unproposed { link_bytes: Some(45_000), ..Unproposed::default() };
         assert_eq!(missing(&mut distant, long, &usual()), 4);
     }
 
