@@ -79,7 +79,7 @@ pub enum Command {
     Pay(PayArgs),
     /// Deploy, call, trace and prove Solidity contracts.
     #[command(subcommand)]
-    Contract(ContractCommand),
+    Contract(Box<ContractCommand>),
     /// Call and query the chain's replicated service.
     #[command(subcommand)]
     Service(ServiceCommand),

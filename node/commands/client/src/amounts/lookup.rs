@@ -30,11 +30,6 @@ impl Units {
         Ok(Self { session: Some(session.clone()), known: RefCell::default() })
     }
 
-    /// Adds an asset's issuer, symbol and decimals to the cache, so that no node is asked for them.
-    pub fn learn(&self, label: AssetLabel) {
-        self.known.borrow_mut().insert(label.id(), Some(label));
-    }
-
     /// Queries the state, or returns `None` if no node is available.
     pub fn ask<C: StateCall>(&self, call: C) -> Result<Option<C::Value>, Error> {
         self.session.as_ref().map_or(Ok(None), |session| session.find(call))
@@ -131,6 +126,13 @@ impl Units {
 mod tests {
     use super::*;
     use serde_json::json;
+
+    impl Units {
+        /// Adds an asset's issuer, symbol and decimals to the cache, so that no node is asked for them.
+        pub(crate) fn learn(&self, label: AssetLabel) {
+            self.known.borrow_mut().insert(label.id(), Some(label));
+        }
+    }
 
     #[test]
     fn without_a_node_only_a_new_asset_is_shown_with_its_symbol() {
