@@ -140,7 +140,7 @@ mod tests {
         assert_eq!(rate.delayed_calls.load(Ordering::Relaxed), 302);
 
         assert_eq!(delay_ms(&rate, 1, 1).await, 100, "an address with a used allowance is remembered");
-        assert_eq!(rate.clients.lock().unwrap().allowances.len(), 1, "the quiet address is forgotten");
+        assert_eq!(rate.clients.lock().allowances.len(), 1, "the quiet address is forgotten");
     }
 
     #[tokio::test(start_paused = true)]
