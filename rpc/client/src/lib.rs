@@ -113,7 +113,7 @@ pub use error::ClientError;
 pub use events::Events;
 pub use host::sdk_client;
 pub use quorate_rpc_types as types;
-pub use quorate_rpc_types::proven::{Verified, check_block, check_state};
+pub use quorate_rpc_types::proven::Verified;
 pub use quorate_rpc_types::{RpcError, Saved, SavedFork, SavedProof, Unproven};
 pub use trust_file::TrustFile;
 pub use verifying_client::VerifyingClient;

@@ -1,13 +1,10 @@
-//! Verifies a node's responses against their proofs.
+//! Derives the result of a request from a proof whose block the caller has verified.
 //!
-//! The functions in this module derive the result from the proof, and not from the readable part of the response. If the
-//! two differ, they reject the response. The text of a [`ProofError::Other`] names what the proof is really about, because
-//! its message starts with "the proof is for".
+//! The result never comes from the readable part of a node's response. If the two differ, the response is rejected.
 
-use crate::block::{BlockAnswer, BlockCall};
-use crate::error::{RpcError, Unproven};
+use crate::block::BlockCall;
 use crate::state::{StateAnswer, StateCall};
-use quorate_types::proof::{LightClient, Proof, ProofError};
+use quorate_types::proof::{Proof, ProofError};
 use quorate_types::{Height, TimestampMs};
 
 /// A verified value, with the block that proves it.
@@ -35,22 +32,16 @@ pub(crate) fn other(what: &str) -> ProofError {
     ProofError::Other(what.to_owned())
 }
 
-/// Derives a state query's result from an already verified proof, and checks the query's `min_height`.
-pub(crate) fn replay_state<C: StateCall>(call: &C, proof: &Proof) -> Result<Option<C::Value>, ProofError> {
-    let value = call.replay(proof)?;
-    check_min_height(call.options().min_height, proof)?;
-    Ok(value)
-}
-
-/// Checks that a proof's block is not below a state query's `min_height`.
+/// Derives a state query's result from a verified proof. The result is `None` if the item is proven not to exist.
 ///
 /// # Errors
-/// Fails if the block is lower.
-pub fn check_min_height(min_height: Option<Height>, proof: &Proof) -> Result<(), ProofError> {
-    if min_height.is_some_and(|wanted| proof.block.header.height < wanted) {
+/// Fails if the proof is for another query, or if its block is below the query's `min_height`.
+pub fn replay_state<C: StateCall>(call: &C, proof: &Proof) -> Result<Option<C::Value>, ProofError> {
+    let value = call.replay(proof)?;
+    if call.options().min_height.is_some_and(|wanted| proof.block.header.height < wanted) {
         return Err(other("a height below the requested min_height"));
     }
-    Ok(())
+    Ok(value)
 }
 
 /// Returns the error for a response that has no proof.
@@ -59,8 +50,8 @@ pub(crate) fn nothing() -> ProofError {
 }
 
 /// Returns the proven value if the response matches it, as `same` indicates, and an error otherwise.
-pub(crate) fn agreed<T>(proven: T, same: bool) -> Result<T, Unproven> {
-    if same { Ok(proven) } else { Err(differs().into()) }
+pub(crate) fn agreed<T>(proven: T, same: bool) -> Result<T, ProofError> {
+    if same { Ok(proven) } else { Err(differs()) }
 }
 
 /// Returns the error for a response whose readable part differs from its proof.
@@ -69,53 +60,35 @@ pub fn differs() -> ProofError {
     other("different data than the response contains")
 }
 
-/// Verifies a node's response to a state query. The verified value is `None` if the item is proven not to exist.
-///
-/// Pass error responses too, because a `not_found` error can contain a proof of absence. The light client `trusted`
-/// must already know the validator set of the response's epoch.
+/// Compares a node's response to a state query with its verified proof. `claimed` is `None` if the node has reported that the
+/// item does not exist.
 ///
 /// # Errors
-/// Returns [`Unproven::Proof`] if the proof is missing, is invalid or does not match the response. Returns
-/// [`Unproven::Rpc`] if the node returned an error without a proof.
+/// Fails in the cases of [`replay_state`], and if the response differs from the proof.
 pub fn check_state<C: StateCall>(
     call: &C,
-    answer: Result<C::Answer, RpcError>,
-    trusted: &LightClient,
-) -> Result<Verified<Option<C::Value>>, Unproven> {
-    let (claimed, proof) = match answer {
-        Ok(StateAnswer { value, height, timestamp_ms, proof, .. }) => {
-            (Some((value, height, timestamp_ms)), proof.ok_or_else(nothing)?)
+    claimed: Option<StateAnswer<C::Value>>,
+    proof: &Proof,
+) -> Result<Verified<Option<C::Value>>, ProofError> {
+    let proven = Verified::new(replay_state(call, proof)?, proof);
+    let same = match claimed {
+        Some(StateAnswer { value, height, timestamp_ms, .. }) => {
+            proven == Verified { value: Some(value), height, timestamp_ms }
         }
-        Err(error) => (None, error.proof().ok_or(error)?),
-    };
-    proof.verify(trusted)?;
-    let proven = Verified::new(replay_state(call, &proof)?, &proof);
-    let same = match (&claimed, &proven.value) {
-        (Some((claimed, height, time)), Some(value)) => {
-            claimed == value && (*height, *time) == (proven.height, proven.timestamp_ms)
-        }
-        (None, None) => true,
-        _ => false,
+        None => proven.value.is_none(),
     };
     agreed(proven, same)
 }
 
-/// Verifies a node's response to a request for a block, a transaction or receipts.
-///
-/// The light client `trusted` must already know the validator set of the response's epoch. The absence of a block or
-/// transaction cannot be proven.
+/// Compares the block, header, transaction or receipts that a node has returned with their verified proof.
 ///
 /// # Errors
-/// Returns [`Unproven::Proof`] if the proof is missing, is invalid or does not match the response.
+/// Fails if the proof is for another request, or if `claimed` differs from it.
 pub fn check_block<C: BlockCall>(
     call: &C,
-    answer: C::Answer,
-    trusted: &LightClient,
-) -> Result<Verified<C::Value>, Unproven> {
-    let BlockAnswer { value: claimed, proof } = answer;
-    let proof = proof.ok_or_else(nothing)?;
-    proof.verify(trusted)?;
-    let proven = Verified::new(call.replay(&proof)?, &proof);
-    let same = proven.value == claimed;
-    agreed(proven, same)
+    claimed: C::Value,
+    proof: &Proof,
+) -> Result<Verified<C::Value>, ProofError> {
+    let same = call.replay(proof)? == claimed;
+    agreed(Verified::new(claimed, proof), same)
 }

@@ -434,14 +434,14 @@ impl SavedProof {
         };
         let (Value::Object(claimed), Value::Object(value)) = (self.result(), &proven.value) else {
             let is_same = *self.result() == proven.value;
-            return agreed(proven, is_same);
+            return Ok(agreed(proven, is_same)?);
         };
         let block = [("height", proven.height.0.into()), ("timestamp_ms", proven.timestamp_ms.0.into())];
         let block = block.iter().filter(|_| of_state).map(|(name, value)| (*name, value));
         let mut expected = value.iter().map(|(name, value)| (name.as_str(), value)).chain(block);
         let is_same = claimed.keys().filter(|name| is_compared(name)).count() == expected.clone().count()
             && expected.all(|(name, value)| is_compared(name) && claimed.get(name) == Some(value));
-        agreed(proven, is_same)
+        Ok(agreed(proven, is_same)?)
     }
 }
 

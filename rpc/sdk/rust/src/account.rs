@@ -181,7 +181,7 @@ impl Account {
             ..self.body(steps).await?
         };
         self.client.check_transaction(&body, self.public_keys(&options.co_signers)).await?;
-        self.client.0.consent.check_steps(&body)?;
+        self.client.0.settings.consent.check_steps(&body)?;
         self.client.check_linked(&body).await?;
         Ok(Plan { body, options })
     }

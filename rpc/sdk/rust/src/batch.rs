@@ -165,7 +165,7 @@ impl Account {
                 }
                 (None, None) => {
                     let delivery =
-                        Delivery::new(origin_of(transaction.body()), Wait::InTurn, client.0.timeout)
+                        Delivery::new(origin_of(transaction.body()), Wait::InTurn, client.0.settings.timeout)
                             .may_exist(offered[position] != Offered::Refused)
                             .may_be_accepted(offered[position] == Offered::MayBeAccepted)
                             .signed_at(signed_at);
@@ -238,7 +238,7 @@ impl Client {
             path,
             content_type,
             body: encode(&transactions.to_vec()),
-            timeout: self.0.request_timeout,
+            timeout: self.0.settings.request_timeout,
         };
         let view = self.post(request).await.and_then(|response| self.decode::<BatchView>(node, &response));
         let mut offered = vec![Offered::MayBeAccepted; transactions.len()];

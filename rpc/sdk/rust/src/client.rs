@@ -1,5 +1,6 @@
 //! The client, its settings, and the state that its clones share.
 
+use crate::causes::ForkFound;
 use crate::consent_policy::Consent;
 use crate::delivery::Nonces;
 use crate::error::Error;
@@ -49,6 +50,8 @@ pub struct Settings {
     /// The function that receives the number of remaining headers, before each request for the headers that link an old block
     /// to the end of its epoch.
     pub on_headers_left: Option<fn(u64)>,
+    /// The function that receives each fork that the client finds, even if the call then succeeds or fails for another reason.
+    pub on_fork: Option<fn(&ForkFound)>,
     /// Whether [`Client::check_holds`] demands no margin before the deadline of a hash-locked hold.
     pub allow_short_deadlines: bool,
     /// Whether [`Client::check_claims`] accepts a hold from which forced transfers have taken a part.
@@ -68,8 +71,6 @@ impl Settings {
     /// Creates the default settings for the given nodes.
     #[must_use]
     pub const fn new(urls: Vec<String>) -> Self {
-        let timeout = Duration::from_secs(60);
-        let request_timeout = Duration::from_secs(10);
         Self {
             urls,
             genesis: None,
@@ -77,11 +78,12 @@ impl Settings {
             genesis_rules: 0,
             trusted_checkpoint: None,
             trust_file: None,
-            timeout,
-            request_timeout,
+            timeout: Duration::from_secs(60),
+            request_timeout: Duration::from_secs(10),
             consent: Consent::Explicit,
             on_warning: None,
             on_headers_left: None,
+            on_fork: None,
             allow_short_deadlines: false,
             allow_seized_holds: false,
             allow_unchecked_payees: false,
@@ -98,18 +100,8 @@ pub struct Client(pub(crate) Arc<Shared>);
 
 pub(crate) struct Shared {
     pub(crate) host: Box<dyn Host>,
-    pub(crate) urls: Vec<String>,
-    pub(crate) timeout: Duration,
-    pub(crate) request_timeout: Duration,
-    pub(crate) consent: Consent,
-    pub(crate) on_warning: Option<fn(&str)>,
-    pub(crate) on_headers_left: Option<fn(u64)>,
-    pub(crate) allow_short_deadlines: bool,
-    pub(crate) allow_seized_holds: bool,
-    pub(crate) allow_unchecked_payees: bool,
-    pub(crate) allow_weaker_keys: bool,
-    pub(crate) allow_stale: bool,
-    pub(crate) allow_retired_keys: bool,
+    /// The settings, without `genesis` and `light_client`, which have become `trust`.
+    pub(crate) settings: Settings,
     /// The payees whose addresses are known not to be mistyped.
     pub(crate) sound_payees: RecentAccounts,
     /// The accounts whose next signature needs no further check of consent.
@@ -120,8 +112,6 @@ pub(crate) struct Shared {
     pub(crate) preferred: AtomicUsize,
     /// The light client, if responses are verified.
     pub(crate) trust: Option<Mutex<Trust>>,
-    pub(crate) trusted_checkpoint: Option<TrustedCheckpoint>,
-    pub(crate) trust_file: Option<TrustFile>,
     /// Whether the light client has yet to take over the validator sets of the trust file.
     pub(crate) is_trust_file_unread: AtomicBool,
     pub(crate) is_saving_trust: AtomicBool,
@@ -136,7 +126,7 @@ pub(crate) struct Shared {
 
 impl std::fmt::Debug for Client {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Client").field("urls", &self.0.urls).finish_non_exhaustive()
+        f.debug_struct("Client").field("urls", &self.0.settings.urls).finish_non_exhaustive()
     }
 }
 
@@ -145,24 +135,21 @@ impl Client {
     ///
     /// # Errors
     /// Fails if there is no URL, or if a URL, the genesis document or the trusted checkpoint is invalid.
-    pub fn with_host(settings: Settings, host: impl Host) -> Result<Self, Error> {
-        let Settings {
-            urls, genesis, trusted_checkpoint, timeout, request_timeout, consent, on_warning, ..
-        } = settings;
-        if urls.is_empty() {
+    pub fn with_host(mut settings: Settings, host: impl Host) -> Result<Self, Error> {
+        if settings.urls.is_empty() {
             return Err(Error::invalid("a client needs the URL of at least one node"));
         }
-        urls.iter().try_for_each(|url| parse_url(url).map(drop))?;
-        let genesis = genesis.map(|text| Genesis::from_json(&text)).transpose();
+        settings.urls.iter().try_for_each(|url| parse_url(url).map(drop))?;
+        let genesis = settings.genesis.take().map(|text| Genesis::from_json(&text)).transpose();
         let genesis = genesis
             .map_err(|error| Error::invalid(format_args!("the genesis document is invalid: {error}")))?;
-        let unchecked = Mutex::new((0..urls.len()).filter(|_| genesis.is_some()).collect());
+        let unchecked = Mutex::new((0..settings.urls.len()).filter(|_| genesis.is_some()).collect());
         let version = genesis.as_ref().map_or(settings.genesis_rules, Genesis::rules);
         let is_trust_file_unread = settings.trust_file.is_some() && settings.light_client.is_none();
-        let light = settings.light_client.or_else(|| genesis.map(|genesis| genesis.to_light_client()));
-        let light = match (light, trusted_checkpoint) {
+        let light = settings.light_client.take().or_else(|| genesis.map(|genesis| genesis.to_light_client()));
+        let light = match (light, settings.trusted_checkpoint) {
             (Some(light), Some(checkpoint)) => Some(light.pinned(checkpoint).map_err(Error::invalid)?),
-            (None, _) if trusted_checkpoint.is_some() || settings.trust_file.is_some() => {
+            (None, checkpoint) if checkpoint.is_some() || settings.trust_file.is_some() => {
                 return Err(Error::invalid(
                     "a trusted checkpoint or a trust file needs the genesis document too",
                 ));
@@ -171,26 +158,13 @@ impl Client {
         };
         Ok(Self(Arc::new(Shared {
             host: Box::new(host),
-            urls,
-            timeout,
-            request_timeout,
-            consent,
-            on_warning,
-            on_headers_left: settings.on_headers_left,
-            allow_short_deadlines: settings.allow_short_deadlines,
-            allow_seized_holds: settings.allow_seized_holds,
-            allow_unchecked_payees: settings.allow_unchecked_payees,
-            allow_weaker_keys: settings.allow_weaker_keys,
-            allow_stale: settings.allow_stale,
-            allow_retired_keys: settings.allow_retired_keys,
+            settings,
             sound_payees: RecentAccounts::default(),
             consent_checked: RecentAccounts::default(),
             unchecked,
             preferred: AtomicUsize::new(0),
             chain: light.as_ref().map_or_else(OnceLock::new, |light| light.chain().into()),
             trust: light.map(|light| Mutex::new(Trust::new(light))),
-            trusted_checkpoint,
-            trust_file: settings.trust_file,
             is_trust_file_unread: is_trust_file_unread.into(),
             is_saving_trust: AtomicBool::new(false),
             nonces: Mutex::default(),
@@ -236,7 +210,7 @@ impl Client {
 
     /// Returns the reading of the host's clock at which a call that starts now runs out of time.
     pub(crate) fn deadline(&self) -> Duration {
-        self.0.host.elapsed().saturating_add(self.0.timeout)
+        self.0.host.elapsed().saturating_add(self.0.settings.timeout)
     }
 
     pub(crate) fn time_left(&self, deadline: Duration) -> Duration {
@@ -244,6 +218,6 @@ impl Client {
     }
 
     pub(crate) fn unavailable(&self, node: usize, cause: impl std::fmt::Display) -> Error {
-        Error::no_response(&self.0.urls[node], cause.to_string().into())
+        Error::no_response(&self.0.settings.urls[node], cause.to_string().into())
     }
 }

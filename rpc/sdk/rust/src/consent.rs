@@ -42,7 +42,7 @@ impl Client {
     /// Fails with the reason `consent_refused`, or if an account cannot be read. That includes an account that the node does not
     /// have, because the node may lag behind the one that receives the transaction.
     pub async fn check_consent(&self, body: &TransactionBody, signers: &[PublicKey]) -> Result<(), Error> {
-        self.0.consent.check_steps(body)?;
+        self.0.settings.consent.check_steps(body)?;
         for account in consenting(body) {
             self.check_first_signature(account, signers).await?;
         }
@@ -58,7 +58,7 @@ impl Client {
         if signers.is_empty() || self.0.consent_checked.contains(id) {
             return Ok(());
         }
-        let consent = self.0.consent;
+        let consent = self.0.settings.consent;
         let account = match self.existing_account(id).await {
             Ok(account) => account,
             // Before the first block, all accounts come from the genesis document, so no stranger has registered one.

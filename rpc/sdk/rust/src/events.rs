@@ -72,7 +72,7 @@ impl Client {
         let call =
             PollEvents { query: query.to_owned(), since, wait_ms: if since.is_some() { WAIT_MS } else { 0 } };
         let mut attempts = Attempts::new(self);
-        let mut warn_once = self.0.on_warning;
+        let mut warn_once = self.0.settings.on_warning;
         loop {
             let error = match self.page_at_node(attempts.node, &call).await {
                 Ok(page) => {

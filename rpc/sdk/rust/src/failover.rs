@@ -123,7 +123,7 @@ impl Client {
         } else {
             Duration::from_millis(params["wait_ms"].as_u64().unwrap_or(0))
         };
-        let timeout = self.0.request_timeout.saturating_add(wait);
+        let timeout = self.0.settings.request_timeout.saturating_add(wait);
         let response = self.post_call(node, method, params, timeout).await?;
         let result = self.decode_result(node, &response)?;
         if needs_check {
@@ -136,13 +136,14 @@ impl Client {
     /// Checks that a node reports the chain id of the genesis document. A refusal of the request is no error, because a
     /// gateway may allow only the methods that its applications call.
     async fn check_chain_id(&self, node: usize) -> Result<(), Error> {
-        let response = self.post_call(node, StatusOf::METHOD, &json!({}), self.0.request_timeout).await?;
+        let response =
+            self.post_call(node, StatusOf::METHOD, &json!({}), self.0.settings.request_timeout).await?;
         match self.decode_result::<Value>(node, &response) {
             Ok(status) if status["chain_id"] == json!(self.0.chain.get()) => {
                 lock(&self.0.unchecked).remove(&node);
                 Ok(())
             }
-            Ok(_) => Err(Error::wrong_chain(&self.0.urls[node])),
+            Ok(_) => Err(Error::wrong_chain(&self.0.settings.urls[node])),
             Err(error) if is_refusal(&response, &error) => Ok(()),
             Err(error) if error.is_node_specific() => Err(error),
             // The caller's own request was not sent, so another node may still answer it.
@@ -171,7 +172,11 @@ impl Client {
 
     pub(crate) async fn post(&self, request: Request) -> Result<Response, Error> {
         let node = request.node;
-        self.0.host.request(request).await.map_err(|error| Error::no_response(&self.0.urls[node], error))
+        self.0
+            .host
+            .request(request)
+            .await
+            .map_err(|error| Error::no_response(&self.0.settings.urls[node], error))
     }
 
     pub(crate) fn decode<T: DeserializeOwned>(&self, node: usize, response: &Response) -> Result<T, Error> {
@@ -185,7 +190,7 @@ impl Client {
 
     /// Creates the error for an HTTP response that is not the API's response to the request.
     pub(crate) fn invalid_response(&self, node: usize, status: u16, problem: &str) -> Error {
-        let url = &self.0.urls[node];
+        let url = &self.0.settings.urls[node];
         let cause = InvalidResponse { url: url.clone(), status, problem: problem.to_owned() };
         Error::no_response(url, RequestError::new(cause, true))
     }
@@ -195,7 +200,7 @@ impl Client {
     }
 
     pub(crate) fn node_after(&self, node: usize) -> usize {
-        (node + 1) % self.0.urls.len()
+        (node + 1) % self.0.settings.urls.len()
     }
 
     /// Stops preferring a node, and returns the next one. Concurrent failures of the same node advance only once.
@@ -237,13 +242,13 @@ impl<'a> Attempts<'a> {
             (!error.is_wrong_url(), error.kind() != ErrorKind::Unavailable, error.is_temporary())
         };
         let error = self.error.take().filter(|earlier| rank(earlier) >= rank(&error)).unwrap_or(error);
-        if !self.failures.is_multiple_of(client.0.urls.len()) {
+        if !self.failures.is_multiple_of(client.0.settings.urls.len()) {
             self.error = Some(error);
             return Ok(());
         }
         if !error.is_temporary()
             || error.reason() == Some("behind")
-            || self.failures == ROUNDS * client.0.urls.len()
+            || self.failures == ROUNDS * client.0.settings.urls.len()
         {
             return Err(error);
         }

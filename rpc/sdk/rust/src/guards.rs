@@ -24,7 +24,7 @@ impl Client {
     }
 
     pub(crate) async fn check_key_changes(&self, body: &TransactionBody) -> Result<(), Error> {
-        for step in body.instructions.iter().filter(|_| !self.0.allow_weaker_keys) {
+        for step in body.instructions.iter().filter(|_| !self.0.settings.allow_weaker_keys) {
             if let Instruction::SetAccountKeys { account, keys, threshold } = &step.instruction
                 && let Some(present) = self.present_account(*account).await?
                 // Skip a transaction whose nonce is already used, because it is only being submitted again. The nonce 0

@@ -11,7 +11,8 @@ use crate::lock::lock;
 use crate::trust::Trust;
 use quorate_rpc_types::block::HeaderView;
 use quorate_rpc_types::search::Blockchain;
-use quorate_types::proof::ProofError;
+use quorate_rpc_types::state::PER_PAGE_MAX;
+use quorate_types::proof::{LightClient, ProofError};
 use quorate_types::{CertifiedHeader, Height};
 use std::sync::Mutex;
 use std::time::Duration;
@@ -24,14 +25,19 @@ const PAUSE: Duration = Duration::from_secs(1);
 const MANY_HEADERS: u64 = 10_000;
 
 impl Client {
-    /// Checks that `end`, the last block of an epoch, descends from `block`. It downloads the headers between them from `node`.
+    /// Checks that the last block of `block`'s epoch descends from it, if `light` knows that epoch's end and the client does not
+    /// allow retired keys. It downloads the headers between the two from `node`.
     pub(crate) async fn check_ancestor(
         &self,
         trust: &Mutex<Trust>,
         node: usize,
+        light: &LightClient,
         block: &CertifiedHeader,
-        end: &CertifiedHeader,
     ) -> Result<(), Error> {
+        let Some(end) = light.last_of(block.header.epoch).filter(|_| !self.0.settings.allow_retired_keys)
+        else {
+            return Ok(());
+        };
         let wanted = block.header.height;
         let unlinked = || {
             let end = end.header.height;
@@ -42,7 +48,7 @@ impl Client {
         };
         let mut known = lock(trust).ancestors.nearest(wanted, Ancestor::of(end));
         if let (Some(warn), count @ MANY_HEADERS..) =
-            (self.0.on_warning, known.height.0.saturating_sub(wanted.0))
+            (self.0.settings.on_warning, known.height.0.saturating_sub(wanted.0))
         {
             warn(&format!(
                 "downloading {count} headers to verify block {wanted}, because the keys that signed it are retired. To rely \
@@ -50,11 +56,13 @@ impl Client {
             ));
         }
         while known.height > wanted {
-            if let Some(report) = self.0.on_headers_left {
-                report(known.height.0 - wanted.0);
+            let left = known.height.0 - wanted.0;
+            if let Some(report) = self.0.settings.on_headers_left {
+                report(left);
             }
             let page = self.headers(node, wanted.next(), known.height).await?;
-            if page.is_empty() {
+            // With short pages, a node could make the download take a hundred times as long.
+            if page.len() as u64 != left.min(PER_PAGE_MAX.into()) {
                 return Err(unlinked().into());
             }
             for HeaderView { header, .. } in page {

@@ -114,7 +114,7 @@ impl Client {
         for step in body.instructions.iter() {
             if let Some(HashLock::Create { deadline_ms, .. }) = HashLock::of(&step.instruction)
                 && let Some(id) = hold_id(step, body.account)
-                && !self.0.allow_short_deadlines
+                && !self.0.settings.allow_short_deadlines
             {
                 Box::pin(self.check_creation(body, id, deadline_ms)).await?;
             }
@@ -164,7 +164,7 @@ impl Client {
         if let Some(cause) = claim.certain_failure(&hold, found.timestamp_ms) {
             return Err(Error::invalid(format_args!("{cause}. {LOSS}")));
         }
-        if hold.seized != Amount(0) && !self.0.allow_seized_holds {
+        if hold.seized != Amount(0) && !self.0.settings.allow_seized_holds {
             let message = format!(
                 "forced transfers have left only {} of the hold's {} units. To claim that rest, allow seized holds",
                 hold.remaining, hold.amount
@@ -172,7 +172,7 @@ impl Client {
             return Err(Error::refused("seized_hold", message));
         }
         if self.ms_until(hold.deadline_ms, found.timestamp_ms) < CLAIM_MARGIN_MS
-            && !self.0.allow_short_deadlines
+            && !self.0.settings.allow_short_deadlines
         {
             return Err(short_deadline(&format!(
                 "a claim needs at least ten minutes until the hold's deadline, which is {}. {LOSS}",

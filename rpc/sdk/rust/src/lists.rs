@@ -162,7 +162,7 @@ impl Client {
         min_height: Height,
     ) -> Result<T, Error> {
         let page: Value = self.call_node(node, method, params).await?;
-        let stale = Deserialize::deserialize(&page["stale"]).ok().filter(|_| !self.0.allow_stale);
+        let stale = Deserialize::deserialize(&page["stale"]).ok().filter(|_| !self.0.settings.allow_stale);
         ReadOptions::default().check_current(stale)?;
         // A statement has no `height`. Its cursor names the closing block, which the node checks itself.
         if let Some(height) = page["height"].as_u64().filter(|height| *height < min_height.0) {

@@ -58,7 +58,7 @@ impl<C: Call> Answers<'_, C> {
             .map(|(id, call)| json!({ "jsonrpc": "2.0", "id": id, "method": C::METHOD, "params": call }));
         let body = json!(Vec::from_iter(calls)).to_string().into_bytes();
         let node = client.preferred_node();
-        let timeout = client.0.request_timeout;
+        let timeout = client.0.settings.request_timeout;
         let response =
             client.post(Request { node, path: "/", content_type: "application/json", body, timeout }).await?;
         let replies: Vec<Reply<C::Answer>> = client.decode(node, &response)?;

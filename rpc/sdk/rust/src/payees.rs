@@ -40,7 +40,7 @@ impl Client {
     }
 
     pub(crate) fn check_spendable<'a>(&self, mut steps: impl Iterator<Item = &'a Step>) -> Result<(), Error> {
-        if self.0.allow_unchecked_payees {
+        if self.0.settings.allow_unchecked_payees {
             return Ok(());
         }
         steps.try_for_each(|step| check_spendable(&step.instruction)).map_err(refusal)
@@ -56,7 +56,7 @@ impl Client {
     }
 
     async fn check_accounts_exist(&self, payees: BTreeSet<AccountId>) -> Result<(), Error> {
-        if self.0.allow_unchecked_payees {
+        if self.0.settings.allow_unchecked_payees {
             return Ok(());
         }
         let unconfirmed = |cause| {

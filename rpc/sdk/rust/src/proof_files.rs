@@ -4,6 +4,7 @@ use crate::client::Client;
 use crate::error::Error;
 use quorate_rpc_types::block::{HeaderAt, Tx};
 use quorate_rpc_types::folder::FileView;
+use quorate_rpc_types::proven::Verified;
 use quorate_rpc_types::{At, SAVED_BYTES_MAX, SavedProof, Unproven};
 use quorate_types::AccountId;
 use quorate_types::proof::{LightClient, Proof, ProofError};
@@ -37,7 +38,7 @@ impl Client {
             Err(error) => Err(error.rpc().filter(|rpc| rpc.proof().is_some()).cloned().ok_or(error)?),
         };
         let mut saved = SavedProof::new(method, request, answer);
-        if !self.0.allow_stale {
+        if !self.0.settings.allow_stale {
             saved.check_current()?;
         }
         if let Some((folder, file)) = saved.file() {
@@ -59,20 +60,27 @@ impl Client {
         Ok(saved)
     }
 
-    /// Verifies a proof file if the client has a genesis document. Unlike an offline check, this also rejects a block that
-    /// retired keys have forged.
-    async fn verify_saved(&self, node: usize, saved: &SavedProof) -> Result<(), Error> {
-        let (Some(trust), Some(known)) = (&self.0.trust, self.light_client().await?) else { return Ok(()) };
-        match saved.verify(LightClient::clone(&known)).and_then(|_| saved.blocks()) {
-            Ok(blocks) => {
-                for block in &blocks {
-                    self.verify_block(trust, node, block, Ok(())).await?;
-                }
-                Ok(())
-            }
-            Err(Unproven::Proof(error)) => Err(self.explain_rejection(node, &known, error).await),
-            Err(error) => Err(Error::unverified(error)),
+    /// Verifies a proof file, and returns the proven response, or `None` if the client has no genesis document. Unlike an
+    /// offline check, this also rejects a block that retired keys have forged.
+    pub(crate) async fn verify_saved(
+        &self,
+        node: usize,
+        saved: &SavedProof,
+    ) -> Result<Option<Verified<Value>>, Error> {
+        let (Some(trust), Some(known)) = (&self.0.trust, self.light_client().await?) else { return Ok(None) };
+        let mut light = LightClient::clone(&known);
+        let verified = match saved.verify_learning(&mut light) {
+            Ok(verified) => verified,
+            Err(Unproven::Proof(error)) => return Err(self.explain_rejection(node, &known, error).await),
+            Err(error) => return Err(Error::unverified(error)),
+        };
+        for block in saved.blocks().map_err(Error::unverified)? {
+            self.check_ancestor(trust, node, &light, &block).await?;
         }
+        if light.epoch() > known.epoch() {
+            self.adopt(trust, light).await?;
+        }
+        Ok(Some(verified))
     }
 
     /// Fetches the proof of the transaction that wrote a file in a shared folder (a file tree on the chain).

@@ -5,7 +5,7 @@ use crate::delivery::require_proof;
 use crate::error::{Error, ErrorKind};
 use quorate_rpc_types::block::BlockCall;
 use quorate_rpc_types::node::HealthStatus;
-use quorate_rpc_types::proven::{Verified, check_min_height};
+use quorate_rpc_types::proven::{Verified, replay_state};
 use quorate_rpc_types::state::{StateAnswer, StateCall};
 use quorate_rpc_types::{At, RpcError};
 use quorate_types::TimestampMs;
@@ -78,7 +78,7 @@ impl Client {
         &self,
         call: C,
     ) -> Result<Verified<Option<C::Value>>, Error> {
-        self.read_state(call, self.0.allow_stale).await
+        self.read_state(call, self.0.settings.allow_stale).await
     }
 
     pub(crate) async fn read_state<C: StateCall>(
@@ -137,24 +137,20 @@ impl Client {
         let proof = require_proof(proof)?;
         self.verify(node, &proof, (call.options().height == At::Latest).then_some(&*known)).await?;
         self.check_form(call, &proof)?;
-        Ok((self.replay_state(call, &proof)?, stale))
+        self.check_age(call.options().max_age_ms, &proof)?;
+        Ok((Verified::new(replay_state(call, &proof)?, &proof), stale))
     }
 
-    /// Derives the result of a state query from a verified proof, and checks that the block is as recent as the query demands.
-    pub(crate) fn replay_state<C: StateCall>(
-        &self,
-        call: &C,
-        proof: &Proof,
-    ) -> Result<Verified<Option<C::Value>>, ProofError> {
+    /// Checks that the block of a proof is as recent as a query's `max_age_ms` demands.
+    pub(crate) fn check_age(&self, max_age_ms: Option<u64>, proof: &Proof) -> Result<(), ProofError> {
         // The age is measured with the local clock, because the node's value is not proven.
         let age = self.0.host.unix_ms().saturating_sub(proof.block.header.timestamp_ms.0);
-        if let Some(max) = call.options().max_age_ms.filter(|max| age > *max) {
+        if let Some(max) = max_age_ms.filter(|max| age > *max) {
             return Err(ProofError::Other(format!(
                 "a block that is {age} ms old, but max_age_ms allows only {max} ms"
             )));
         }
-        check_min_height(call.options().min_height, proof)?;
-        Ok(Verified::new(call.replay(proof)?, proof))
+        Ok(())
     }
 
     /// Reads a block, a header, a transaction or receipts. The response is verified if the client has a genesis document.
@@ -173,8 +169,7 @@ impl Client {
         call: &C,
     ) -> Result<Verified<C::Value>, Error> {
         let proof = self.verified_proof(node, call).await?;
-        let header = &proof.block.header;
-        Ok(Verified { value: call.replay(&proof)?, height: header.height, timestamp_ms: header.timestamp_ms })
+        Ok(Verified::new(call.replay(&proof)?, &proof))
     }
 
     /// Returns the verified proof in one node's response. The caller must check what it is a proof of.

@@ -33,7 +33,7 @@ impl Transport for Route {
     type Error = Error;
 
     fn nodes(&self) -> (usize, usize) {
-        (self.client.preferred_node(), self.client.0.urls.len())
+        (self.client.preferred_node(), self.client.0.settings.urls.len())
     }
 
     async fn call<C: Call + Send>(&mut self, node: usize, call: C) -> Result<C::Answer, Error> {

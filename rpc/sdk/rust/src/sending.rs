@@ -106,7 +106,8 @@ impl Account {
             let transaction = sign(TransactionBody { nonce: reserved.nonce, ..body }).await?;
             // An interactive call gets the whole timeout again, because a person may have taken long to approve the
             // signature.
-            let timeout = if sending.fail_fast { client.0.timeout } else { client.time_left(deadline) };
+            let timeout =
+                if sending.fail_fast { client.0.settings.timeout } else { client.time_left(deadline) };
             let delivery = sending.delivery(origin, timeout).signed_at(signed_at);
             if let Some(sent) = self.deliver(reserved, &transaction, delivery).await? {
                 return Ok(sent);
@@ -147,7 +148,7 @@ impl Account {
     pub async fn skip_nonce(&self, nonce: Nonce) -> Result<bool, Error> {
         let client = &self.client;
         let transaction = &self.empty_transaction(nonce).await?;
-        let delivery = Delivery::new(Origin::Guarded, Wait::InTurn, client.0.timeout);
+        let delivery = Delivery::new(Origin::Guarded, Wait::InTurn, client.0.settings.timeout);
         match client.deliver(delivery, transaction).await {
             Ok(_) => Ok(true),
             Err(undelivered)
@@ -180,7 +181,8 @@ impl Client {
         is_idempotent: bool,
     ) -> Result<Sent, Error> {
         self.check_holds(transaction.body()).await?;
-        let delivered = self.deliver(sending.delivery(Origin::Fixed, self.0.timeout), transaction).await;
+        let delivered =
+            self.deliver(sending.delivery(Origin::Fixed, self.0.settings.timeout), transaction).await;
         self.finish(transaction, delivered, is_idempotent).await
     }
 

@@ -91,7 +91,7 @@ impl Client {
     /// Asks all nodes for their latest result, and again for that of one height if they differ.
     async fn query_once(&self, trust: &Mutex<Trust>, call: &ServiceQuery) -> Result<ServiceQueryView, Error> {
         let first = self.preferred_node();
-        let count = self.0.urls.len();
+        let count = self.0.settings.urls.len();
         let ask_all = |height| {
             let mut call = call.clone();
             call.height = height;

@@ -6,8 +6,8 @@ use crate::error::Error;
 use crate::host::BoxFuture;
 use crate::reads::absence;
 use quorate_rpc_types::block::{BlockAnswer, BlockCall};
-use quorate_rpc_types::proven::{Verified, differs};
-use quorate_rpc_types::state::{StateAnswer, StateCall};
+use quorate_rpc_types::proven::{Verified, check_block, check_state};
+use quorate_rpc_types::state::StateCall;
 use quorate_rpc_types::{At, SavedProof};
 use quorate_types::Epoch;
 use quorate_types::proof::Proof;
@@ -43,20 +43,16 @@ impl<'a> SingleNode<'a> {
     ) -> Result<Verified<Option<C::Value>>, Error> {
         let call = call.proven();
         let known = self.0.light_client().await?.filter(|_| call.options().height == At::Latest);
-        let (claimed, proof, stale) = match self.0.ask_node(FIRST, &call).await {
-            Ok(StateAnswer { value, height, timestamp_ms, proof, stale, .. }) => {
-                (Some(Verified { value: Some(value), height, timestamp_ms }), require_proof(proof)?, stale)
-            }
+        let (proof, stale, claimed) = match self.0.ask_node(FIRST, &call).await {
+            Ok(mut answer) => (require_proof(answer.proof.take())?, answer.stale, Some(answer)),
             Err(error) => {
                 let absence = absence(error)?;
-                (None, absence.proof().ok_or_else(|| absence.clone())?, absence.stale())
+                (absence.proof().ok_or_else(|| absence.clone())?, absence.stale(), None)
             }
         };
         self.0.verify(FIRST, &proof, known.as_deref()).await?;
-        let found = self.0.replay_state(&call, &proof)?;
-        if !claimed.map_or(found.value.is_none(), |claimed| claimed == found) {
-            return Err(differs().into());
-        }
+        self.0.check_age(call.options().max_age_ms, &proof)?;
+        let found = check_state(&call, claimed, &proof)?;
         call.options().check_current(stale.filter(|_| !allow_stale))?;
         Ok(found)
     }
@@ -71,10 +67,7 @@ impl<'a> SingleNode<'a> {
         let BlockAnswer { value: claimed, proof } = self.0.ask_node(FIRST, &call).await?;
         let proof = require_proof(proof)?;
         self.0.verify(FIRST, &proof, known.as_deref()).await?;
-        if call.replay(&proof)? != claimed {
-            return Err(differs().into());
-        }
-        Ok(Verified::new(claimed, &proof))
+        Ok(check_block(&call, claimed, &proof)?)
     }
 
     /// Verifies a proof that came from this node. The caller must check what it is a proof of.
@@ -83,6 +76,17 @@ impl<'a> SingleNode<'a> {
     /// Fails if the proof is invalid, or if the node does not supply the validator set changes and headers that it needs.
     pub async fn verify(self, proof: &Proof) -> Result<(), Error> {
         self.0.verify(FIRST, proof, None).await
+    }
+
+    /// Verifies a proof file that came from this node. Returns the proven response, or `None` if the client verifies nothing.
+    ///
+    /// # Errors
+    /// Fails in the same cases as [`Self::verify`], and if the file is malformed.
+    pub fn verify_saved(
+        self,
+        saved: &'a SavedProof,
+    ) -> BoxFuture<'a, Result<Option<Verified<Value>>, Error>> {
+        Box::pin(self.0.verify_saved(FIRST, saved))
     }
 
     /// Downloads and verifies all validator set changes that the node has, and saves them in the trust file.

@@ -40,7 +40,7 @@ impl Client {
                 Err(_) if unknown.is_some() => attempts.node = self.node_after(attempts.node),
                 Err(error) => attempts.failed(error).await?,
             }
-            if unknown.is_some() && asked >= self.0.urls.len() {
+            if unknown.is_some() && asked >= self.0.settings.urls.len() {
                 break;
             }
         }
@@ -97,7 +97,9 @@ impl Client {
         loop {
             match self.payment_at_node(attempts.node, sender, key).await {
                 // Another node may still have the receipt.
-                Ok(Ok(Payment { status: Status::Open(_), .. })) if pruned + 1 < self.0.urls.len() => {
+                Ok(Ok(Payment { status: Status::Open(_), .. }))
+                    if pruned + 1 < self.0.settings.urls.len() =>
+                {
                     (pruned, attempts.node) = (pruned + 1, self.node_after(attempts.node));
                 }
                 Ok(found) => return Ok(found),

@@ -37,13 +37,13 @@ impl Client {
 
     /// Takes over the validator sets of the trust file, or creates that file, unless an earlier call has done so.
     pub(crate) async fn open_trust_file(&self) -> Result<(), Error> {
-        let (Some(file), Some(trust)) = (&self.0.trust_file, &self.0.trust) else { return Ok(()) };
+        let (Some(file), Some(trust)) = (&self.0.settings.trust_file, &self.0.trust) else { return Ok(()) };
         if !self.0.is_trust_file_unread.load(Ordering::Acquire) {
             return Ok(());
         }
         let known = Arc::clone(&lock(trust).light);
         let mut stored = Box::pin(file.load(&known)).await?;
-        if let Some(checkpoint) = self.0.trusted_checkpoint {
+        if let Some(checkpoint) = self.0.settings.trusted_checkpoint {
             let conflict = |error| file.error(format!("it conflicts with the trusted checkpoint: {error}"));
             stored = stored.pinned(checkpoint).map_err(conflict)?;
         }
@@ -57,7 +57,7 @@ impl Client {
     /// could otherwise replace a later epoch with an earlier one.
     fn save_trust<'a>(&'a self, light: &'a LightClient) -> BoxFuture<'a, Result<(), Error>> {
         Box::pin(async move {
-            let Some(file) = &self.0.trust_file else { return Ok(()) };
+            let Some(file) = &self.0.settings.trust_file else { return Ok(()) };
             while self.0.is_saving_trust.swap(true, Ordering::Acquire) {
                 self.0.host.sleep(SAVE_PAUSE).await;
             }
@@ -87,7 +87,7 @@ impl Client {
 
     /// Verifies that a block belongs to the chain. An error in `is_current` is returned after the check of the signatures,
     /// which may give evidence of a fork, and before the download of any headers.
-    pub(crate) fn verify_block<'a>(
+    fn verify_block<'a>(
         &'a self,
         trust: &'a Mutex<Trust>,
         node: usize,
@@ -103,9 +103,7 @@ impl Client {
                 return Err(self.explain_rejection(node, &light, error).await);
             }
             is_current?;
-            if let Some(end) = light.last_of(block.header.epoch).filter(|_| !self.0.allow_retired_keys) {
-                self.check_ancestor(trust, node, block, end).await?;
-            }
+            self.check_ancestor(trust, node, &light, block).await?;
             let mut trust = lock(trust);
             if Arc::ptr_eq(&trust.light, &light) {
                 trust.verified = Some(block.clone());
@@ -140,6 +138,15 @@ impl Client {
         if light.pin_ahead().is_some() {
             return Ok(known);
         }
+        self.adopt(trust, light).await
+    }
+
+    /// Saves a light client that has verified further validator set changes, and returns the one that is now current.
+    pub(crate) async fn adopt(
+        &self,
+        trust: &Mutex<Trust>,
+        light: LightClient,
+    ) -> Result<Arc<LightClient>, Error> {
         self.save_trust(&light).await?;
         Ok(lock(trust).advance(light))
     }
@@ -171,8 +178,12 @@ impl Client {
             let fork = if may_be_fork { self.find_fork(node, known).await } else { None };
             match fork.unwrap_or(error) {
                 ProofError::Fork(fork) => {
-                    let trust_file = self.0.trust_file.as_ref().map(|file| file.path().to_owned());
-                    Error::fork(ForkFound { fork, trusted: Arc::clone(known), trust_file })
+                    let trust_file = self.0.settings.trust_file.as_ref().map(|file| file.path().to_owned());
+                    let found = ForkFound { fork, trusted: Arc::clone(known), trust_file };
+                    if let Some(report) = self.0.settings.on_fork {
+                        report(&found);
+                    }
+                    Error::fork(found)
                 }
                 error if may_be_fork => Error::from(error)
                     .with_note("If all nodes fail, check that the genesis document is this chain's"),

@@ -4,10 +4,9 @@ use crate::http::client::{call, result};
 use crate::http::node::{
     CHAIN, LAST_OF_EPOCH, Node, alice, bob, body, carol, key, next_validators, payment, validators,
 };
-use quorate_rpc_client::{
-    Client, ClientError, RpcError, SavedProof, Unproven, VerifyingClient, check_block, check_state,
-};
+use quorate_rpc_client::{Client, ClientError, RpcError, SavedProof, Unproven, VerifyingClient};
 use quorate_rpc_types::block::{Block, BlockByHash, BlockCall, BlockResults, HeaderAt, Light, LightView, Tx};
+use quorate_rpc_types::proven::{check_block, check_state};
 use quorate_rpc_types::state::{
     Account, ConsensusParams, Data, Document, QueryState, SeatOf, StateCall, Validators,
 };
@@ -60,11 +59,15 @@ fn of_state<C: StateCall + 'static>(node: &Node, asked: C) -> (String, Judge) {
     let text = call(node, C::METHOD, &json!(asked)).to_string();
     let judge = move |text: &str| {
         let answer: Value = serde_json::from_str(text).ok()?;
-        let answer = match answer.get("result") {
-            Some(result) => Ok(serde_json::from_value::<C::Answer>(result.clone()).ok()?),
-            None => Err(serde_json::from_value::<RpcError>(answer.get("error")?.clone()).ok()?),
+        let (proof, claimed) = match answer.get("result") {
+            Some(result) => {
+                let claimed = serde_json::from_value::<C::Answer>(result.clone()).ok()?;
+                (claimed.proof.clone()?, Some(claimed))
+            }
+            None => (serde_json::from_value::<RpcError>(answer.get("error")?.clone()).ok()?.proof()?, None),
         };
-        let verified = check_state(&asked, answer, &trusted()).ok()?;
+        proof.verify(&trusted()).ok()?;
+        let verified = check_state(&asked, claimed, &proof).ok()?;
         Some(json!([verified.value, verified.height, verified.timestamp_ms]).to_string())
     };
     (text, Box::new(judge))
@@ -76,7 +79,9 @@ fn of_block<C: BlockCall + 'static>(node: &Node, asked: C) -> (String, Judge) {
     let judge = move |text: &str| {
         let answer: Value = serde_json::from_str(text).ok()?;
         let answer = serde_json::from_value::<C::Answer>(answer.get("result")?.clone()).ok()?;
-        let verified = check_block(&asked, answer, &trusted()).ok()?;
+        let proof = answer.proof?;
+        proof.verify(&trusted()).ok()?;
+        let verified = check_block(&asked, answer.value, &proof).ok()?;
         Some(json!([verified.value, verified.height, verified.timestamp_ms]).to_string())
     };
     (text, Box::new(judge))

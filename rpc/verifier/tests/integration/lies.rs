@@ -216,11 +216,15 @@ impl<C: StateCall + Clone> Question for OfState<C> {
     }
 
     fn believed(&self, answer: &Value, light: &LightClient) -> Option<(Height, Value)> {
-        let answer = match parts(answer)? {
-            Ok(result) => Ok(serde_json::from_value::<C::Answer>(result.clone()).ok()?),
-            Err(error) => Err(error),
+        let (proof, claimed) = match parts(answer)? {
+            Ok(result) => {
+                let claimed = serde_json::from_value::<C::Answer>(result.clone()).ok()?;
+                (claimed.proof.clone()?, Some(claimed))
+            }
+            Err(error) => (error.proof()?, None),
         };
-        let found = check_state(&self.0, answer, light).ok()?;
+        proof.verify(light).ok()?;
+        let found = check_state(&self.0, claimed, &proof).ok()?;
         Some((found.height, json!(found.value)))
     }
 }
@@ -273,7 +277,9 @@ impl<C: BlockCall + Clone> Question for OfBlock<C> {
 
     fn believed(&self, answer: &Value, light: &LightClient) -> Option<(Height, Value)> {
         let answer = serde_json::from_value::<C::Answer>(parts(answer)?.ok()?.clone()).ok()?;
-        let found = check_block(&self.0, answer, light).ok()?;
+        let proof = answer.proof?;
+        proof.verify(light).ok()?;
+        let found = check_block(&self.0, answer.value, &proof).ok()?;
         Some((found.height, json!(found.value)))
     }
 }

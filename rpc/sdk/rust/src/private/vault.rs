@@ -37,7 +37,7 @@ impl Client {
     /// # Errors
     /// Fails if `node` has several URLs, or if it would use plain HTTP to a host other than loopback.
     pub fn vault(&self, node: Self) -> Result<Vault, Error> {
-        let [url] = &node.0.urls[..] else {
+        let [url] = &node.0.settings.urls[..] else {
             return Err(Error::invalid("a vault has exactly one URL, because private calls never fail over"));
         };
         if !is_confidential_url(url) {
@@ -82,7 +82,7 @@ impl Vault {
         let node = &self.node;
         let deadline = self.node.deadline();
         loop {
-            let timeout = node.time_left(deadline).max(node.0.request_timeout);
+            let timeout = node.time_left(deadline).max(node.0.settings.request_timeout);
             let error = match self.read(&node.post_call(0, method, params, timeout).await?) {
                 Ok(answer) => return Ok(answer),
                 Err(error) => error,
@@ -112,7 +112,7 @@ impl Vault {
 
     /// Creates the error for a response that does not answer the request.
     pub(super) fn mismatch(&self, cause: &str) -> Error {
-        let url = &self.node.0.urls[0];
+        let url = &self.node.0.settings.urls[0];
         Error::new(ErrorKind::Unverified, format_args!("the vault at {url} returned {cause}"))
     }
 }
