@@ -96,8 +96,8 @@ impl ClientError {
     pub fn is_transient(&self) -> bool {
         match self {
             Self::Unreachable { source, .. } => rejected_certificate(source).is_none(),
-            // A proxy returns these statuses while the node behind it is down.
-            Self::NotANode { status: 502..=504, .. } => true,
+            // A proxy returns these statuses while it is overloaded, or while the node behind it is down.
+            Self::NotANode { status: 408 | 429 | 500.., .. } => true,
             Self::Rpc(error) => error.retry_after().is_some(),
             Self::Sdk(error) => error.is_temporary(),
             Self::Url(_)

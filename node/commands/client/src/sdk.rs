@@ -141,8 +141,6 @@ fn cause(error: &quorate_sdk::Error) -> Error {
     }
     match ClientError::from(error.clone()) {
         ClientError::Sdk(error) => Error::Sdk(error),
-        // A gateway's error page may pass, which only the SDK's error records.
-        ClientError::NotANode { status: 408 | 429 | 500.., .. } => Error::Sdk(error.clone()),
         error => Error::Client(error),
     }
 }

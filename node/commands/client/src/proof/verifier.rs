@@ -12,6 +12,7 @@ use quorate_platform::files::read_as;
 use quorate_rpc_client::types::block::LightView;
 use quorate_rpc_client::types::folder::Kind;
 use quorate_rpc_client::types::private::{DISCLOSURE_BYTES_MAX, resembles_disclosure};
+use quorate_rpc_client::types::proven::differs;
 use quorate_rpc_client::types::statement::{Boundary, Evidence, Statement, StatementOf};
 use quorate_rpc_client::types::{Call, Time, fetched_response as response, fork_in_words, json as strict};
 use quorate_rpc_client::{ClientError, Saved, SavedFork, SavedProof, TrustFile, Unproven, Verified};
@@ -66,9 +67,7 @@ impl<'a> Verifier<'a> {
     ) -> Result<Verified<Value>, Error> {
         let is_statement = saved.method == StatementOf::METHOD;
         let verified = saved.verify_learning(&mut self.trusted).map_err(|error| match error {
-            Unproven::Proof(ProofError::Other(what))
-                if is_statement && what.starts_with("different data") =>
-            {
+            Unproven::Proof(error) if is_statement && error == differs() => {
                 Error::in_file(self.path, EDITED_STATEMENT)
             }
             error => self.refusal(self.path, error),
