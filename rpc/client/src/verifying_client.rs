@@ -16,6 +16,9 @@ use std::sync::Arc;
 /// It follows validator set changes automatically. If the validator set has ever changed, start from a trusted
 /// checkpoint and use a [`TrustFile`], as in this example. Both protect you against stolen keys of former validators.
 ///
+/// Once the client knows the last block of an epoch, it accepts another block of that epoch only if a chain of headers links
+/// the two. This takes one extra request per 100 headers.
+///
 /// ```no_run
 /// use quorate_rpc_client::types::state::Validators;
 /// use quorate_rpc_client::{Client, TrustFile, VerifyingClient};
@@ -31,7 +34,7 @@ pub struct VerifyingClient {
     client: Client,
     trusted: Arc<LightClient>,
     file: Option<TrustFile>,
-    progress: Option<fn(u64)>,
+    allow_retired_keys: bool,
     /// The SDK's client, which the first call after a change of the settings creates.
     sdk: Option<quorate_sdk::Client>,
 }
@@ -41,41 +44,25 @@ impl VerifyingClient {
     /// document or a [`TrustFile`].
     #[must_use]
     pub fn new(client: Client, trusted: LightClient) -> Self {
-        Self { client, trusted: Arc::new(trusted), file: None, progress: None, sdk: None }
+        Self { client, trusted: Arc::new(trusted), file: None, allow_retired_keys: false, sdk: None }
     }
 
-    /// Saves verified validator sets to `file`, and rejects blocks that were forged with the keys of an epoch
-    /// whose last block the client knows.
-    ///
-    /// With a trust file, the client accepts a block of such an epoch only if a chain of headers links it to
-    /// that epoch's last block. This takes one extra request per 100 headers.
+    /// Saves verified validator sets to `file`.
     #[must_use]
     pub fn keeping(self, file: TrustFile) -> Self {
         Self { file: Some(file), sdk: None, ..self }
     }
 
-    /// Sets a progress callback for the header downloads described in [`Self::keeping`]. It receives the number of
-    /// remaining headers before each request.
+    /// Accepts a block of an ended epoch on its signatures alone, although those keys may have been stolen since.
     #[must_use]
-    pub fn reporting(self, progress: fn(u64)) -> Self {
-        Self { progress: Some(progress), sdk: None, ..self }
+    pub fn allow_retired_keys(self) -> Self {
+        Self { allow_retired_keys: true, sdk: None, ..self }
     }
 
     /// Returns the light client with all validator sets verified so far. Save it to start from it in the next run.
     #[must_use]
     pub fn trusted(&self) -> &LightClient {
         &self.trusted
-    }
-
-    /// Returns the settings with which a client from [`sdk_client`] verifies responses as this one does.
-    #[must_use]
-    pub fn sdk_settings(&self) -> Settings {
-        let mut settings = Settings::new(Vec::new());
-        settings.light_client = Some(self.trusted().clone());
-        settings.trust_file = self.file.as_ref().map(|file| file.file.clone());
-        settings.allow_retired_keys = self.file.is_none();
-        settings.on_headers_left = self.progress;
-        settings
     }
 
     /// Runs a state query and verifies the response. The value is `None` if the item is proven not to exist.
@@ -87,7 +74,7 @@ impl VerifyingClient {
     /// Returns [`ClientError::Proof`] if the response cannot be verified or is too old, and [`ClientError::TrustFile`]
     /// if the trust file cannot be updated. Also fails in the same cases as [`Client::call`].
     pub fn state<C: StateCall>(&mut self, call: C) -> Result<Verified<Option<C::Value>>, ClientError> {
-        self.run(async |node| node.state(call, false).await)
+        self.run(async |node| node.state(call).await)
     }
 
     /// Runs a state query as [`Self::state`] does, but accepts a state that the node has marked as stale.
@@ -98,7 +85,7 @@ impl VerifyingClient {
         &mut self,
         call: C,
     ) -> Result<Verified<Option<C::Value>>, ClientError> {
-        self.run(async |node| node.state(call, true).await)
+        self.run(async |node| node.possibly_stale(call).await)
     }
 
     /// Requests a block, a header, a transaction or receipts, and verifies the response.
@@ -147,7 +134,11 @@ impl VerifyingClient {
         if let Some(sdk) = &self.sdk {
             return Ok(sdk.clone());
         }
-        let sdk = sdk_client(vec![self.client.clone()], self.sdk_settings())?;
+        let mut settings = Settings::new(Vec::new());
+        settings.light_client = Some(self.trusted().clone());
+        settings.trust_file = self.file.as_ref().map(|file| file.file.clone());
+        settings.allow_retired_keys = self.allow_retired_keys;
+        let sdk = sdk_client(vec![self.client.clone()], settings)?;
         Ok(self.sdk.insert(sdk).clone())
     }
 }

@@ -9,7 +9,7 @@ mod replay;
 pub use ethereum::parse_id_or_hash;
 
 use crate::Call;
-use crate::call::{At, Provable, call};
+use crate::call::{At, call};
 use crate::movement::Movement;
 use quorate_types::block::BlockResult;
 use quorate_types::certificate::PATH_HEADERS_MAX;
@@ -61,14 +61,6 @@ pub struct BlockAnswer<T> {
     /// The proof of the data. It is present only if the request set `prove`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub proof: Option<Box<Proof>>,
-}
-
-impl<T: PartialEq> Provable for BlockAnswer<T> {
-    type Value = T;
-
-    fn split(self) -> (T, Option<Box<Proof>>) {
-        (self.value, self.proof)
-    }
 }
 
 call! {

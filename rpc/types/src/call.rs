@@ -155,15 +155,6 @@ custom_schema!(At, {
     "anyOf": [{ "type": "integer", "minimum": 0, "maximum": u64::MAX }, { "const": "latest" }]
 });
 
-/// A response that can include a proof.
-pub trait Provable {
-    /// The data that the proof covers.
-    type Value: PartialEq;
-
-    /// Splits the response into the unverified data and the proof, if the response has one.
-    fn split(self) -> (Self::Value, Option<Box<Proof>>);
-}
-
 /// Checks whether a field has its default value, such as `None` or `false`, so that serde can leave it out.
 pub(crate) fn is_default<T: Default + PartialEq>(value: &T) -> bool {
     *value == T::default()

@@ -138,6 +138,30 @@ def test_a_statement_links_the_blocks_of_its_movements(chains):
     assert "blockchain" in methods, "its last block is of the current epoch, and its first movements are not"
 
 
+def hide_headers(request, forward):
+    answer = forward()
+    if request["method"] == "blockchain":
+        answer["result"]["blocks"] = []
+    return answer
+
+
+def test_the_epoch_ends_of_a_proof_file_are_adopted_before_headers_are_linked_to_them(chains, tmp_path):
+    """Otherwise, a failed download would leave blocks behind that are linked to a forgotten, and perhaps forged, end."""
+    honest, file = chains.honest, tmp_path / "trust.json"
+    with Proxy(honest.url, hide_headers) as node, honest.client([node.url], trust_file=file) as client:
+        with pytest.raises(errors.Unverified, match=NOT_AN_ANCESTOR):
+            client.proof("statement", address=honest.other, allow_other_payments=True)
+    assert len(json.loads(file.read_text())["ends"]) == 1
+
+
+def test_a_command_with_a_trust_file_links_the_blocks_of_a_statement(chains, tmp_path):
+    honest = chains.honest
+    with Proxy(honest.url, hide_headers) as node:
+        statement = ["statement", honest.other, "--rpc", node.url, "--genesis", honest.genesis]
+        honest.cli(*statement)
+        assert NOT_AN_ANCESTOR in honest.cli(*statement, "--trust", tmp_path / "trust.json", check=False).stderr
+
+
 def test_commands_and_sdks_share_a_trust_file(adapter, chains, tmp_path):
     honest, forged = chains.honest, chains.forged
     of_command, of_sdk = tmp_path / "command.json", tmp_path / "sdk.json"

@@ -13,7 +13,7 @@ use quorate_rpc_client::types::state::{StateAnswer, StateCall};
 use quorate_rpc_client::types::statement::StatementOf;
 use quorate_rpc_client::types::sync::SyncOf;
 use quorate_rpc_client::types::{At, Call, RpcError, Time};
-use quorate_rpc_client::{Client, ClientError, Verified, VerifyingClient};
+use quorate_rpc_client::{Client, ClientError, Verified};
 use quorate_types::{Address, Height, TimestampMs};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -75,10 +75,9 @@ pub(crate) struct Read<T> {
 /// Runs a state query. Unlike [`Session::find`], it fails if a trusted node does not have the item, and if a verified state is
 /// stale and the user has not accepted that.
 pub(crate) fn read<C: StateCall + Clone>(session: &Session, call: C) -> Result<Read<C::Value>, Error> {
-    let verify = |client: &mut VerifyingClient| {
-        if session.risks.stale { client.possibly_stale(call.clone()) } else { client.state(call.clone()) }
-    };
-    if let Some(found) = session.verified(verify).map_err(explain_stale)? {
+    if let Some(found) =
+        session.verified(async |node| node.state(call.clone()).await).map_err(explain_stale)?
+    {
         let mut json = verified_json(&found);
         json["age_ms"] = json!(now().0.saturating_sub(found.timestamp_ms.0));
         return Ok(Read { found, name: call.name(), json, note: None });

@@ -112,6 +112,14 @@ pub(crate) fn run<T>(call: impl Future<Output = Result<T, impl Into<Error>>>) ->
     })
 }
 
+/// Completes a call whose response must have a proof. The node's error is reported as a refusal, because it proves nothing.
+pub(crate) fn run_verified<T>(call: impl Future<Output = Result<T, quorate_sdk::Error>>) -> Result<T, Error> {
+    block_on(call).map_err(|error| match cause(&error) {
+        Error::Client(ClientError::Rpc(refusal)) => Error::Refused(refusal),
+        error => error,
+    })
+}
+
 /// Returns an SDK signer for each key. Unlike the SDK's own signers, they need no async runtime.
 pub(crate) fn signers(keys: &Arc<[OpenKey]>) -> Vec<Arc<dyn Signer>> {
     let signer = |index| Arc::new(KeySigner { keys: Arc::clone(keys), index }) as Arc<dyn Signer>;

@@ -1,19 +1,20 @@
 //! The node that a command works with, and the user to whom it reports.
 
 use crate::error::{Error, reject};
-use crate::sdk::{AcceptedRisks, connect, run};
+use crate::sdk::{AcceptedRisks, connect, run, run_verified};
 use crate::trust::Trust;
-use quorate_genesis::Genesis;
 use quorate_input::{FileKind, pem};
 use quorate_platform::ErrorContext;
 use quorate_platform::files::read_bytes;
 use quorate_rpc_client::types::payees::Payee;
 use quorate_rpc_client::types::state::StateCall;
-use quorate_rpc_client::{Access, Client, ClientError, VerifyingClient};
+use quorate_rpc_client::{Access, Client, SavedProof, Verified};
+use quorate_sdk::{Settings, SingleNode};
 use quorate_types::proof::LightClient;
 use quorate_types::{AccountId, ChainId};
+use serde_json::Value;
 use std::path::Path;
-use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 /// The person or program for whom a command runs. By default, messages are dropped and questions are refused.
@@ -47,24 +48,13 @@ pub struct Session {
     /// The receiver of progress, warnings and questions.
     pub user: Arc<dyn User>,
     pub(crate) risks: AcceptedRisks,
-    verifying: Arc<Mutex<Option<VerifyingClient>>>,
-    /// The protocol version that the genesis document names, once that has been read.
-    genesis_rules: Arc<OnceLock<u16>>,
     sdk: Arc<OnceLock<quorate_sdk::Client>>,
 }
 
 impl Session {
     /// Creates a session without a user. It reads no file and sends no request yet.
     pub fn new(node: Client, trust: Option<Trust>) -> Self {
-        Self {
-            node,
-            trust,
-            user: Arc::new(()),
-            risks: AcceptedRisks::default(),
-            verifying: Arc::default(),
-            genesis_rules: Arc::default(),
-            sdk: Arc::default(),
-        }
+        Self { node, trust, user: Arc::new(()), risks: AcceptedRisks::default(), sdk: Arc::default() }
     }
 
     /// Returns the session with a user.
@@ -77,37 +67,31 @@ impl Session {
         Self { risks: self.risks.and(risks), sdk: Arc::default(), ..self }
     }
 
-    /// Makes a call that verifies its response, or returns `None` if the node is trusted. It saves the evidence of a fork.
-    /// The first call reads the trusted files, and catches up on validator set changes if there is a trust file.
-    pub fn verified<T>(
+    /// Makes a call that verifies its response, or returns `None` if the node is trusted.
+    pub(crate) fn verified<T>(
         &self,
-        call: impl FnOnce(&mut VerifyingClient) -> Result<T, ClientError>,
+        call: impl AsyncFnOnce(SingleNode<'_>) -> Result<T, quorate_sdk::Error>,
     ) -> Result<Option<T>, Error> {
-        let Some(trust) = &self.trust else { return Ok(None) };
-        let mut loaded = self.verifying.lock().unwrap_or_else(PoisonError::into_inner);
-        let client = match &mut *loaded {
-            Some(client) => client,
-            None => {
-                let genesis = Genesis::load(&trust.genesis)?;
-                self.genesis_rules.get_or_init(|| genesis.rules());
-                let (trusted, file) = trust.load_with(&genesis)?;
-                let mut client = VerifyingClient::new(self.node.clone(), trusted);
-                if let Some(file) = file {
-                    client = client.keeping(file);
-                    client.learn_all().map_err(|error| trust.refusal(error, client.trusted()))?;
-                }
-                loaded.insert(client)
-            }
-        };
-        call(client).map(Some).map_err(|error| trust.refusal(error, client.trusted()))
+        if self.trust.is_none() {
+            return Ok(None);
+        }
+        run_verified(call(self.sdk()?.first_node())).map(Some)
+    }
+
+    /// Verifies a proof file from the node and returns the proven response, or `None` if the node is trusted.
+    pub(crate) fn verify_saved(&self, saved: &SavedProof) -> Result<Option<Verified<Value>>, Error> {
+        Ok(self.verified(async |node| node.verify_saved(saved).await)?.flatten())
     }
 
     /// Returns the validator sets that have been verified so far, or `None` if the node is trusted.
     pub fn trusted(&self) -> Result<Option<LightClient>, Error> {
-        self.verified(|client| Ok(client.trusted().clone()))
+        if self.trust.is_none() {
+            return Ok(None);
+        }
+        Ok(run(self.sdk()?.light_client())?.map(Arc::unwrap_or_clone))
     }
 
-    /// Returns the SDK's client of the node, which verifies as the session does. `sdk::run` completes its calls.
+    /// Returns the SDK's client of the node, which is the session's only light client. `sdk::run` completes its calls.
     pub(crate) fn sdk(&self) -> Result<&quorate_sdk::Client, Error> {
         if let Some(client) = self.sdk.get() {
             return Ok(client);
@@ -116,11 +100,14 @@ impl Session {
         Ok(self.sdk.get_or_init(|| client))
     }
 
+    /// Reads the trusted files and creates a client. With a trust file, it first catches up on validator set changes.
     fn connect(&self, nodes: Vec<Client>) -> Result<quorate_sdk::Client, Error> {
-        let verifying = self.verified(|client| Ok(client.sdk_settings()))?;
-        let mut settings = verifying.unwrap_or_else(|| quorate_sdk::Settings::new(Vec::new()));
-        settings.genesis_rules = self.genesis_rules.get().copied().unwrap_or(0);
-        connect(nodes, settings, self.risks)
+        let Some(trust) = &self.trust else { return connect(nodes, Settings::new(Vec::new()), self.risks) };
+        let client = connect(nodes, trust.sdk_settings()?, self.risks)?;
+        if trust.file.is_some() {
+            run_verified(client.first_node().learn_all())?;
+        }
+        Ok(client)
     }
 
     /// Returns a payee's account. If its address had a checksum, the session can pay it although it does not exist yet.
@@ -143,7 +130,8 @@ impl Session {
     /// stale, so use `reads::read` for a result that the user relies on.
     pub fn find<C: StateCall>(&self, call: C) -> Result<Option<C::Value>, Error> {
         if self.trust.is_some() {
-            return Ok(self.verified(|client| client.possibly_stale(call))?.and_then(|found| found.value));
+            let found = self.verified(async |node| node.possibly_stale(call).await)?;
+            return Ok(found.and_then(|found| found.value));
         }
         match self.node.ask(&call) {
             Ok(answer) => Ok(Some(answer.value)),
@@ -155,7 +143,7 @@ impl Session {
     /// Returns the node's chain id, after comparing it with the genesis document and with `expected`. `source` names the
     /// origin of `expected` in the error message.
     pub fn chain_id(&self, expected: Option<ChainId>, source: &str) -> Result<ChainId, Error> {
-        let genesis = self.verified(|client| Ok(client.trusted().chain()))?;
+        let genesis = self.trusted()?.map(|trusted| trusted.chain());
         let chain = self.node.status()?.chain_id;
         expected.into_iter().chain(genesis).find(|other| *other != chain).map_or(Ok(chain), |other| {
             reject(format!(

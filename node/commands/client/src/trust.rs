@@ -4,9 +4,12 @@ use crate::error::{Error, reject};
 use quorate_genesis::Genesis;
 use quorate_platform::ErrorContext;
 use quorate_platform::files::write_output;
+use quorate_platform::output::Output;
 use quorate_rpc_client::types::fork_in_words;
 use quorate_rpc_client::{ClientError, Saved, SavedFork, TrustFile};
+use quorate_sdk::Settings;
 use quorate_types::proof::{Fork, LightClient, ProofError, TrustedCheckpoint};
+use std::io::IsTerminal;
 use std::path::{Path, PathBuf};
 
 /// The sources of the validator sets that a light client trusts.
@@ -28,15 +31,15 @@ impl Trust {
 
     /// Works like [`Self::new`] for the values of `--trust`, each of which is a checkpoint (`EPOCH:HASH`) or a trust file.
     pub fn with_anchors(genesis: &Path, anchors: &[PathBuf]) -> Result<Self, Error> {
-        let mut pin = None;
+        let mut checkpoint = None;
         let mut file = None;
         for given in anchors {
             let text = given.to_string_lossy();
             let twice = match text.parse::<TrustedCheckpoint>() {
-                Ok(read) => pin.replace(read).is_some(),
+                Ok(read) => checkpoint.replace(read).is_some(),
                 // A mistyped checkpoint must not be taken for the name of a new trust file, which would
                 // protect against nothing.
-                Err(error) if resembles_pin(&text) && !given.exists() => {
+                Err(error) if resembles_checkpoint(&text) && !given.exists() => {
                     return reject(format!(
                         "--trust {text}: {error}. If you meant a file, put ./ before its name"
                     ));
@@ -47,12 +50,12 @@ impl Trust {
                 return reject("--trust accepts at most one EPOCH:HASH and one FILE");
             }
         }
-        Ok(Self::new(genesis.to_owned(), pin, file))
+        Ok(Self::new(genesis.to_owned(), checkpoint, file))
     }
 
     /// Fails if the trust file does not exist, unless there is a checkpoint. For an offline command, a missing file would
     /// protect against nothing, and its name may be mistyped.
-    pub fn check_kept(self) -> Result<Self, Error> {
+    pub fn require_file(self) -> Result<Self, Error> {
         if let (None, Some(path)) = (self.checkpoint, &self.file) {
             path.metadata().map_err(Error::file("read", path))?;
         }
@@ -64,8 +67,25 @@ impl Trust {
         self.load_with(&Genesis::load(&self.genesis)?)
     }
 
+    /// Reads the files, and returns the settings of an SDK client that verifies responses against them.
+    pub(crate) fn sdk_settings(&self) -> Result<Settings, Error> {
+        let genesis = Genesis::load(&self.genesis)?;
+        let mut settings = Settings::new(Vec::new());
+        settings.light_client = Some(self.load_with(&genesis)?.0);
+        settings.genesis_rules = genesis.rules();
+        settings.trust_file = self.file.as_ref().map(quorate_sdk::TrustFile::new);
+        // Without a trust file, a command learns the end of an epoch from the same node that supplies the blocks. A node with
+        // stolen keys could forge both, so the headers between them would prove nothing.
+        settings.allow_retired_keys = self.file.is_none();
+        settings.on_headers_left = Some(report_headers_left);
+        // The call may yet succeed at another node, or fail for another reason.
+        settings.on_fork =
+            Some(|found| drop(save_evidence(&found.fork, &found.trusted, found.trust_file.as_deref())));
+        Ok(settings)
+    }
+
     /// Works like [`Self::load`], with the genesis document already read.
-    pub(crate) fn load_with(&self, document: &Genesis) -> Result<(LightClient, Option<TrustFile>), Error> {
+    fn load_with(&self, document: &Genesis) -> Result<(LightClient, Option<TrustFile>), Error> {
         let genesis = &self.genesis;
         let path = self.file.as_ref();
         let first = document.to_light_client();
@@ -88,6 +108,15 @@ impl Trust {
             ClientError::Rpc(refusal) => Error::Refused(refusal),
             error => error.into(),
         }
+    }
+}
+
+/// Shows a line on the terminal for every 10,000 block headers that remain to be verified. It is called once per page of 100.
+fn report_headers_left(left: u64) {
+    if left >= 10_000 && left % 10_000 < 100 && std::io::stderr().is_terminal() {
+        Output::new(false).progress(&format!(
+            "verifying the headers from a block to the end of its epoch: {left} remaining"
+        ));
     }
 }
 
@@ -125,7 +154,7 @@ fn write_evidence(
 
 /// Checks whether a text looks like a mistyped trusted checkpoint (`EPOCH:HASH`), such as a bare epoch, a
 /// bare hash, or both with a typo.
-fn resembles_pin(text: &str) -> bool {
+fn resembles_checkpoint(text: &str) -> bool {
     let is_path = text.contains('/') || text.ends_with(".json");
     let digits = text.chars().filter(char::is_ascii_hexdigit).count();
     !is_path && (text.contains(':') || digits >= 48 || text.parse::<u64>().is_ok())

@@ -2,6 +2,7 @@
 
 use crate::client::Client;
 use crate::error::Error;
+use crate::lock::lock;
 use quorate_rpc_types::block::{HeaderAt, Tx};
 use quorate_rpc_types::folder::FileView;
 use quorate_rpc_types::proven::Verified;
@@ -9,6 +10,7 @@ use quorate_rpc_types::{At, SAVED_BYTES_MAX, SavedProof, Unproven};
 use quorate_types::AccountId;
 use quorate_types::proof::{LightClient, Proof, ProofError};
 use serde_json::{Value, json};
+use std::sync::Arc;
 
 impl Client {
     /// Calls a method with a proof, and collects everything that `quorate proof verify` needs to check it offline.
@@ -74,11 +76,16 @@ impl Client {
             Err(Unproven::Proof(error)) => return Err(self.explain_rejection(node, &known, error).await),
             Err(error) => return Err(Error::unverified(error)),
         };
-        for block in saved.blocks().map_err(Error::unverified)? {
-            self.check_ancestor(trust, node, &light, &block).await?;
-        }
+        // Headers are linked only to epoch ends that the client has adopted, because it remembers the linked blocks.
         if light.epoch() > known.epoch() {
-            self.adopt(trust, light).await?;
+            self.adopt(trust, light.clone()).await?;
+        }
+        let adopted = Arc::clone(&lock(trust).light);
+        if !adopted.continues(&light) {
+            return Err(Error::unverified("its validator set changes contradict those of another response"));
+        }
+        for block in saved.blocks().map_err(Error::unverified)? {
+            self.check_ancestor(trust, node, &adopted, &block).await?;
         }
         Ok(Some(verified))
     }

@@ -34,9 +34,21 @@ impl<'a> SingleNode<'a> {
     /// Runs a state query. The value is `None` if the item is proven not to exist.
     ///
     /// # Errors
-    /// Fails if the response cannot be verified or is too old. Unless `allow_stale` is set, it also fails with the reason `stale`
-    /// if the node has marked its latest state as stale.
-    pub async fn state<C: StateCall>(
+    /// Fails if the response cannot be verified or is too old. Unless the client has `allow_stale`, it also fails with the reason
+    /// `stale` if the node has marked its latest state as stale.
+    pub async fn state<C: StateCall>(self, call: C) -> Result<Verified<Option<C::Value>>, Error> {
+        self.read_state(call, self.0.0.settings.allow_stale).await
+    }
+
+    /// Runs a state query as [`Self::state`] does, but accepts a state that the node has marked as stale.
+    ///
+    /// # Errors
+    /// Fails in the other cases of [`Self::state`].
+    pub async fn possibly_stale<C: StateCall>(self, call: C) -> Result<Verified<Option<C::Value>>, Error> {
+        self.read_state(call, true).await
+    }
+
+    async fn read_state<C: StateCall>(
         self,
         call: C,
         allow_stale: bool,

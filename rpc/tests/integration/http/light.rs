@@ -107,10 +107,19 @@ fn a_block_forged_into_an_ended_epoch_is_neither_the_latest_nor_history() {
     };
     let longer = after(&[&[Pay(900)][..], &[Empty; 121]].concat());
     for url in [thief.url(""), longer.url(""), liar(&honest, Arc::new(Mutex::new(Box::new(lie))))] {
-        let client = VerifyingClient::new(Client::new(&url).unwrap(), file(&folder).load().unwrap());
-        let error = client.keeping(file(&folder)).block(paid(900)).unwrap_err().to_string();
+        let mut client = VerifyingClient::new(Client::new(&url).unwrap(), file(&folder).load().unwrap());
+        let error = client.block(paid(900)).unwrap_err().to_string();
         assert!(error.contains("the verified last block of its epoch"), "{error}");
+        assert!(client.allow_retired_keys().block(paid(900)).is_ok());
     }
+    // The true headers are refused too if they come one at a time.
+    let shorten = |method: &str, answer: &mut Value| {
+        if method == "blockchain" {
+            answer["result"]["blocks"].as_array_mut().unwrap().truncate(1);
+        }
+    };
+    let slow = Client::new(&liar(&honest, Arc::new(Mutex::new(Box::new(shorten))))).unwrap();
+    assert!(VerifyingClient::new(slow, file(&folder).load().unwrap()).block(paid(5)).is_err());
 }
 
 #[test]

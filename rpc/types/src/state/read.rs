@@ -1,6 +1,6 @@
 //! The trait, options and response type that all state queries share.
 
-use crate::call::{At, Call, Provable};
+use crate::call::{At, Call};
 use crate::error::RpcError;
 use crate::health_status::HealthStatus;
 use quorate_types::block::Header;
@@ -130,14 +130,6 @@ pub struct StateAnswer<T> {
     /// The proof of the data. It is present only if the request set `prove`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub proof: Option<Box<Proof>>,
-}
-
-impl<T: PartialEq> Provable for StateAnswer<T> {
-    type Value = T;
-
-    fn split(self) -> (T, Option<Box<Proof>>) {
-        (self.value, self.proof)
-    }
 }
 
 /// Defines a state query as `call!` does, and appends the parameters that all state queries share.

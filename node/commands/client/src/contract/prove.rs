@@ -182,15 +182,13 @@ fn fetch<C: StateCall>(session: &Session, call: C) -> Result<(SavedProof, Value)
 }
 
 fn verify(session: &Session, saved: &SavedProof) -> Result<Option<()>, Error> {
-    session.verified(|client| {
-        let mut trusted = client.trusted().clone();
-        saved.verify_learning(&mut trusted)?;
-        // Validators of an earlier epoch must not be able to present an old state as the latest one.
-        if saved.params["height"] == "latest" {
-            trusted.check_latest(&saved.proof()?.block)?;
-        }
-        Ok(())
-    })
+    session.verify_saved(saved)?;
+    let Some(trusted) = session.trusted()? else { return Ok(None) };
+    // Validators of an earlier epoch must not be able to present an old state as the latest one.
+    if saved.params["height"] == "latest" {
+        trusted.check_latest(&saved.proof()?.block).map_err(ClientError::from)?;
+    }
+    Ok(Some(()))
 }
 
 /// Writes a proof to a file. It overwrites only an earlier proof of the same thing.

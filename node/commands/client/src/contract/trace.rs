@@ -10,8 +10,7 @@ use clap::Args;
 use quorate_abi::{Abi, Decoded};
 use quorate_platform::output::Output;
 use quorate_rpc_client::Client;
-use quorate_rpc_client::types::block::{Tx, parse_id_or_hash};
-use quorate_rpc_client::types::call::Provable;
+use quorate_rpc_client::types::block::parse_id_or_hash;
 use quorate_rpc_client::types::idempotency::{GUARD_STEPS, IdempotencyKey, is_unique_marker};
 use quorate_rpc_client::types::traces::{Frame, TraceView};
 use quorate_types::contracts::FrameKind;
@@ -67,7 +66,7 @@ pub(super) fn trace(args: &TraceArgs, output: Output) -> Result<(), Error> {
 /// Returns the indexes of a transaction's steps (instructions) whose only purpose is to make it unique, which
 /// `tx sign` does not count either.
 fn unnumbered_steps(node: &Client, id: TransactionId) -> Option<Vec<usize>> {
-    let (answer, _proof) = node.ask(&Tx { id, prove: false }).ok()?.split();
+    let answer = node.tx(id).ok()?;
     let body = answer.transaction.body_without_chain()?;
     // The first steps of a payment with an idempotency key check and record that key.
     let guards = IdempotencyKey::of(&body).map_or(0, |_| GUARD_STEPS);

@@ -55,9 +55,9 @@ impl BlockChoice {
         check_provable(found.height, session)?;
         let height = found.height;
         let last = time.last().utc();
-        let verified = session.verified(|client| {
+        let verified = session.verified(async |node| {
             for (side, is_later) in found.boundary() {
-                let header = client.block(HeaderAt { height: At::Height(side), prove: true })?;
+                let header = node.block(HeaderAt { height: At::Height(side), prove: true }).await?;
                 if (header.timestamp_ms > time.last()) != is_later {
                     let what = format!("block {height}, which is not the last one at or before {last}");
                     return Err(ProofError::Other(what).into());

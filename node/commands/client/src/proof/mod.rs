@@ -126,7 +126,7 @@ fn save(args: &SaveArgs, output: Output) -> Result<(), Error> {
 fn verify(args: &VerifyArgs, output: Output) -> Result<(), Error> {
     let text = read_file(&args.file)?;
     args.export.check(output)?;
-    let mut verifier = Verifier::new(&args.file, args.anchors.with(&args.genesis)?.check_kept()?)?;
+    let mut verifier = Verifier::new(&args.file, args.anchors.with(&args.genesis)?.require_file()?)?;
     let saved = verifier.parse(&text, &args.light)?;
     let is_statement = matches!(&saved, Saved::Proof(saved) if saved.method == StatementOf::METHOD);
     if args.export.is_requested() && !is_statement {

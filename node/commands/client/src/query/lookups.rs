@@ -5,26 +5,15 @@ use crate::options::node::NodeAddress;
 use crate::reads::{Read, address_at, age, read, verified_json};
 use crate::session::Session;
 use quorate_platform::output::Output;
-use quorate_rpc_client::VerifyingClient;
 use quorate_rpc_client::types::At;
 use quorate_rpc_client::types::account_names::{AccountName, AccountNameView};
 use quorate_rpc_client::types::block::BlockCall;
-use quorate_rpc_client::types::call::Provable;
 use quorate_rpc_client::types::contracts::{AnyAddress, ContractSettingsOf, EthereumAddressView};
 use quorate_rpc_client::types::epochs::Epochs;
 use quorate_rpc_client::types::state::{Validators, ValidatorsView};
 use quorate_types::validator::VALIDATORS_MAX;
 use quorate_types::{AccountId, AssetId, Epoch, Height, TimestampMs};
 use serde_json::{Value, json};
-
-/// Prints a progress line for every 10,000 block headers that remain to be verified. It is called once per page of 100.
-fn headers_left(left: u64) {
-    if left >= 10_000 && left % 10_000 < 100 {
-        Output::new(false).progress(&format!(
-            "verifying the headers from this block to the end of its epoch: {left} remaining"
-        ));
-    }
-}
 
 /// Queries a block or a part of one, and prints it. `text` returns the block's time and the formatted result.
 pub(super) fn show_block<C: BlockCall + Clone>(
@@ -34,19 +23,13 @@ pub(super) fn show_block<C: BlockCall + Clone>(
     output: Output,
 ) -> Result<(), Error> {
     let session = node.session()?;
-    let verify = |client: &mut VerifyingClient| {
-        if !output.is_json() {
-            *client = client.clone().reporting(headers_left);
-        }
-        client.block(call.clone())
-    };
-    let Some(found) = session.verified(verify)? else {
+    let Some(found) = session.verified(async |node| node.block(call.clone()).await)? else {
         if output.is_json() {
             let mut json: Value = session.node.call(C::METHOD, &json!(call))?;
             json["verified"] = false.into();
             return Ok(output.answer("", &json)?);
         }
-        let (at, text) = text(&session.node.ask(&call)?.split().0, &session)?;
+        let (at, text) = text(&session.node.ask(&call)?.value, &session)?;
         return Ok(output.text(&format!("{text}unverified, created {} ago", age(at)))?);
     };
     let height = found.height;

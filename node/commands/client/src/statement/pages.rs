@@ -72,7 +72,7 @@ impl StatementPages {
         let mut whole = None::<Self>;
         for (number, saved) in (1..).zip(statement_parts(session, params.clone())) {
             let saved = saved?;
-            let part = match session.verified(|client| Ok(saved.verify(client.trusted().clone())?))? {
+            let part = match session.verify_saved(&saved)? {
                 Some(verified) => Self::verified(&verified.value)?,
                 None => Self::unverified(saved.result())?,
             };

@@ -102,7 +102,7 @@ pub(super) fn sign(args: &SignArgs, output: Output) -> Result<(), Error> {
     let file: ProposalFile = read_json(path, FileKind::PROOF).map_err(|error| {
         Error::Usage(format!("`sign` needs a proposal file from `quorate validator export`: {error}"))
     })?;
-    let trust = trust.check_kept()?;
+    let trust = trust.require_file()?;
     let (mut trusted, _) = trust.load()?;
     if file.chain_id != trusted.chain() {
         let other = file.chain_id;
