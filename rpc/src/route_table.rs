@@ -250,7 +250,7 @@ impl Calls {
         self.read("/blocks/{height}/results", OnChain, Closed(OTHERS), |api, call: BlockResults| api.block_results(call));
         self.read("/blocks/{height}/header", OnChain, Public, |api, call: HeaderAt| api.header(call));
         self.read("/commits/{height}", OnChain, Public, |api, call: Commit| api.commit(call));
-        self.read("/blocks", Never, Closed(OTHERS), |api, call: Search<Blockchain>| api.clone().searched(api.blockchain(call.0)));
+        self.read("/blocks", Never, Public, |api, call: Search<Blockchain>| api.clone().searched(api.blockchain(call.0)));
         self.read("/block_search", Never, Closed(OTHERS), |api, call: Search<BlockSearch>| api.clone().searched(api.block_search(call.0)));
         self.read("/transactions", Never, InHandler, |api, call: Search<TxSearch>| api.clone().searched(api.tx_search(call.0)));
         self.read("/transactions/{id}", Always, rules::TRANSACTION, |api, call: Tx| api.transaction(call));

@@ -19,14 +19,14 @@ const CLASSES: [(Class, &str); 4] = [
     ),
     (
         Class::Open,
-        "assemble_tx asset block_at commit consensus_params contract_settings decode_tx header light list_accounts
+        "assemble_tx asset block_at blockchain commit consensus_params contract_settings decode_tx header light list_accounts
          list_assets organisation registry_settings rules status sync",
     ),
     (Class::Special, "organisation_activity"),
     (
         Class::Closed,
         "asset_controls attest attest_settled available_services block block_by_hash block_results block_search
-         blockchain broadcast_evidence collection collection_record collection_records consensus_state contract_code
+         broadcast_evidence collection collection_record collection_records consensus_state contract_code
          contract_read contract_storage epochs file genesis health links list_blocks list_collections list_holders
          list_organisations list_publishers net_info num_unconfirmed_txs private_disclose private_erase private_export
          private_get private_import private_list private_open private_put private_status proposals recovery seat
