@@ -4,16 +4,14 @@
 //! violates them is still valid, because committed blocks must replay unchanged. The numbered rules are in
 //! `docs/internals/`: `protocol.md` (R53) and `services.md` (S5).
 
-use quorate_types::contracts::{
-    BASE_GAS, ContractRejection, EthereumTransaction, INIT_CODE_BYTES_MAX, SERVICE,
-};
+use quorate_types::contracts::{BASE_GAS, ContractRejection, EthereumTransaction, SERVICE};
 use quorate_types::decision::{GovernanceProposal, ProposalError};
 use quorate_types::execution::InvalidTransaction;
 use quorate_types::ids::TimestampMs;
 use quorate_types::instruction::Instruction;
 use quorate_types::parameters::Parameters;
 use quorate_types::rules::intrinsic_gas;
-use quorate_types::state::{StateReader, code_bytes_max};
+use quorate_types::state::{StateReader, exceeded_init_code_limit};
 use quorate_types::transaction::Transaction;
 
 /// Rejects a transaction that proposes chain parameters so extreme that the chain might be unable to change
@@ -72,24 +70,14 @@ fn check_intrinsic_gas<R: StateReader>(
             // Verifying the witness rejects bytes that do not decode.
             let Ok(inner) = EthereumTransaction::decode(raw) else { return Ok(()) };
             if inner.to.is_none() {
-                check_init_code(state, inner.input.len())?;
+                let bytes = inner.input.len();
+                if let Some(max) = exceeded_init_code_limit(state, bytes)? {
+                    return Err(ContractRejection::InitCode { bytes, max }.into());
+                }
             }
             (*gas, intrinsic_gas(inner.input, inner.to.is_none(), &inner.access_list))
         }
         _ => return Ok(()),
     };
     if gas < needed { Err(ContractRejection::IntrinsicGas { gas, needed }.into()) } else { Ok(()) }
-}
-
-/// Rejects init code of this size if it exceeds the chain's limit. That limit is twice the setting `code_bytes_max`,
-/// and never below Ethereum's, so smaller code needs no read of the state.
-fn check_init_code<R: StateReader>(state: &R, bytes: usize) -> Result<(), InvalidTransaction> {
-    if bytes <= INIT_CODE_BYTES_MAX {
-        return Ok(());
-    }
-    match 2 * code_bytes_max(state)? {
-        INIT_CODE_BYTES_MAX => Err(ContractRejection::InitCode { bytes }.into()),
-        max if bytes > max => Err(ContractRejection::InitCodeAboveSetting { bytes, max }.into()),
-        _ => Ok(()),
-    }
 }

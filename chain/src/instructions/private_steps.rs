@@ -9,7 +9,6 @@ use quorate_types::crypto::check_registrable;
 use quorate_types::ids::{
     AccountId, ChainId, CollectionId, Commitment, OrganisationId, Signature, TimestampMs,
 };
-
 use quorate_types::private::{
     CollectionEntry, CollectionHead, ErasureConsent, RecordEntry, StorageClaim, Terms, TermsSignature,
     TermsSignatures, VaultDescriptor, VaultSignature, VaultStatement, VaultsEntry,

@@ -12,7 +12,6 @@ use super::controls::count_office;
 use super::links::put_link;
 use super::permission::{acting, is_admin_of, open_account};
 use super::slots::write_slot;
-
 use crate::engine::{Call, Effects, Run, RunResult};
 use crate::pending_state::{Abort, Draft, ensure};
 use quorate_types::codec::{Bytes, List};

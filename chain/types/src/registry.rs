@@ -101,7 +101,9 @@ impl Setting {
         }
     }
 
-    fn signed_bytes(self, chain: ChainId, time_ms: TimestampMs) -> Vec<u8> {
+    /// Returns the bytes that a validator signs to approve the setting at `time_ms`.
+    #[must_use]
+    pub fn signed_bytes(self, chain: ChainId, time_ms: TimestampMs) -> Vec<u8> {
         [SETTING_TAG, &encode(&(chain, self.words(), time_ms))].concat()
     }
 

@@ -6,11 +6,11 @@ use crate::error::{Error, Result};
 use quorate_rpc::Submission;
 use quorate_rpc_types::payees::{ownerless, recipient_in};
 use quorate_types::contracts::{
-    ContractMode, ContractRejection, ESCROW, EthereumTransaction, INIT_CODE_BYTES_MAX, INPUT_BYTES_MAX,
-    REGISTRY, SERVICE, TRANSACTION_GAS_MAX,
+    ContractMode, ContractRejection, ESCROW, EthereumTransaction, INPUT_BYTES_MAX, REGISTRY, SERVICE,
+    TRANSACTION_GAS_MAX,
 };
 use quorate_types::rules::{ProtocolVersion, intrinsic_gas};
-use quorate_types::state::{ContractReader, Roles, StateReader, code_bytes_max, evm_account};
+use quorate_types::state::{ContractReader, Roles, StateReader, evm_account, exceeded_init_code_limit};
 use quorate_types::{Address, Amount, Rejection, Transaction, Word};
 use std::time::Duration;
 use tokio::sync::{mpsc, oneshot};
@@ -140,14 +140,11 @@ pub(crate) fn check_input(
     input: &[u8],
     access_list: &[(Address, Vec<Word>)],
 ) -> Result<()> {
-    if to.is_none() && input.len() > INIT_CODE_BYTES_MAX {
-        let bytes = input.len();
-        let limit = 2 * code_bytes_max(state)?;
-        if bytes > limit {
-            return Err(Error::rejected(format!(
-                "max initcode size exceeded: code size {bytes}, limit {limit}"
-            )));
-        }
+    let bytes = input.len();
+    if to.is_none()
+        && let Some(limit) = exceeded_init_code_limit(state, bytes)?
+    {
+        return Err(Error::rejected(format!("max initcode size exceeded: code size {bytes}, limit {limit}")));
     }
     let needed = intrinsic_gas(input, to.is_none(), access_list);
     if gas < needed {

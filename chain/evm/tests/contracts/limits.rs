@@ -98,7 +98,10 @@ fn the_largest_contract_is_deployed_and_no_larger_one() {
     assert_eq!(deploy(CODE_BYTES_MAX, INIT_CODE_BYTES_MAX), (Ok(()), Ok(())));
     assert_eq!(deploy(CODE_BYTES_MAX + 1, INIT_CODE_BYTES_MAX), (Ok(()), Err(Halted)));
     let bytes = INIT_CODE_BYTES_MAX + 1;
-    assert_eq!(deploy(1, bytes), (Err(ContractRejection::InitCode { bytes }.into()), Err(Halted)));
+    assert_eq!(
+        deploy(1, bytes),
+        (Err(ContractRejection::InitCode { bytes, max: INIT_CODE_BYTES_MAX }.into()), Err(Halted))
+    );
     let empty = world.native(1, vec![call_step(wallet(1), 0, &[])]).bytes().len();
     let sized = |size: usize| {
         Transaction::sign(

@@ -1,9 +1,9 @@
 //! The reasons for rejecting a contract call before it runs.
 
-use super::{BLOCK_GAS_MAX, INIT_CODE_BYTES_MAX};
+use super::BLOCK_GAS_MAX;
 
 /// The reason why a transaction that calls or creates a contract is rejected before it runs. Only mempools
-/// and honest primaries check `IntrinsicGas`, `InitCode` and `InitCodeAboveSetting`, and only mempools check `NoService` and
+/// and honest primaries check `IntrinsicGas` and `InitCode`, and only mempools check `NoService` and
 /// `Operation`. The other reasons also make a block invalid.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum ContractRejection {
@@ -41,10 +41,12 @@ pub enum ContractRejection {
         needed: u64,
     },
     /// The init code is too large.
-    #[error("the init code has {bytes} bytes, but the limit is {INIT_CODE_BYTES_MAX}")]
+    #[error("the init code has {bytes} bytes, but the limit is {max}")]
     InitCode {
         /// The size of the init code, in bytes.
         bytes: usize,
+        /// The chain's limit on init code, in bytes.
+        max: usize,
     },
     /// The transaction has an operation, but the chain runs no service.
     #[error(
@@ -54,12 +56,4 @@ pub enum ContractRejection {
     /// The chain's service has rejected an operation with this message.
     #[error("the service rejects the operation: {0}")]
     Operation(&'static str),
-    /// The init code is too large, although the setting `code_bytes_max` has raised the limit.
-    #[error("the init code has {bytes} bytes, but the limit is {max}")]
-    InitCodeAboveSetting {
-        /// The size of the init code, in bytes.
-        bytes: usize,
-        /// The chain's limit on init code, in bytes.
-        max: usize,
-    },
 }

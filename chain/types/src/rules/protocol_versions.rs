@@ -85,7 +85,8 @@ pub struct ProtocolVersion {
     /// approval is applied twice. When off, only honest primaries wait for that time.
     pub approvals_apply_once: bool,
     /// The chain has the built-in contracts for memberships and settings (the registry), for escrow, and for an
-    /// issuer's control of its asset (V5 to V14). It can also run a [service](crate::service) (S1 to S9).
+    /// issuer's control of its asset (rules V5 to V14 of `docs/internals/version-4.md`). It can also run a
+    /// [service](crate::service).
     pub system_contracts: bool,
     /// An admin can register a wallet account that already exists, if it has only received payments (V8).
     pub adopt_wallets: bool,

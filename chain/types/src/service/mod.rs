@@ -3,8 +3,8 @@
 //! A program implements [`Service`], and its [`Services`] are the versions that it can run. A setting of the registry selects one
 //! of them by its [`ServiceId`]. An *operation* is the input of a call to [`SERVICE`](crate::contracts::SERVICE), and the
 //! reply is that call's log. The service's [`Store`] consists of the data entries in the namespace of the same address.
-
-// Protocol rules S1 to S9 in `docs/internals/services.md`.
+//!
+//! `docs/internals/services.md` specifies how an operation is run and charged, in rules S1 to S9.
 
 mod determinism;
 mod error;

@@ -40,5 +40,5 @@ pub use holdings::{BALANCES_MAX, Holdings, balances};
 pub use holds::{Hold, HoldState};
 pub use membership::{explicit_consent, has_consented, is_independent};
 pub use private_reads::PrivateReader;
-pub use settings::{block_interval_ms, code_bytes_max};
+pub use settings::{block_interval_ms, code_bytes_max, exceeded_init_code_limit};
 pub use version::{StateError, StateReader, Version};

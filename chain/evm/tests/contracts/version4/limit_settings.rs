@@ -96,11 +96,11 @@ fn the_mempool_and_the_evm_agree_on_the_largest_init_code() {
     let mut world = World::version_4();
     let bytes = 52_001;
     let max = 52_000;
-    let rejection = ContractRejection::InitCode { bytes: max };
+    let rejection = ContractRejection::InitCode { bytes: max, max: 49_152 };
     assert_eq!(create(&mut world, max), (Err(rejection.into()), "halted".to_owned()));
     world.ok(BOB, world.setting_step(Setting::CodeBytesMax(26_000)));
     assert_eq!(create(&mut world, max), (Ok(()), "ok".to_owned()));
-    let rejection = ContractRejection::InitCodeAboveSetting { bytes, max };
+    let rejection = ContractRejection::InitCode { bytes, max };
     assert_eq!(create(&mut world, bytes), (Err(rejection.into()), "halted".to_owned()));
 }
 

@@ -4,7 +4,6 @@
 //! signed descriptor. Instead of exchanging files, members can post approvals on the chain's *board*.
 
 use super::review::review_online;
-use super::setting_approval::approve_setting;
 use crate::error::{Error, reject};
 use quorate_client_commands::{User, invalid_value};
 use quorate_config::newcomers_folder;
@@ -138,7 +137,9 @@ impl ApprovalFile {
                     time.0.saturating_sub(APPROVAL_AHEAD_MS),
                     time.0.saturating_add(APPROVAL_AHEAD_MS),
                 );
-                approve_setting(identity, setting, chain.id, index, TimestampMs(time))?
+                let time_ms = TimestampMs(time);
+                let signature = identity.sign_bytes(&setting.signed_bytes(chain.id, time_ms))?;
+                Approval { seat: index, time_ms, signature }
             }
         };
         let instruction = subject.with(vec![approval]).map_err(invalid_value("the approvals"))?;

@@ -20,7 +20,6 @@ mod renew;
 mod review;
 mod rotated_keys;
 mod seal;
-mod setting_approval;
 mod status;
 mod submission;
 mod upgrade;
