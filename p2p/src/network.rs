@@ -273,18 +273,6 @@ impl Network {
         self.peers.relayed()
     }
 
-    /// Returns the number of connections between other peers that this node currently relays.
-    #[must_use]
-    pub fn circuits(&self) -> u64 {
-        self.stats().circuits
-    }
-
-    /// Returns the bytes that this node has relayed between other peers since the network started.
-    #[must_use]
-    pub fn relayed_bytes(&self) -> u64 {
-        self.stats().relayed_bytes
-    }
-
     /// Returns the measurements of the connection to a peer.
     ///
     /// Returns `None` if the peer is not connected, or runs a release that does not acknowledge data. A new connection is
@@ -352,12 +340,6 @@ impl Network {
     #[must_use]
     pub fn refused(&self) -> BTreeMap<NetworkKey, &'static str> {
         self.peers.refused()
-    }
-
-    /// Returns the total number of bans since the network started.
-    #[must_use]
-    pub fn bans(&self) -> u64 {
-        self.stats().bans
     }
 
     /// Returns the largest number of bytes that any one peer's unprocessed messages occupy. The

@@ -9,7 +9,7 @@
 
 use crate::errors::ApiError;
 use crate::handlers::Api;
-use crate::view::Question;
+use crate::view::NodeQuery;
 use axum::extract::State;
 use axum::http::Uri;
 use axum::routing::{get, post};
@@ -36,7 +36,7 @@ fn admit_read(api: &Api, grant: &Grant, event: &'static str) -> Result<(), ApiEr
 
 async fn dump(State(api): State<Api>, Extension(grant): Extension<Grant>) -> Result<String, ApiError> {
     admit_read(&api, &grant, "admin_dump_consensus_state")?;
-    api.ask(|answer| Question::Dump { answer }).await
+    api.ask(|answer| NodeQuery::Dump { answer }).await
 }
 
 async fn peers(
@@ -56,6 +56,6 @@ async fn log(
     let event = Event::new("admin_log_filter").by(&grant.actor).with("filter", &filter);
     api.monitor.record(event).await.map_err(|_| ApiError::Internal)?;
     let confirmation = format!("the log filter is now {filter}\n");
-    let changed = api.ask(|answer| Question::Log { filter, answer }).await?;
+    let changed = api.ask(|answer| NodeQuery::Log { filter, answer }).await?;
     changed.map(|()| confirmation).map_err(ApiError::BadParameters)
 }

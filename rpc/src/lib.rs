@@ -104,5 +104,5 @@ pub use service::{JsonRpcService, Notifications, ServiceResult};
 pub use sources::Sources;
 pub use trace_source::TraceSource;
 pub use vault_access::{VaultAccess, VaultAnswer};
-pub use view::{MoreMetrics, NodeStatus, NodeView, PeerInfo, Presence, Question, Recoveries, Submission};
+pub use view::{MoreMetrics, NodeQuery, NodeStatus, NodeView, Presence, Recoveries, Submission};
 pub use websocket::SUBSCRIPTIONS_PER_CONNECTION_MAX;

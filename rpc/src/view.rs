@@ -28,7 +28,7 @@ pub struct NodeView {
     /// `stopping` if it is closed.
     pub submit: mpsc::Sender<Submission>,
     /// The bounded queue of queries that only the node can answer.
-    pub ask: mpsc::Sender<Question>,
+    pub ask: mpsc::Sender<NodeQuery>,
     /// The genesis document as JSON, byte for byte as on disk.
     pub genesis_json: Arc<str>,
     /// The node's display name.
@@ -99,7 +99,7 @@ pub struct NodeStatus {
     /// must then not be used again.
     pub record_lost: Option<String>,
     /// The connected peers.
-    pub peers: Vec<PeerInfo>,
+    pub peers: Vec<PeerView>,
     /// The number of transactions in the mempool.
     pub mempool_transactions: usize,
     /// The time since which transactions have been waiting without any commit, if they have.
@@ -139,12 +139,9 @@ pub struct Presence {
     pub elsewhere: Option<ChainId>,
 }
 
-/// A connected peer.
-pub type PeerInfo = PeerView;
-
 /// A query that only the node itself can answer. A dropped reply channel means that the node is stopping.
 #[derive(Debug)]
-pub enum Question {
+pub enum NodeQuery {
     /// Lists the pending transactions, starting with the one that has waited longest.
     Waiting {
         /// The number of transactions to skip.

@@ -3,7 +3,7 @@
 use super::endpoints::Endpoints;
 use super::members;
 use super::settings::MUCH;
-use quorate_rpc::{Question, Submission};
+use quorate_rpc::{NodeQuery, Submission};
 use quorate_types::codec::Bytes;
 use quorate_types::crypto::{Domain, SecretKey};
 use quorate_types::instruction::{DATA_VALUE_BYTES_MAX, Instruction};
@@ -169,9 +169,9 @@ impl Greedy {
             for (_, view) in self.doors.all() {
                 let (answer, waiting) = oneshot::channel();
                 unread.push(waiting);
-                let _ = view.ask.try_send(Question::Waiting { skip: 0, take: 10_000, answer });
-                let _ = view.ask.try_send(Question::Dump { answer: oneshot::channel().0 });
-                let attest = Question::Attest { challenge: Digest([7; 32]), answer: oneshot::channel().0 };
+                let _ = view.ask.try_send(NodeQuery::Waiting { skip: 0, take: 10_000, answer });
+                let _ = view.ask.try_send(NodeQuery::Dump { answer: oneshot::channel().0 });
+                let attest = NodeQuery::Attest { challenge: Digest([7; 32]), answer: oneshot::channel().0 };
                 let _ = view.ask.try_send(attest);
             }
             if unread.len() > 64 {

@@ -6,7 +6,7 @@ use super::settings::patience;
 use crate::mempool::limits::mempool_limits;
 use quorate_ledger::Reader;
 use quorate_p2p::PEER_BYTES_MAX;
-use quorate_rpc::{NodeView, Question};
+use quorate_rpc::{NodeQuery, NodeView};
 use quorate_types::{Epoch, Height, ValidatorIndex};
 use std::collections::BTreeSet;
 use std::fmt::Write;
@@ -89,7 +89,7 @@ pub(super) async fn is_whole(doors: &Endpoints, traitor: Option<usize>) {
         let status = view.status.borrow().clone();
         assert_eq!((status.halted, status.record_lost), (None, None), "node {node}");
         let (answer, accused) = oneshot::channel();
-        view.ask.send(Question::Convictions { answer }).await.unwrap();
+        view.ask.send(NodeQuery::Convictions { answer }).await.unwrap();
         let accused = accused.await.unwrap();
         assert!(accused.iter().all(|one| traitor.contains(&one.validator)), "node {node}: {accused:?}");
     }
@@ -100,7 +100,7 @@ pub(super) async fn describe(doors: &Endpoints) -> String {
     let mut text = String::new();
     for (node, view) in doors.all() {
         let (answer, dump) = oneshot::channel();
-        let _ = view.ask.try_send(Question::Dump { answer });
+        let _ = view.ask.try_send(NodeQuery::Dump { answer });
         let dump = timeout(Duration::from_secs(2), dump).await.unwrap_or_else(|_| Ok("silent".into()));
         let status = view.status.borrow().clone();
         let peers = status.peers.len();

@@ -100,7 +100,7 @@ impl Scrub {
         match &checked {
             // The lookup has marked a damaged index file, which is rebuilt alone.
             Err(error) if error.is_index_rebuilding() => {}
-            Err(error) if is_temporary(error) => *position = before,
+            Err(error) if error.is_temporary_shortage() => *position = before,
             Err(error) => self.handle_error(error),
             Ok(()) => {}
         }
@@ -217,7 +217,7 @@ impl Scrub {
     /// Any other error stops the ledger, and damage to the store also marks it for a rebuild.
     fn handle_error(&self, error: &LedgerError) {
         match error {
-            _ if is_temporary(error) => {}
+            _ if error.is_temporary_shortage() => {}
             // Commits have overtaken a read of the state.
             LedgerError::Pruned { .. } => {}
             LedgerError::Journal(error) if error.is_damage() => {}
@@ -241,7 +241,7 @@ impl Scrub {
             let rest = match self.step() {
                 Ok(false) => break,
                 Err(_) if self.shared.failure().is_some() => return false,
-                Err(error) if is_temporary(&error) => {
+                Err(error) if error.is_temporary_shortage() => {
                     tracing::warn!(
                         %error,
                         "the background check of stored data (scrub) is paused for a minute, because a \
@@ -296,11 +296,6 @@ impl Scrub {
         }
         self.save();
     }
-}
-
-/// Returns whether the error is a temporary resource shortage, so that the same read may succeed later.
-fn is_temporary(error: &LedgerError) -> bool {
-    error.is_temporary_shortage()
 }
 
 /// Returns whether a stored header, transactions, receipts, result and certificate all belong to the same

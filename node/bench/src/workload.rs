@@ -74,6 +74,7 @@ impl Workload {
     pub(crate) fn number_of(&self, id: &TransactionId) -> Option<usize> {
         self.numbers.get(&short(id)).map(|number| *number as usize)
     }
+
     /// Returns the mean size of a transaction in bytes.
     pub(crate) fn mean_bytes(&self) -> f64 {
         let count: usize = self.lanes.iter().map(|lane| lane.ends.len()).sum();

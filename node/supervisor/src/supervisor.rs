@@ -44,7 +44,7 @@ pub struct Options {
     /// The command-line arguments of the node.
     pub arguments: Vec<OsString>,
     /// The sandbox in which the node runs.
-    pub cell: Sandbox,
+    pub sandbox: Sandbox,
     /// The identity key, which signs the key rotation.
     pub identity: Identity,
     /// The key of the account that submits the key rotation.
@@ -114,8 +114,8 @@ impl Supervisor {
         ignore_hangup_without_terminal();
         let stop = stop_flag()?;
         let mut this = Self {
-            memory: SavedState::load(&directory, &options.cell.home, &genesis)?,
-            processes: Processes::new(options.cell.root.is_some())?,
+            memory: SavedState::load(&directory, &options.sandbox.home, &genesis)?,
+            processes: Processes::new(options.sandbox.root.is_some())?,
             chain: genesis.chain_id(),
             genesis_ms: genesis.timestamp_ms(),
             due: now(),
@@ -164,7 +164,7 @@ impl Supervisor {
     }
 
     pub(crate) const fn sandbox(&self) -> &Sandbox {
-        &self.options.cell
+        &self.options.sandbox
     }
 
     pub(crate) fn save(&self) -> Result<(), SupervisorError> {

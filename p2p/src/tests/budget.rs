@@ -103,5 +103,5 @@ async fn who_is_refused_is_gone_at_once_and_let_in_after_a_while() {
     judge.connected(bad.key()).await;
     assert!(start.elapsed() >= crate::bans::REFUSAL_FIRST);
     assert!(judge.network.refused().is_empty());
-    assert_eq!(judge.network.bans(), 1);
+    assert_eq!(judge.network.stats().bans, 1);
 }

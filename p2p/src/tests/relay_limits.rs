@@ -44,7 +44,7 @@ async fn a_circuit_needs_ends_that_are_admitted_and_accept_it() {
         "the target does not admit it"
     );
     drop(circuit);
-    until("all circuits have ended", || relay.network.circuits() == 0).await;
+    until("all circuits have ended", || relay.network.stats().circuits == 0).await;
     assert_eq!(relay.network.connected().len(), 3);
 }
 

@@ -83,14 +83,14 @@ async fn frames_requests_and_gossip_pass_a_relay_until_the_direct_link_returns()
     let gossip = |event| if let Event::Gossip { from, .. } = event { Some(from) } else { None };
     assert_eq!(other.next("gossip", gossip).await, from);
     let relay = &mut square.relays[relay];
-    until("the relay has counted the bytes", || relay.network.relayed_bytes() > 300_000).await;
-    until("the relay has counted the circuit", || relay.network.circuits() == 1).await;
+    until("the relay has counted the bytes", || relay.network.stats().relayed_bytes > 300_000).await;
+    until("the relay has counted the circuit", || relay.network.stats().circuits == 1).await;
     assert!(!relay.read().iter().any(|event| matches!(event, Event::Direct { .. } | Event::Request { .. })));
 
     square.memory.set(address(one.seed), address(other.seed), Link::default());
     until("it is direct", || one.network.relayed().is_empty() && other.network.relayed().is_empty()).await;
     deliver(one, other, "direct").await;
-    until("the circuit has ended", || relay.network.circuits() == 0).await;
+    until("the circuit has ended", || relay.network.stats().circuits == 0).await;
 }
 
 #[tokio::test]
@@ -108,7 +108,7 @@ async fn the_longest_frame_passes_a_relay() {
         other.read().iter().any(is_wanted)
     })
     .await;
-    assert!(square.relays.iter().any(|relay| relay.network.relayed_bytes() > FRAME_BYTES_MAX as u64));
+    assert!(square.relays.iter().any(|relay| relay.network.stats().relayed_bytes > FRAME_BYTES_MAX as u64));
 }
 
 #[tokio::test]
@@ -203,6 +203,6 @@ async fn a_peer_that_is_down_is_not_reached_through_others() {
         node.disconnected(gone).await;
         until("the direct dial's failure is reported", || node.network.unreached().contains_key(&gone)).await;
         assert!(node.network.unreached()[&gone].contains("refused"), "{:?}", node.network.unreached());
-        assert_eq!((node.network.relayed_bytes(), node.network.relayed().len()), (0, 0));
+        assert_eq!((node.network.stats().relayed_bytes, node.network.relayed().len()), (0, 0));
     }
 }

@@ -68,7 +68,7 @@ fn page(reader: &Reader, call: &Epochs) -> Result<EpochsView, ApiError> {
 }
 
 /// Returns the validator of `set` whose consensus key is not in `other`. A change affects one validator, and
-/// any key that it introduces was never used before .
+/// any key that it introduces was never used before.
 fn only_in(set: &ValidatorSet, other: &ValidatorSet) -> Option<Validator> {
     set.validators().iter().find(|validator| other.index_of(validator.consensus).is_none()).cloned()
 }

@@ -3,7 +3,7 @@
 use super::Api;
 use super::health::{IndexCondition, max_behind};
 use crate::errors::ApiError;
-use crate::view::Question;
+use crate::view::NodeQuery;
 use quorate_ledger::Tip;
 use quorate_rpc_types::block::TransactionView;
 use quorate_rpc_types::links::LinksView;
@@ -171,7 +171,7 @@ impl Api {
     /// # Errors
     /// Fails if the node is busy or stopping.
     pub async fn consensus_state(self) -> Result<ConsensusView, ApiError> {
-        let in_flight = self.ask(|answer| Question::InFlight { answer }).await?;
+        let in_flight = self.ask(|answer| NodeQuery::InFlight { answer }).await?;
         let (node, tip) = self.view.status_with_tip();
         let validators = tip.validators.indices().zip(&node.validators);
         Ok(ConsensusView {
@@ -199,7 +199,7 @@ impl Api {
     pub async fn unconfirmed(self, call: UnconfirmedTxs) -> Result<UnconfirmedView, ApiError> {
         let take = call.per_page.clamp(1, PER_PAGE_MAX) as usize;
         let skip = call.page.saturating_sub(1) as usize * take;
-        let some = self.ask(|answer| Question::Waiting { skip, take, answer }).await?;
+        let some = self.ask(|answer| NodeQuery::Waiting { skip, take, answer }).await?;
         Ok(UnconfirmedView {
             total: self.unconfirmed_count().total,
             transactions: some.iter().map(TransactionView::from).collect(),
@@ -216,7 +216,7 @@ impl Api {
     }
 
     pub(super) async fn sign_attestation(&self, challenge: Digest) -> Result<SignedAttestation, ApiError> {
-        let signed = self.ask(|answer| Question::Attest { challenge, answer }).await?;
+        let signed = self.ask(|answer| NodeQuery::Attest { challenge, answer }).await?;
         signed.ok_or(ApiError::NotAValidator)
     }
 
@@ -230,7 +230,7 @@ impl Api {
     pub(super) async fn settle(&self) -> Result<Settled, ApiError> {
         // This is the consensus core's epoch, or an earlier one.
         let epoch = self.view.status.borrow().epoch;
-        let in_flight = self.ask(|answer| Question::InFlight { answer }).await?;
+        let in_flight = self.ask(|answer| NodeQuery::InFlight { answer }).await?;
         self.wait_for_height(in_flight.iter().map(|one| one.height).max().unwrap_or_default()).await?;
         Ok(Settled(epoch))
     }
@@ -239,7 +239,7 @@ impl Api {
         let bytes = hex::decode(&call.evidence).map_err(|error| {
             ApiError::BadParameters(format!("the parameter evidence is not hexadecimal: {error}"))
         })?;
-        let verified = self.ask(|answer| Question::Evidence { bytes, answer }).await?;
+        let verified = self.ask(|answer| NodeQuery::Evidence { bytes, answer }).await?;
         verified.map_err(|why| {
             ApiError::BadParameters(format!("the evidence of double signing was rejected: {why}"))
         })
@@ -250,16 +250,16 @@ impl Api {
     /// # Errors
     /// Fails if the node is busy or stopping.
     pub async fn stored_evidence(&self) -> Result<Vec<EvidenceView>, ApiError> {
-        self.ask(|answer| Question::Convictions { answer }).await
+        self.ask(|answer| NodeQuery::Convictions { answer }).await
     }
 
     /// Sends a query to the node and waits for the reply. Fails with `busy` if the queue is full.
     pub(crate) async fn ask<T>(
         &self,
-        question: impl FnOnce(oneshot::Sender<T>) -> Question,
+        query: impl FnOnce(oneshot::Sender<T>) -> NodeQuery,
     ) -> Result<T, ApiError> {
         let (answer, answered) = oneshot::channel();
-        match self.view.ask.try_send(question(answer)) {
+        match self.view.ask.try_send(query(answer)) {
             Ok(()) => answered.await.map_err(|_| ApiError::Stopping),
             Err(tokio::sync::mpsc::error::TrySendError::Full(_)) => Err(Rejection::Busy.into()),
             Err(tokio::sync::mpsc::error::TrySendError::Closed(_)) => Err(ApiError::Stopping),

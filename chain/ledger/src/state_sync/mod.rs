@@ -11,8 +11,7 @@
 //! | `messages.rs` | the requests, and how a peer answers them |
 //! | `snapshot_selection.rs` | chooses among the snapshots that peers offer |
 //! | `journal_end.rs` | finds the last block of a ledger that cannot be opened |
-//! | `snapshot_verification.rs` | verifies a snapshot's table, starting from the genesis document (rule R57 in
-//! `docs/internals/protocol.md`) |
+//! | `snapshot_verification.rs` | verifies a snapshot's table, starting from the genesis document (rule R57 in `docs/internals/protocol.md`) |
 //! | `chunk_writer.rs` | writes the received ranges into the snapshot file |
 //! | `chunk_scheduler.rs` | [`Transfer`]: assigns requests to peers |
 

@@ -229,7 +229,7 @@ fn supervise(args: SuperviseArgs, output: Output) -> Result<(), Error> {
     let options = Options {
         every,
         arguments: arguments.to_vec(),
-        cell: sandbox,
+        sandbox,
         identity,
         account,
         node,

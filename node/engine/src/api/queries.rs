@@ -11,7 +11,7 @@ use crate::runtime::mailbox::Mailbox;
 use quorate_consensus::message::EpochContext;
 use quorate_consensus::{CommittedTip, Evidence, InFlight};
 use quorate_ledger::Reader;
-use quorate_rpc::Question;
+use quorate_rpc::NodeQuery;
 use quorate_rpc_client::types::node::InFlightView;
 use quorate_rpc_client::types::submit::EvidenceView;
 use quorate_types::codec::decode;
@@ -44,7 +44,7 @@ pub(crate) struct QueryServer {
 
 impl QueryServer {
     /// Starts the task and returns the sender for queries.
-    pub(crate) fn start(self, fatal: &Fatal) -> mpsc::Sender<Question> {
+    pub(crate) fn start(self, fatal: &Fatal) -> mpsc::Sender<NodeQuery> {
         let (ask, asked) = mpsc::channel(WAITING_MAX);
         let (pages, readers) = mpsc::channel(READERS_MAX);
         tokio::spawn(mempool_pages::run(readers, self.mempool.clone()));
@@ -53,15 +53,15 @@ impl QueryServer {
     }
 
     /// Responds to queries until all senders are dropped.
-    async fn run(self: Arc<Self>, mut queries: mpsc::Receiver<Question>, pages: mpsc::Sender<Page>) {
+    async fn run(self: Arc<Self>, mut queries: mpsc::Receiver<NodeQuery>, pages: mpsc::Sender<Page>) {
         let unconfirmed = Arc::new(Semaphore::new(WAITING_MAX));
-        while let Some(question) = queries.recv().await {
-            match question {
+        while let Some(query) = queries.recv().await {
+            match query {
                 // A page of the mempool.
-                Question::Waiting { skip, take, answer } => {
+                NodeQuery::Waiting { skip, take, answer } => {
                     let _ = pages.send(Page { skip, take, answer }).await;
                 }
-                Question::Attest { challenge, answer } => {
+                NodeQuery::Attest { challenge, answer } => {
                     let is_confirmed = self.status.borrow().is_confirmed;
                     if !is_confirmed && let Ok(permit) = Arc::clone(&unconfirmed).try_acquire_owned() {
                         tokio::spawn(Arc::clone(&self).attest_when_confirmed(challenge, answer, permit));
@@ -69,7 +69,7 @@ impl QueryServer {
                         let _ = answer.send(self.attest(challenge).await);
                     }
                 }
-                Question::Evidence { bytes, answer } => {
+                NodeQuery::Evidence { bytes, answer } => {
                     let reader = self.reader.clone();
                     let directory = self.evidence.clone();
                     tokio::spawn(async move {
@@ -91,22 +91,22 @@ impl QueryServer {
                     });
                 }
                 // The stored evidence of double signing.
-                Question::Convictions { answer } => {
+                NodeQuery::Convictions { answer } => {
                     let directory = self.evidence.clone();
                     tokio::task::spawn_blocking(move || answer.send(evidence_store::kept(&directory)));
                 }
                 // The blocks that are still being voted on, which the consensus core reports between two of its steps.
-                Question::InFlight { answer } => {
+                NodeQuery::InFlight { answer } => {
                     let (seen, in_flight) = oneshot::channel();
                     let _ = self.replica_requests.send(ReplicaRequest::InFlight(seen)).await;
                     let _ = in_flight.await.map(|(tip, seen)| {
                         answer.send(self.unstored(&tip).into_iter().chain(seen).map(in_flight_view).collect())
                     });
                 }
-                Question::Dump { answer } => {
+                NodeQuery::Dump { answer } => {
                     drop(self.replica_requests.send(ReplicaRequest::Summary(answer)).await)
                 }
-                Question::Log { filter, answer } => {
+                NodeQuery::Log { filter, answer } => {
                     let _ = answer.send((self.set_log)(&filter));
                 }
             }
@@ -221,7 +221,7 @@ mod tests {
         let queue = queries.start(&fatal);
         let ask = || {
             let (answer, answered) = oneshot::channel();
-            queue.try_send(Question::Log { filter: "info".to_owned(), answer }).ok().map(|()| answered)
+            queue.try_send(NodeQuery::Log { filter: "info".to_owned(), answer }).ok().map(|()| answered)
         };
         // The test's runtime has one thread, so the task cannot run before the first `await`.
         let queued: Vec<_> = std::iter::from_fn(ask).take(2 * WAITING_MAX).collect();

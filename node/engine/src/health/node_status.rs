@@ -17,8 +17,9 @@ use crate::runtime::clock::{now, wall_time_of};
 use crate::runtime::failure::Fatal;
 use prometheus_client::metrics::counter::Counter;
 use quorate_p2p::{Link, Network, NetworkKey, OTHER_KEY};
-use quorate_rpc::{Diagnosis, NodeStatus, NotVoting, PeerInfo, Presence};
+use quorate_rpc::{Diagnosis, NodeStatus, NotVoting, Presence};
 use quorate_rpc_client::types::links::LinkView;
+use quorate_rpc_client::types::node::PeerView;
 use quorate_types::codec::List;
 use quorate_types::quorum::Quorum;
 use quorate_types::{Epoch, PublicKey, ValidatorIndex};
@@ -216,7 +217,7 @@ impl StatusTask {
             },
             elsewhere: on_other_chains.get(&key).and_then(|chain| chain.parse().ok()),
         });
-        let peers = snapshot.connected.iter().map(|key| PeerInfo {
+        let peers = snapshot.connected.iter().map(|key| PeerView {
             // The peer's latest response to a status request.
             said: neighbours.get(key).map(Received::status),
             network: PublicKey(key.0),

@@ -160,7 +160,7 @@ impl Forwarder {
         if is_load_low
             && let Some(direct_period) = self.commit_latency.direct_period()
             // Transactions that older releases cannot decode take the other path, which checks each peer's version.
-&& transactions.iter().all(is_common)
+            && transactions.iter().all(is_common)
             && let Ok(place) = self.direct_batches.try_reserve()
             && self.to_primary(&transactions)
         {

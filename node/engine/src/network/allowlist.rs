@@ -258,7 +258,7 @@ impl PeerFiles {
         // Ignore a descriptor once its validator has joined. It would otherwise admit those keys forever.
         self.admitted.retain(|path, file| {
             // `Seated` exists for every consensus key that has ever been in the validator set.
-let in_set =
+            let in_set =
                 file.consensus.is_some_and(|key| matches!(reader.get(&StateKey::Seated(key)), Ok(Some(_))));
             if in_set {
                 let _ = std::fs::remove_file(path);

@@ -4,7 +4,7 @@
 ///
 /// Each field has the form `field: Type as "name" in Unit = initial_value`, where the unit and the value are optional. Its doc
 /// comment is the description that `/metrics` and `docs/reference/metrics.md` show. The fields after `unregistered` are ordinary
-/// ones, which start with their default values.
+/// ones, which start with their default values. A metric appears in `/metrics` only after `register`.
 macro_rules! metric_set {
     (
         $(#[$attribute:meta])*

@@ -42,11 +42,11 @@ pub(super) fn snapshot(network: Option<&Network>) -> Registry {
             "Transaction batches that this node failed to publish by gossip"),
         ("p2p_events_dropped", None, stats.events_dropped,
             "Incoming gossip batches and peer requests dropped because this node did not process them fast enough"),
-        ("p2p_relayed", Some(Unit::Bytes), network.map_or(0, Network::relayed_bytes),
+        ("p2p_relayed", Some(Unit::Bytes), stats.relayed_bytes,
             "Total size of the data that this node has relayed between other nodes"),
         ("p2p_connections", None, stats.connections,
             "Connections established with peers"),
-        ("p2p_refusals", None, network.map_or(0, Network::bans),
+        ("p2p_refusals", None, stats.bans,
             "Temporary bans of peers for protocol violations"),
     ];
     let mut registry = Registry::with_prefix("quorate");
@@ -56,7 +56,7 @@ pub(super) fn snapshot(network: Option<&Network>) -> Registry {
             None => registry.register(name, help, ConstCounter::new(value)),
         }
     }
-    let circuits = ConstGauge::new(network.map_or(0, Network::circuits) as i64);
+    let circuits = ConstGauge::new(stats.circuits as i64);
     registry.register("p2p_circuits", "Connections between other nodes that this node currently relays", circuits);
     let waiting = ConstGauge::new(network.map_or(0, Network::most_waiting) as i64);
     let help = "Largest amount of received data from any single peer that is waiting to be processed";

@@ -83,8 +83,9 @@ impl CatchUp {
 mod tests {
     use super::*;
     use crate::runtime::clock::now;
-    use quorate_rpc::{PeerInfo, Presence};
+    use quorate_rpc::Presence;
     use quorate_rpc_client::types::node::PeerSaid;
+    use quorate_rpc_client::types::node::PeerView;
     use quorate_types::{PublicKey, TimestampMs, ValidatorIndex};
 
     /// Returns whether the node counts as caught up after each step, which is a time in seconds, the peers'
@@ -129,7 +130,7 @@ mod tests {
 
     #[test]
     fn the_target_ignores_outdated_reports_and_a_single_high_one() {
-        let peer = |height, at_ms| PeerInfo {
+        let peer = |height, at_ms| PeerView {
             network: PublicKey([0; 32]),
             validator: None,
             said: Some(PeerSaid {

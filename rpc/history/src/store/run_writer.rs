@@ -78,7 +78,7 @@ impl<'a> RunWriter<'a> {
         Ok(self.output.append(&(4 + item_bytes + 4).to_le_bytes())?)
     }
 
-    /// Completes the file, makes its content and its name durable , and opens it for reading.
+    /// Completes the file, makes its content and its name durable, and opens it for reading.
     pub(super) fn finish(mut self) -> Result<Run> {
         if !self.page.is_empty() {
             self.end_page()?;

@@ -2,8 +2,9 @@
 
 use super::clocks::STATUS_FRESH_MS;
 use super::*;
-use crate::view::{PeerInfo, Presence};
+use crate::view::Presence;
 use quorate_rpc_types::node::PeerSaid;
+use quorate_rpc_types::node::PeerView;
 use quorate_types::block::BlockResult;
 use quorate_types::ids::{MerkleRoot, StateRoot};
 use quorate_types::validator::fixture::validator_set;
@@ -132,7 +133,7 @@ fn clocks_ahead(ahead: &[i64]) -> NodeStatus {
             clock_ahead_ms: *ahead,
         };
         let network = PublicKey([1; 32]);
-        PeerInfo { network, validator: Some(ValidatorIndex(index)), said: Some(status) }
+        PeerView { network, validator: Some(ValidatorIndex(index)), said: Some(status) }
     };
     NodeStatus { peers: (1..).zip(ahead).map(peer).collect(), ..with_reachable([true; 4]) }
 }

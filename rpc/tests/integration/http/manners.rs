@@ -144,7 +144,7 @@ fn a_node_without_blocks_is_not_ready_while_one_peer_has_some() {
         round_trip_us: 900,
         clock_ahead_ms: 0,
     };
-    let peer = quorate_rpc::PeerInfo {
+    let peer = quorate_rpc_types::node::PeerView {
         network: quorate_types::PublicKey([1; 32]),
         validator: None,
         said: Some(said),

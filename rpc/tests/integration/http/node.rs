@@ -8,7 +8,7 @@ use quorate_history::{Follower, Options};
 use quorate_ledger::fixture::{block_by, commit, next_block};
 use quorate_ledger::{GenesisState, Ledger, LedgerOptions, Reader};
 use quorate_rpc::{
-    ExplorerPages, MoreMetrics, NodeStatus, NodeView, Presence, Question, Server, Sources, Submission,
+    ExplorerPages, MoreMetrics, NodeQuery, NodeStatus, NodeView, Presence, Server, Sources, Submission,
 };
 use quorate_types::codec::{Bytes, Text};
 use quorate_types::crypto::SecretKey;
@@ -386,16 +386,16 @@ impl Worker {
 }
 
 /// Replies to the server's queries with stubs. Tests with whole nodes cover the real replies.
-fn answer(mut questions: mpsc::Receiver<Question>) {
+fn answer(mut questions: mpsc::Receiver<NodeQuery>) {
     while let Some(question) = questions.blocking_recv() {
         match question {
-            Question::Waiting { answer, .. } => drop(answer.send(Vec::new())),
-            Question::Attest { answer, .. } => drop(answer.send(None)),
-            Question::Evidence { answer, .. } => drop(answer.send(Err("none".to_owned()))),
-            Question::Convictions { answer } => drop(answer.send(Vec::new())),
-            Question::InFlight { answer } => drop(answer.send(Vec::new())),
-            Question::Dump { answer } => drop(answer.send("everything".to_owned())),
-            Question::Log { answer, .. } => drop(answer.send(Ok(()))),
+            NodeQuery::Waiting { answer, .. } => drop(answer.send(Vec::new())),
+            NodeQuery::Attest { answer, .. } => drop(answer.send(None)),
+            NodeQuery::Evidence { answer, .. } => drop(answer.send(Err("none".to_owned()))),
+            NodeQuery::Convictions { answer } => drop(answer.send(Vec::new())),
+            NodeQuery::InFlight { answer } => drop(answer.send(Vec::new())),
+            NodeQuery::Dump { answer } => drop(answer.send("everything".to_owned())),
+            NodeQuery::Log { answer, .. } => drop(answer.send(Ok(()))),
         }
     }
 }

@@ -2,8 +2,9 @@
 
 use crate::http::client::{call, get, post_json, reason, result};
 use crate::http::node::{CHAIN, GENESIS, NAUGHTY, Node, alice, bob, healthy, payment, validators};
-use quorate_rpc::{NodeStatus, PeerInfo};
+use quorate_rpc::NodeStatus;
 use quorate_rpc_types::block::{BlockView, CommitView, TransactionAnswer};
+use quorate_rpc_types::node::PeerView;
 use quorate_rpc_types::node::Status;
 use quorate_types::Epoch;
 use serde_json::{Value, json};
@@ -133,7 +134,7 @@ fn health_says_what_the_node_is_doing() {
     );
     assert_eq!(get(&node, "/readyz").status, 200);
     let network = quorate_types::PublicKey([5; 32]);
-    let peers = vec![PeerInfo { network, validator: None, said: None }; 3];
+    let peers = vec![PeerView { network, validator: None, said: None }; 3];
     node.status.send_replace(NodeStatus { catching_up: true, peers, ..healthy() });
     let health = get(&node, "/v1/health");
     assert_eq!((health.status, &health.json()["status"]), (200, &json!("catching_up")));

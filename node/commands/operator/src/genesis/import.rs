@@ -272,7 +272,6 @@ impl ImportArgs {
         sink: impl Write,
         user: &dyn User,
     ) -> Result<(Option<Genesis>, Report), Error> {
-        // A mistake should show before the source is read, which can take hours.
         let parameters = self.parameters()?;
         // A mistake should show before the source is read, which can take hours. The chain id and the time are placeholders.
         self.plain(&cards, parameters.clone(), 1, TimestampMs::ZERO)?;
