@@ -373,13 +373,17 @@ impl SavedProof {
         }
     }
 
-    /// Returns the blocks on which the response depends, except those of a disclosure's receipts. They are not verified.
+    /// Returns the blocks on which the response depends. They are not verified.
     ///
     /// # Errors
     /// Fails if the file is malformed.
     pub fn blocks(&self) -> Result<Vec<CertifiedHeader>, Unproven> {
         let mut blocks = vec![self.proof()?.block];
         blocks.extend(self.signed.iter().map(|writer| writer.block.clone()));
+        if let Some(disclosure) = &self.disclosure {
+            let receipts = disclosure.records.iter().filter_map(|record| record.transaction.as_deref());
+            blocks.extend(disclosure.pages.iter().chain(receipts).map(|proof| proof.block.clone()));
+        }
         if self.method == StatementOf::METHOD {
             let evidence = self.evidence()?;
             blocks.extend(

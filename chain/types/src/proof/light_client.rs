@@ -210,6 +210,7 @@ impl LightClient {
         let agrees = |epoch| {
             self.validators(epoch) == other.validators(epoch)
                 && other.end_of(epoch).is_none_or(|end| self.end_of(epoch) == Some(end))
+                && other.last_of(epoch).is_none_or(|last| self.last_of(epoch).is_none() || self.is_last(last))
         };
         self.chain == other.chain
             && self.sets.len() == self.ends.len() + 1

@@ -205,6 +205,16 @@ fn evidence_of_whoever_began_at_a_pin_is_checked_by_that_pin() {
 }
 
 #[test]
+fn an_end_with_the_same_height_and_next_set_but_another_block_conflicts() {
+    let folder = having_seen(&after(&[Pay(5), Join(4), Empty]));
+    let forged = file(&having_seen(&after(&[Pay(900), Join(4), Empty]))).load().unwrap();
+    let known = file(&folder).load().unwrap();
+    assert_eq!(forged.validators(Epoch(1)), known.validators(Epoch(1)));
+    assert_eq!(forged.end_of(Epoch(0)), known.end_of(Epoch(0)));
+    assert!(!forged.continues(&known) && file(&folder).keep(&forged).is_err());
+}
+
+#[test]
 fn the_file_only_grows_and_nothing_else_is_written_over() {
     let [old, new, other] = [&TRUTH[..2], &TRUTH, &[Join(7), Join(8), Join(9), Empty]]
         .map(|steps| file(&having_seen(&after(steps))).load().unwrap());

@@ -10,13 +10,17 @@ use crate::session::Session;
 use crate::trust::Trust;
 use clap::Args;
 use quorate_files::{Age, Chain, Folder, Node, Settings};
-use quorate_rpc_client::{Access, Client};
+use quorate_rpc_client::{Access, Client, SavedProof, Verified};
 use quorate_sdk::ErrorKind;
 use quorate_types::crypto::SecretKey;
 use quorate_types::proof::LightClient;
 use quorate_types::{AccountId, PublicKey};
+use serde_json::Value;
 use std::path::PathBuf;
 use std::time::Duration;
+
+const GENESIS_REQUIRED: &str =
+    "--genesis is required, because all responses of the nodes are verified against it";
 
 /// The time after which [`Nodes::check_consent`] tries the next node.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(5);
@@ -140,7 +144,19 @@ impl Nodes<'_> {
     /// Returns the light client with which responses are verified.
     pub(super) fn trusted(&self) -> Result<LightClient, Error> {
         let trusted = self.first(|node| Session::new(node, self.trust.clone()).trusted())?;
-        let why = "--genesis is required, because all responses of the nodes are verified against it";
-        trusted.map_or_else(|| reject(why), Ok)
+        trusted.map_or_else(|| reject(GENESIS_REQUIRED), Ok)
+    }
+
+    /// Returns the first proof file that can be verified, and the response that it proves.
+    pub(super) fn verified_proof(
+        &self,
+        method: &str,
+        params: &Value,
+    ) -> Result<(SavedProof, Verified<Value>), Error> {
+        self.first(|node| {
+            let saved = node.save_proof(method, params.clone())?;
+            let verified = Session::new(node, self.trust.clone()).verify_saved(&saved)?;
+            verified.map_or_else(|| reject(GENESIS_REQUIRED), |verified| Ok((saved, verified)))
+        })
     }
 }

@@ -13,7 +13,6 @@ use quorate_devnet::program;
 use quorate_files::{Report, Writers};
 use quorate_platform::files::{check_output_path, write_output};
 use quorate_platform::output::{Output, quoted, table};
-use quorate_rpc_client::ClientError;
 use quorate_rpc_client::types::Call;
 use quorate_rpc_client::types::folder::{FileAt, FolderPath};
 use quorate_types::state::{ACCOUNT_KEYS_MAX, Roles};
@@ -191,12 +190,7 @@ fn evidence(args: &EvidenceArgs, output: Output) -> Result<(), Error> {
     let params = json!({ "folder": folder, "path": path });
     // Never overwrite a proof, because it may be the only evidence of an older version of the file.
     check_output_path(out, |_| false)?;
-    let trusted = nodes.trusted()?;
-    let (saved, verified) = nodes.first(|node| {
-        let saved = node.save_proof(FileAt::METHOD, params.clone())?;
-        let verified = saved.verify(trusted.clone()).map_err(ClientError::from)?;
-        Ok((saved, verified))
-    })?;
+    let (saved, verified) = nodes.verified_proof(FileAt::METHOD, &params)?;
     if verified.value.is_null() {
         return reject(format!(
             "the shared folder has no {path}. Give the path from the folder's root. To prove that the file \
