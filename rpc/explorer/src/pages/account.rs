@@ -234,7 +234,7 @@ pub(super) fn balances(labels: &Labels<'_>, answer: &StateAnswer<AccountView>) -
         } @else {
             div.pairs { (table("", [text("Asset"), number("Amount")], account.balances.iter().map(row))) }
         }
-        @if account.holdings as usize > account.balances.len() {
+        @if !account.lists_all_balances() {
             p {
                 "This account holds " (account.holdings) " assets in addition to the native asset. Only the first "
                 (account.balances.len()) " balances are shown."

@@ -134,7 +134,7 @@ impl Client {
             return Ok(asset.units(balance.amount));
         }
         // The response lists only the first balances of an account with very many.
-        if asset.id != AssetId::NATIVE && account.holdings as usize >= account.balances.len() {
+        if asset.id != AssetId::NATIVE && !account.lists_all_balances() {
             let key = HexEncoded(StateKey::Balance(address, asset.id));
             let call = state::QueryState { height, ..state::QueryState::new(key) };
             let entry = self.state(call).await?.value.and_then(|entry| entry.value);

@@ -130,6 +130,15 @@ pub struct OrganisationView {
     pub state_bytes: u64,
 }
 
+impl AccountView {
+    /// Returns whether `balances` has every asset that the account holds.
+    #[must_use]
+    pub fn lists_all_balances(&self) -> bool {
+        self.balances.iter().filter(|balance| balance.asset != AssetId::NATIVE).count()
+            >= self.holdings as usize
+    }
+}
+
 fn account(call: &Account, state: &impl Holdings, after: After) -> Result<Option<AccountView>, StateError> {
     let address = call.address;
     let Some(account) = state.account_entry(address)? else { return Ok(None) };
@@ -182,4 +191,29 @@ fn organisation(
         status: organisation.status,
         state_bytes: organisation.quota.state_bytes,
     }))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_native_balance_does_not_stand_in_for_an_omitted_asset() {
+        let balance = |asset| BalanceView { asset, amount: Amount(1), frozen: false };
+        let view = |holdings| AccountView {
+            address: AccountId([1; 32]),
+            bech32m: String::new(),
+            nonce: Nonce::ZERO,
+            balances: vec![balance(AssetId::NATIVE), balance(AssetId([2; 32]))],
+            holdings,
+            organisation: None,
+            status: AccountStatus::Active,
+            roles: Roles::ALL,
+            keys: Vec::new(),
+            threshold: 1,
+            quota: QuotaView { work_left: 0, state_bytes: 0 },
+        };
+        assert!(view(1).lists_all_balances());
+        assert!(!view(2).lists_all_balances());
+    }
 }

@@ -71,7 +71,7 @@ impl Units {
     /// could have left that one out.
     fn check_holdings(&self, payer: AccountId, symbol: &str, listed: AssetId) -> Result<(), Error> {
         let Some(account) = self.ask(Account::new(payer))? else { return Ok(()) };
-        if account.balances.len() < account.holdings as usize {
+        if !account.lists_all_balances() {
             return reject(format!(
                 "the account holds too many assets to verify the symbol {symbol:?}. Name the asset with --asset ID"
             ));

@@ -165,7 +165,7 @@ pub(super) fn account(account: &AccountView, name: Rows, details: Rows, units: &
         let frozen = if balance.frozen { ", frozen" } else { "" };
         rows.push(("balance", format!("{}{frozen}", units.exactly(balance.asset, balance.amount))));
     }
-    if account.holdings as usize > account.balances.len() {
+    if !account.lists_all_balances() {
         rows.push(("", format!("only some of the account's {} assets are listed", account.holdings)));
     }
     table(&rows)

@@ -154,10 +154,8 @@ impl Standing {
 /// Returns an account's balance of an asset, or `None` if the account has so many assets that its view omits this one.
 #[must_use]
 pub fn known_balance(account: &AccountView, asset: AssetId) -> Option<Amount> {
-    let issued = account.balances.iter().filter(|balance| balance.asset != AssetId::NATIVE);
-    let is_complete = issued.count() >= account.holdings as usize;
     let listed = account.balances.iter().find(|balance| balance.asset == asset);
-    listed.map(|balance| balance.amount).or(is_complete.then_some(Amount(0)))
+    listed.map(|balance| balance.amount).or(account.lists_all_balances().then_some(Amount(0)))
 }
 
 /// Returns the fewest of these keys that reach a threshold, if they fit into a transaction beside the carrier's key.
