@@ -3,7 +3,6 @@
 //! The first use of this module starts a thread that handles Ctrl-C, SIGTERM and SIGHUP for the rest of the
 //! process. At a signal, the thread waits for [`uninterrupted`] work, removes all [`Temporary`] paths and exits
 //! with code 130. After a call of [`stop_flag`], the first signal only sets that flag, and the second one exits.
-//! A library, which must leave signals to its program, uses this module within [`without_signal_handlers`].
 //! After SIGKILL or a power loss, the next run cleans up instead (see [`leftovers`]).
 
 use crate::error::{ErrorContext, PlatformError};
@@ -11,7 +10,6 @@ use crate::files::{parent_directory, persist_new, temporary_file_in};
 use crate::leftovers;
 use crate::signals::stop_signals;
 use parking_lot::Mutex;
-use std::cell::Cell;
 use std::fs::{self, File};
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
@@ -30,18 +28,13 @@ static STOP: OnceLock<Arc<AtomicBool>> = OnceLock::new();
 static WORKING: Mutex<()> = Mutex::new(());
 static TEMPORARY: Mutex<Vec<PathBuf>> = Mutex::new(Vec::new());
 
-thread_local! {
-    /// Whether this thread runs within [`without_signal_handlers`].
-    static IS_PASSIVE: Cell<bool> = const { Cell::new(false) };
-}
-
 /// Starts the thread that handles the signals, unless it runs already.
 ///
 /// # Errors
 /// Fails if the signal handlers or their thread cannot be set up.
 pub fn listen() -> Result<(), PlatformError> {
     let mut is_listening = IS_LISTENING.lock();
-    if *is_listening || IS_PASSIVE.get() {
+    if *is_listening {
         return Ok(());
     }
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
@@ -66,14 +59,6 @@ pub fn listen() -> Result<(), PlatformError> {
     spawned.map_err(PlatformError::system("cannot start a thread"))?;
     *is_listening = true;
     Ok(())
-}
-
-/// Runs work in which this module installs no signal handlers. It protects the work only after a call of [`listen`].
-pub fn without_signal_handlers<T>(work: impl FnOnce() -> T) -> T {
-    let was_passive = IS_PASSIVE.replace(true);
-    let result = work();
-    IS_PASSIVE.set(was_passive);
-    result
 }
 
 fn clean_up_and_exit() {
@@ -205,18 +190,4 @@ pub fn create_file<T, E: From<PlatformError>>(
     let written = write(file.as_file_mut())?;
     persist_new(file, path).map_err(PlatformError::file("write", path))?;
     Ok(written)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn passive_work_installs_no_signal_handlers() {
-        let directory = tempfile::tempdir().unwrap();
-        let path = directory.path().join("file");
-        without_signal_handlers(|| create_file(&path, 0o600, |_| Ok::<_, PlatformError>(()))).unwrap();
-        assert!(path.exists());
-        assert!(!*IS_LISTENING.lock() && !IS_PASSIVE.get());
-    }
 }

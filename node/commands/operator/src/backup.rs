@@ -20,7 +20,7 @@ use quorate_ledger::tools::{
 use quorate_platform::ErrorContext;
 use quorate_platform::data_permissions::restrict_data;
 use quorate_platform::files::parent_directory;
-use quorate_platform::interruption::{Temporary, create_file, uninterrupted, without_signal_handlers};
+use quorate_platform::interruption::{Temporary, create_file, uninterrupted};
 use quorate_platform::leftovers::remove_abandoned;
 use quorate_platform::output::{Output, quoted, table};
 use quorate_platform::ownership::OwnerGuard;
@@ -178,7 +178,7 @@ fn create(home: &Path, to: &Path, output: Output) -> Result<Backup, Error> {
         }
         return write(&mut io::stdout().lock());
     }
-    without_signal_handlers(|| create_file(to, 0o600, |file| write(file)))
+    create_file(to, 0o600, |file| write(file))
 }
 
 /// Restores the ledger of a node directory from a backup.
@@ -213,7 +213,7 @@ fn restore(source: &Source, home: &Path, output: Output) -> Result<Backup, Error
         let moved = fs::rename(scratch.path().join(part), &to);
         moved.and_then(|()| File::open(parent_directory(&to))?.sync_all()).map_err(Error::file("create", &to))
     };
-    without_signal_handlers(|| uninterrupted(|| LEDGER.into_iter().try_for_each(install)))?;
+    uninterrupted(|| LEDGER.into_iter().try_for_each(install))?;
     Ok(backup)
 }
 
@@ -241,7 +241,7 @@ fn unpack(
     let from = &source.from;
     let input = open(from)?;
     let mut progress = ProgressDisplay::new(output)?;
-    let (registered, scratch) = without_signal_handlers(|| Temporary::directory(within, "restoring-"))?;
+    let (registered, scratch) = Temporary::directory(within, "restoring-")?;
     let executor = Arc::new(EvmExecutor::default());
     let restored =
         restore_backup_with_executor(scratch.path(), genesis, input, source.trust, executor, &mut progress);

@@ -12,7 +12,7 @@ use quorate_genesis::{
 };
 use quorate_platform::clock::now;
 use quorate_platform::files::parent_directory;
-use quorate_platform::interruption::{all_or_nothing, without_signal_handlers};
+use quorate_platform::interruption::all_or_nothing;
 use quorate_platform::output::{Output, table};
 use quorate_platform::{ErrorContext, interruption};
 use quorate_signer::{KeyPlace, MemberKey};
@@ -264,5 +264,5 @@ fn create<T>(paths: &[PathBuf], work: impl FnOnce() -> Result<T, Error>) -> Resu
         }
         error => matches!(error, Error::Genesis(GenesisError::File { .. }) | Error::Signer(_)),
     };
-    without_signal_handlers(|| all_or_nothing(paths, work, is_incomplete))
+    all_or_nothing(paths, work, is_incomplete)
 }

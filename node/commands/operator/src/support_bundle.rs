@@ -10,7 +10,7 @@ use quorate_input::FileKind;
 use quorate_journal::{Disk, FsDisk};
 use quorate_platform::clock::now;
 use quorate_platform::files::{read_as, read_text};
-use quorate_platform::interruption::{create_file, without_signal_handlers};
+use quorate_platform::interruption::create_file;
 use quorate_platform::output::{Output, table};
 use quorate_platform::{ErrorContext, interruption};
 use quorate_rpc_client::{Client, ClientError};
@@ -77,9 +77,7 @@ pub(crate) fn run(args: &SupportArgs, version: &str, output: Output) -> Result<(
     let missing = parts.iter().filter_map(|(name, text)| Some(format!("{name}: {}", text.as_ref().err()?)));
     let missing: Vec<_> = missing.collect();
     files.extend((!missing.is_empty()).then(|| ("missing.txt", missing.join("\n") + "\n")));
-    without_signal_handlers(|| {
-        create_file(out, 0o600, |file| pack(&files, file).map_err(Error::file("write", out)))
-    })?;
+    create_file(out, 0o600, |file| pack(&files, file).map_err(Error::file("write", out)))?;
     let names: Vec<_> = files.iter().map(|(name, _)| *name).collect();
     let mut rows = vec![("bundle", out.display().to_string()), ("files", names.join(", "))];
     rows.extend(missing.iter().map(|why| ("absent", why.clone())));

@@ -8,7 +8,7 @@ use crate::error::{Error, reject};
 use crate::reads::{ask, bad_response};
 use clap::{ArgGroup, Args};
 use quorate_platform::ErrorContext;
-use quorate_platform::interruption::{create_file, without_signal_handlers};
+use quorate_platform::interruption::create_file;
 use quorate_platform::output::{Output, quoted};
 use quorate_rpc_client::types::block::Light;
 use quorate_rpc_client::types::private::{
@@ -277,7 +277,5 @@ fn write(path: &Path, text: &str) -> Result<(), Error> {
     if text.len() > DISCLOSURE_BYTES_MAX || !fits(text.as_bytes()) {
         return Err(too_large());
     }
-    without_signal_handlers(|| {
-        create_file(path, 0o600, |file| file.write_all(text.as_bytes()).map_err(Error::file("write", path)))
-    })
+    create_file(path, 0o600, |file| file.write_all(text.as_bytes()).map_err(Error::file("write", path)))
 }

@@ -10,7 +10,7 @@ use crate::reads::ask;
 use clap::{ArgGroup, Args};
 use quorate_input::FileKind;
 use quorate_journal::FsDisk;
-use quorate_platform::interruption::{create_file, without_signal_handlers};
+use quorate_platform::interruption::create_file;
 use quorate_platform::output::{Output, table};
 use quorate_platform::{ErrorContext, interruption};
 use quorate_rpc_client::Client;
@@ -159,7 +159,7 @@ fn export_collection(
             failed => failed,
         }
     };
-    let exported = without_signal_handlers(|| create_file(path, 0o600, encrypt))?;
+    let exported = create_file(path, 0o600, encrypt)?;
     let retained = collection_status(vault, collection).map_or(0, |status| status.retained);
     Ok(Exported { collection, file: path.display().to_string(), retained, ..exported })
 }

@@ -4,7 +4,7 @@ use crate::error::Error;
 use quorate_genesis::{Genesis, GenesisError, member};
 use quorate_platform::ErrorContext;
 use quorate_platform::files::write_genesis;
-use quorate_platform::interruption::{all_or_nothing, without_signal_handlers};
+use quorate_platform::interruption::all_or_nothing;
 use quorate_types::validator::Card;
 use std::path::{Path, PathBuf};
 use tempfile::NamedTempFile;
@@ -35,5 +35,5 @@ pub(super) fn publish(
         }
         Ok(write_genesis(genesis, out)?)
     };
-    without_signal_handlers(|| all_or_nothing(&paths, write, |_| true))
+    all_or_nothing(&paths, write, |_| true)
 }

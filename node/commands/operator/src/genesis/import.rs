@@ -17,7 +17,7 @@ use quorate_governance::Rows;
 use quorate_import::{Choices, Notice, Snapshot, Source, Survey};
 use quorate_platform::files::{check_output_path, parent_directory};
 use quorate_platform::interruption;
-use quorate_platform::interruption::{Temporary, without_signal_handlers};
+use quorate_platform::interruption::Temporary;
 use quorate_platform::output::{Output, table};
 use quorate_rpc_client::types::proposals::contract_warnings;
 use quorate_types::codec::Text;
@@ -302,7 +302,7 @@ impl ImportArgs {
     fn dry_run(&self, user: &dyn User) -> Result<Report, Error> {
         if let Some(out) = &self.out {
             state_path(&self.source(), out)?;
-            drop(without_signal_handlers(|| Temporary::file(parent_directory(out), 0o600))?);
+            drop(Temporary::file(parent_directory(out), 0o600)?);
         }
         let cards = if self.cards.is_empty() {
             vec![placeholder_descriptor()?]
@@ -316,7 +316,7 @@ impl ImportArgs {
     fn import(&self, out: &Path, user: &dyn User) -> Result<(Genesis, Report), Error> {
         let state_path = state_path(&self.source(), out)?;
         let cards = load_descriptors(&self.cards)?;
-        let (_temporary, file) = without_signal_handlers(|| Temporary::file(parent_directory(out), 0o600))?;
+        let (_temporary, file) = Temporary::file(parent_directory(out), 0o600)?;
         let (genesis, report) = self.convert(cards, BufWriter::new(&file), user)?;
         let genesis = genesis.ok_or_else(|| misfit_error(&report.survey))?;
         publish(vec![(file, state_path)], &genesis, out)?;

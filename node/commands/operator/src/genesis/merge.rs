@@ -9,7 +9,7 @@ use clap::Args;
 use quorate_devnet::mode_parser;
 use quorate_genesis::{Genesis, GenesisAccount};
 use quorate_platform::clock::now;
-use quorate_platform::interruption::{create_file, without_signal_handlers};
+use quorate_platform::interruption::create_file;
 use quorate_platform::output::Output;
 use quorate_platform::{ErrorContext, interruption};
 use quorate_rpc_client::types::address::visible;
@@ -98,9 +98,7 @@ pub(super) fn merge(args: &MergeArgs, output: Output) -> Result<(), Error> {
     let genesis = choose_protocol(args, Genesis::merge(cards, accounts, parameters, &args.name, time)?)?;
     check_new_chain(&genesis, genesis.parameters(), "Correct it in the file given by --parameters")?;
     let document = genesis.to_json()?;
-    without_signal_handlers(|| {
-        create_file(out, 0o666, |file| file.write_all(document.as_bytes()).map_err(Error::file("write", out)))
-    })?;
+    create_file(out, 0o666, |file| file.write_all(document.as_bytes()).map_err(Error::file("write", out)))?;
     report(&genesis, None, true, out, output)
 }
 

@@ -16,7 +16,7 @@ use quorate_ledger::tools::{History, HistoryError, write_history};
 use quorate_platform::ErrorContext;
 use quorate_platform::clock::now;
 use quorate_platform::files::{check_output_path, parent_directory};
-use quorate_platform::interruption::{Temporary, without_signal_handlers};
+use quorate_platform::interruption::Temporary;
 use quorate_platform::output::Output;
 use quorate_platform::ownership::OwnerGuard;
 use quorate_types::TimestampMs;
@@ -82,8 +82,8 @@ pub(super) fn succeed(args: &SucceedArgs, output: Output) -> Result<(), Error> {
     // A mistake in the file should show before the old ledger is read, which can take minutes.
     changes.iter().try_for_each(|path| changed_parameters(&Default::default(), path).map(drop))?;
     let mut progress = ProgressDisplay::new(output)?;
-    let (_state, state_file) = without_signal_handlers(|| Temporary::file(parent_directory(out), 0o600))?;
-    let (_history, history_file) = without_signal_handlers(|| Temporary::file(parent_directory(out), 0o600))?;
+    let (_state, state_file) = Temporary::file(parent_directory(out), 0o600)?;
+    let (_history, history_file) = Temporary::file(parent_directory(out), 0o600)?;
     let _owners = keep_owners(home, &inputs);
     let mut old = OldChain::open(home, &inputs, &mut progress, &|text| output.progress(text))?;
     let outcome = ChainEnd::of(&mut old, &inputs, policy, &mut progress)?;

@@ -9,13 +9,12 @@ use quorate_inbox::{DirectoryBoard, ServerSettings, routes};
 use quorate_input::FileKind;
 use quorate_logging::Log;
 use quorate_platform::ErrorContext;
-use quorate_platform::files::{read_as, read_optional};
-use quorate_platform::interruption::{create_file, without_signal_handlers};
+use quorate_platform::files::{read_as, read_optional, write_output};
 use quorate_platform::output::{Output, table};
 use quorate_platform::signals::{BACKGROUND_WORK_TIMEOUT, stop_signals};
 use quorate_rpc::{Listener, ServeError};
 use serde_json::json;
-use std::io::{IsTerminal, Write};
+use std::io::IsTerminal;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -135,6 +134,7 @@ fn start_archiving(session: Session, board: DirectoryBoard) -> Result<(), Error>
     let archive = move || {
         let inbox = Inbox::new(session, Some(Board::Directory(board)), None);
         loop {
+            // Listing the requests also moves the finished ones aside.
             if let Err(error) = inbox.list(Selection::default()) {
                 tracing::warn!(%error, "cannot check which requests are finished");
             }
@@ -165,10 +165,7 @@ fn server_token(path: &Path) -> Result<String, Error> {
         let mut random = [0; 32];
         getrandom::fill(&mut random).map_err(quorate_client_commands::Error::from)?;
         let token = hex::encode(random);
-        // The server handles signals itself, so that it can finish the calls in progress.
-        without_signal_handlers(|| {
-            create_file(path, 0o600, |file| writeln!(file, "{token}").map_err(Error::file("write", path)))
-        })?;
+        write_output(path, format!("{token}\n").as_bytes(), |_| false)?;
         return Ok(token);
     };
     let token = text.lines().next().unwrap_or_default().trim();

@@ -12,7 +12,7 @@ use quorate_genesis::HotKeyFiles;
 use quorate_ledger::tools::{ArchiveError, ArchiveFault, Exported, Part, Range, ToolError, VerifyOptions};
 use quorate_ledger::{SnapshotCatalog, tools};
 use quorate_platform::ErrorContext;
-use quorate_platform::interruption::{Temporary, create_file, without_signal_handlers};
+use quorate_platform::interruption::{Temporary, create_file};
 use quorate_platform::output::{Output, table};
 use quorate_signer::VoteJournal;
 use quorate_types::Height;
@@ -132,7 +132,7 @@ fn verify(args: &VerifyArgs, output: Output) -> Result<(), Error> {
     let options = VerifyOptions { from, to, execute_in: execute.then(|| ledger.data.clone()) };
     let mut progress = ProgressDisplay::new(output)?;
     let register = || Temporary::register(ledger.data.join("verify-scratch"));
-    let _scratch = execute.then(|| without_signal_handlers(register)).transpose()?;
+    let _scratch = execute.then(register).transpose()?;
     let options = options.with_executor(Arc::new(EvmExecutor::default()));
     let mut verified = options.verify(&ledger.data, &ledger.genesis, &mut progress)?;
     // An auditor may be allowed to read the ledger, but not the keys.
@@ -224,7 +224,7 @@ fn write_archive(args: &ExportArgs, output: Output) -> Result<Exported, Error> {
         let file = File::options().read(true).write(true).create(true).truncate(false).mode(0o600).open(to);
         append(&mut file.map_err(Error::file("open", to))?)
     } else {
-        without_signal_handlers(|| create_file(to, 0o600, append))
+        create_file(to, 0o600, append)
     }
 }
 

@@ -18,7 +18,7 @@ use quorate_genesis::{HotKeyFiles, HotKeys, member};
 use quorate_governance::{ChainState, Reachability, describe_quorum, validator_address};
 use quorate_platform::clock::now;
 use quorate_platform::files::replace;
-use quorate_platform::interruption::{uninterrupted, without_signal_handlers};
+use quorate_platform::interruption::uninterrupted;
 use quorate_platform::output::{Output, command_line, quoted, table};
 use quorate_platform::{ErrorContext, interruption};
 use quorate_signer::{KeyPlace, MemberKey, SecretSource, VoteJournal, make_hot_keys};
@@ -126,7 +126,7 @@ fn new_keys(
     place: &KeyPlace,
     pin: &SecretSource,
 ) -> Result<(MemberKey, Card), Error> {
-    let (files, consensus) = without_signal_handlers(|| uninterrupted(|| make_hot_keys(home, place, pin)))?;
+    let (files, consensus) = uninterrupted(|| make_hot_keys(home, place, pin))?;
     let network = files.network()?;
     let validator = Validator {
         consensus: consensus.public(),
@@ -216,7 +216,7 @@ pub(super) fn renew(args: &RenewArgs, output: Output) -> Result<(), Error> {
         }
         erase_useless(&useless, pin, user)
     };
-    without_signal_handlers(|| uninterrupted(settle))?;
+    uninterrupted(settle)?;
     let (next, json) = match in_use {
         Some(old_keys) => await_switch(&changed, home, old_keys, pin, user)?,
         None => start_commands(&changed, home, &place, user)?,
