@@ -87,6 +87,7 @@ fn check_header(
     if bytes > parameters.block_bytes_max as usize {
         return Err(BlockError::TooLarge("bytes"));
     }
+    // The transactions must match the count and the Merkle root in the header.
     if block.is_bound() { Ok(()) } else { Err(BlockError::Transactions) }
 }
 

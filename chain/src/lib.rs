@@ -97,6 +97,8 @@ fn execute(
 
 fn execute_transaction(draft: &mut Draft<'_>, transaction: &Transaction) -> Result<Receipt, StateError> {
     let body = transaction.body();
+    // A nonce above 0 counts as an account's consent to being managed by its organisation. If this first transaction gives
+    // no such consent, a mark in the state records that.
     if body.nonce.0 == 0 && !consent::is_implied(draft, body.account, transaction) {
         consent::mark(draft, body.account)?;
     }

@@ -260,6 +260,8 @@ impl<'a> Draft<'a> {
         Ok(Holding { frozen, ..Holding::default() })
     }
 
+    /// Returns the additional entry for an account's balance of an asset. It exists only if another account's quota pays for
+    /// the balance entry, or if the holder is frozen without a balance.
     pub(super) fn holding_note(
         &self,
         account: AccountId,

@@ -61,7 +61,7 @@ impl RecoverySchedule {
     /// compromised.
     ///
     /// The result assumes that every validator keeps to the schedule and that no recovery takes longer than
-    /// `recovery_ms`.
+    /// `recovery_ms`. It is the bound 2(T + T/n + Tr) of R55, for the period T, n validators and the recovery time Tr.
     #[must_use]
     pub fn window_ms(&self, recovery_ms: u64) -> u64 {
         self.every_ms.saturating_add(self.share_ms()).saturating_add(recovery_ms).saturating_mul(2)

@@ -173,6 +173,7 @@ impl Genesis {
         for account in self.accounts() {
             entries.insert(StateKey::Account(account.address), StateValue::Account(entry(account)));
         }
+        // `rules` is the protocol version.
         if self.rules() > 1 {
             let rules = RulesEntry { version: self.rules(), decided: self.timestamp_ms() };
             entries.insert(StateKey::Rules, StateValue::Rules(rules));

@@ -81,7 +81,7 @@ pub(crate) struct Names {
     pub(crate) topic: IdentTopic,
     pub(crate) direct: StreamProtocol,
     pub(crate) link: StreamProtocol,
-    /// The protocol of a circuit's stream from its source to the relay.
+    /// The protocol of a circuit's stream from its source to the relay. A circuit connects two peers through a third one.
     pub(crate) relay: StreamProtocol,
     /// The protocol of a circuit's stream from the relay to its target.
     pub(crate) circuit: StreamProtocol,

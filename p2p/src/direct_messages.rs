@@ -70,6 +70,7 @@ impl Sender {
     pub(crate) fn start(self, acknowledgements: Receiver) -> Queue {
         let (queue, frames) = Queue::new();
         tokio::spawn(async move {
+            // The acknowledgements of delivered bytes arrive on a separate stream, and pace the connection (see `link/`).
             let receiving = tokio::spawn(acknowledgements.run());
             urgently(self.run(frames)).await;
             receiving.abort();

@@ -256,7 +256,8 @@ impl Network {
         self.connected.borrow().clone()
     }
 
-    /// Sets whether this node relays for its peers and uses them as relays, which it does by default. Open circuits remain.
+    /// Sets whether this node relays for its peers and uses them as relays, which it does by default. Relayed connections
+    /// (circuits) that are already open remain.
     pub fn set_relaying(&self, is_on: bool) {
         self.peers.set_relaying(is_on);
     }

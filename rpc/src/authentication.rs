@@ -43,6 +43,7 @@ pub(crate) struct Authenticator {
     sso: Option<Sso>,
     /// The explorer's login, if browsers can log in on this port.
     pub(crate) login: Option<Login>,
+    /// Set if the port rejects anonymous clients, or all clients, because the node's settings lack credentials.
     lockout: Option<Lockout>,
     /// Whether a forwarded request needs a token even if others do not.
     distrusts_proxies: bool,

@@ -206,6 +206,7 @@ impl JsonRpc {
         client: IpAddr,
     ) -> ServiceResult {
         if request.method == DISCOVER {
+            // Unlike the usual check, this one also admits a credential that is limited to some accounts.
             allowed.check_narrowed(Scope::Read).map_err(ApiError::from)?;
             return Ok(documents.open_rpc.clone());
         }

@@ -57,6 +57,7 @@ pub(crate) struct Guard {
     pub(crate) monitor: PortMonitor,
     rate: Option<DefaultKeyedRateLimiter<IpAddr>>,
     has_tls: bool,
+    /// The separate memory for the large bodies of requests that write private records.
     private_bodies: LargeBodies,
 }
 
@@ -136,6 +137,7 @@ impl Guard {
         }
     }
 
+    /// Returns whether the port serves an added JSON-RPC service, such as Ethereum's, instead of Quorate's own API.
     fn is_service(&self) -> bool {
         self.authenticator.port == Port::Service
     }

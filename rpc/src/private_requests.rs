@@ -11,8 +11,8 @@ use std::time::Duration;
 pub(crate) const PRIVATE_BODY_BYTES_MAX: usize = 6 * CONTENTS_BYTES_MAX + 1024 * 1024;
 /// Maximum bytes by which all requests in progress may together exceed the ordinary size limit.
 pub(crate) const EXCESS_BYTES_MAX: usize = 64 * 1024 * 1024;
-/// The additional time for writing a private record. The node's vault (record store) waits up to 31 s for the
-/// other member organisations to fetch the largest record.
+/// The time that writing a private record gets on top of the ordinary limit of a request, which is 20 s by default. The
+/// node's vault (record store) waits up to 31 s for the other member organisations to fetch the largest record.
 pub(crate) const WRITE_TIME: Duration = Duration::from_secs(25);
 
 /// Returns whether a JSON-RPC method carries private records.

@@ -14,7 +14,8 @@ use axum::routing::get;
 use axum::{Json, Router};
 use serde_json::json;
 
-/// Whether this is the path of a probe, on a service's port or on another one.
+/// Returns whether this is the path of a probe. `is_service` says that the request came to the Ethereum port, which this
+/// file calls the *service* port.
 pub(crate) fn is_probe(path: &str, is_service: bool) -> bool {
     if is_service { matches!(path, "/liveness" | "/readiness") } else { matches!(path, "/livez" | "/readyz") }
 }

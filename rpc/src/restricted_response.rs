@@ -12,6 +12,8 @@ use quorate_access::Grant;
 /// Keeps a response out of the caches that might give it to other callers, and makes a streamed body end when the
 /// grant is withdrawn.
 pub(crate) fn restrict(grant: Grant, mut response: Response) -> Response {
+    // `is_personal` means that a browser's next user might have other rights. `is_open` means that the caller has the
+    // permissions that the server gives to everyone.
     if grant.is_personal {
         response.headers_mut().insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
     } else if !grant.is_open

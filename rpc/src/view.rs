@@ -60,6 +60,7 @@ impl NodeView {
     /// Checks whether the node is running, is up to date, and reaches a quorum of validators that vote.
     pub(crate) fn follows_a_quorum(&self) -> bool {
         let quorum = self.reader.tip().validators.quorum().q();
+        // `set_aside_up_to` is set while the ledger lacks blocks that it had before damage made it open at a lower height.
         let is_whole =
             self.reader.failure().is_none() && self.reader.journal_damage().set_aside_up_to.is_none();
         let node = self.status.borrow();

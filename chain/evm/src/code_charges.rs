@@ -33,6 +33,7 @@ fn call<const KIND: u8>(running: Running<'_, '_>) -> InstructionExecResult {
 /// Charges the running frame for the code of the address at this depth of its stack.
 fn charge<'a, 'b>(running: Running<'a, 'b>, depth: usize) -> Result<Running<'a, 'b>, InstructionResult> {
     let free = running.host.journaled_state.database.free_code_bytes();
+    // `largest_code_bytes` is the chain's limit on the size of code, so in this case any contract is free to load.
     if free >= running.host.journaled_state.database.largest_code_bytes {
         return Ok(running);
     }
@@ -48,6 +49,7 @@ fn charge<'a, 'b>(running: Running<'a, 'b>, depth: usize) -> Result<Running<'a, 
     let Some(hash) = database.unloaded_code(address).map_err(fatal)? else { return Ok(running) };
     // Each byte beyond the free ones costs one gas. The size is checked first, so that unpaid code is never loaded.
     let affordable = free.saturating_add(gas.remaining());
+    // The frame must be able to afford both the code's real size and `CODE_BYTES_MAX`, the 24,576 bytes of EIP-170.
     if affordable < CODE_BYTES_MAX as u64 || !database.can_load(address, affordable).map_err(fatal)? {
         return Err(InstructionResult::OutOfGas);
     }

@@ -32,6 +32,7 @@ pub(super) struct Shared {
     pub(super) cannot_rename: AtomicBool,
     /// The segments in which damage has been found, and not been repaired yet.
     pub(super) damaged: Mutex<BTreeSet<u64>>,
+    /// The recently decompressed parts (frames) of compressed segments.
     frames: Mutex<Arc<FrameCache>>,
     /// The open segment files by segment number, least recently used first.
     open_files: Mutex<Vec<(u64, Arc<dyn DiskFile>)>>,

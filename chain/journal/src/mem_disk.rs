@@ -168,6 +168,8 @@ impl MemDisk {
     pub fn damage(&self, path: &Path, offset: u64, bytes: &[u8]) -> io::Result<()> {
         let mut state = self.state.lock();
         let file = state.file(path)?;
+        // This write must not count as unsynced, so the lists of unsynced sectors and of those whose sync has failed
+        // (`given_up`) are restored after it.
         let pending = (std::mem::take(&mut file.unsynced), std::mem::take(&mut file.given_up));
         file.write(offset, bytes);
         (file.unsynced, file.given_up) = pending;

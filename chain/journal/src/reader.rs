@@ -245,6 +245,7 @@ impl Reader {
     /// Adds the segments whose files were deleted to [`Self::damaged_segments`], because reads of an open file do not
     /// notice that. It does nothing while a segment is pruned or replaced, or if the directory cannot be listed.
     pub fn mark_missing_files(&self) {
+        // The lock `names` is held while a segment's file is removed or replaced.
         let Some(_names) = self.shared.names.try_lock() else { return };
         // This comes before the listing, because the writer creates a file before it publishes the segment.
         let expected = self.first().segment..=self.end().segment;

@@ -285,6 +285,7 @@ impl Tail<'_> {
                 .map_err(Error::io("read", &self.path))?;
             match found {
                 Slot::Record(header, _) => {
+                    // `synced` is the last sequence number that was known to be durable when this record was appended.
                     if header.sequence != next_sequence || header.synced >= next_sequence {
                         return Err(self.corrupt(offset, Corruption::Sequence));
                     }

@@ -16,7 +16,7 @@ pub enum ResourceShortage {
     /// Access is denied, or the file system is read-only.
     Permission,
     /// The disk reported an I/O failure or is unavailable.
-    Disk,
+    DiskFailure,
 }
 
 impl ResourceShortage {
@@ -33,7 +33,9 @@ impl ResourceShortage {
         match Errno::from_io_error(error)? {
             Errno::MFILE | Errno::NFILE => Some(Self::Files),
             Errno::AGAIN => Some(Self::Memory),
-            Errno::IO | Errno::NXIO | Errno::NODEV | Errno::STALE | Errno::TIMEDOUT => Some(Self::Disk),
+            Errno::IO | Errno::NXIO | Errno::NODEV | Errno::STALE | Errno::TIMEDOUT => {
+                Some(Self::DiskFailure)
+            }
             _ => None,
         }
     }
@@ -42,7 +44,7 @@ impl ResourceShortage {
     /// of the disk does not count, because it may be a bad sector.
     #[must_use]
     pub fn has_blocked_read(error: &io::Error) -> bool {
-        Self::from_io_error(error).is_some_and(|shortage| shortage != Self::Disk)
+        Self::from_io_error(error).is_some_and(|shortage| shortage != Self::DiskFailure)
     }
 
     /// Returns advice for the operator, to append to an I/O error's message. It is empty if no shortage
@@ -73,7 +75,7 @@ impl fmt::Display for ResourceShortage {
                 "check that the node's user has permission to access that path, and that the disk is not \
                  mounted read-only"
             }
-            Self::Disk => "the disk reported a failure, so check the kernel log (dmesg)",
+            Self::DiskFailure => "the disk reported a failure, so check the kernel log (dmesg)",
         })
     }
 }
@@ -93,7 +95,7 @@ mod tests {
             (Errno::ACCESS, ResourceShortage::Permission),
             (Errno::PERM, ResourceShortage::Permission),
             (Errno::ROFS, ResourceShortage::Permission),
-            (Errno::IO, ResourceShortage::Disk),
+            (Errno::IO, ResourceShortage::DiskFailure),
         ];
         for (errno, shortage) in errors {
             let source = io::Error::from(errno);

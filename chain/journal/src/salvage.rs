@@ -1,4 +1,6 @@
 //! Finds the intact records in a segment file that is damaged.
+//!
+//! An *identity* is a random value that is unique to a journal. Each segment's header has it.
 
 use std::io;
 use std::ops::ControlFlow;

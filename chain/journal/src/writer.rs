@@ -165,6 +165,8 @@ impl Journal {
         if self.tail + record_bytes(bytes) > self.segment.bytes {
             self.start_segment_for(record_bytes(bytes))?;
         }
+        // The header names the last record that is known to be durable, so that recovery can tell damage from a torn tail.
+        // `slack` is extra padding, which only a repair writes.
         let synced = self.durability.synced();
         let header = RecordHeader { length, sequence: self.next_sequence, synced, kind, slack: 0 };
         self.buffer.clear();

@@ -210,7 +210,7 @@ fn fitting(entries: &[Change<'_>], bytes_max: u64) -> usize {
     entries.iter().take_while(fits).count().max(1)
 }
 
-/// Returns the encoding of a commit, unless it is longer than `bytes_max`. It takes no more memory than for that.
+/// Returns the encoding of a commit, unless it is longer than `bytes_max`. Encoding stops at that limit, to save memory.
 fn encode_within(value: &CommitRef<'_>, bytes_max: u64) -> Option<Vec<u8>> {
     let bytes_max = usize::try_from(bytes_max).unwrap_or(usize::MAX);
     // This fits the entries and receipts of transfers, and saves copying the buffer as it grows.

@@ -9,7 +9,7 @@
 //!                                   once synced:    └──► slices ──► store ──► checkpoint: durable, height noted
 //! ```
 //!
-//! The modules in layers, the lowest first: each uses only those above it.
+//! The table lists the modules in layers, starting with the lowest. Each module uses only those that are listed before it.
 //!
 //! | module | content |
 //! | --- | --- |

@@ -155,6 +155,7 @@ impl Replay<'_> {
         let later = saved.is_some_and(|saved| found.commit.height > saved.applied.height);
         if let Some(touched) = self.touched.as_mut().filter(|_| later) {
             touched.extend(found.commit.changes.iter().map(|entry| entry.key.hash()));
+            // `others` reads the part of the commit's state changes that is stored in other journal records.
             for changes in found.others(&self.journal.reader()) {
                 touched.extend(changes?.iter().map(|entry| entry.key.hash()));
             }

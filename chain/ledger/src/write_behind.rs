@@ -1,5 +1,7 @@
 //! Writes committed blocks into the state store in the background, in small slices. Between
 //! slices, it merges index files, rebuilds damaged ones, and looks for deleted files.
+//!
+//! New commits collect in the `active` batch. *Sealing* closes that batch, which is then written as the `sealed` one.
 
 mod index_repair;
 

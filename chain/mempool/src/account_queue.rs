@@ -1,4 +1,7 @@
 //! The transactions of one account, by nonce.
+//!
+//! An account whose next transaction is pending is either in the round robin from which blocks are filled (`Place::Line`), or
+//! *deferred*, because that transaction cannot be included in a block at present.
 
 use super::claim::Claim;
 use super::eviction_order::{Amount, Share};

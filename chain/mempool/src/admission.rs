@@ -157,6 +157,8 @@ impl Mempool {
         let share = queue.share();
         self.arrivals.set_ready(waiting.arrival, nonce < queue.end());
         let Some(replaced) = queue.replace(nonce, waiting) else { return };
+        // Replacing the account's next transaction affects its place in block selection. An account is either in the round
+        // robin (`Line`), or `Deferred` because no block can include that transaction at present.
         match queue.place.filter(|_| queue.ready() == Some(nonce)) {
             Some(Place::Line(_)) => queue.requeue(account, false, &mut self.round_robin, &mut self.fair),
             // The account's transactions must not count as includable before the new one has been checked.

@@ -92,6 +92,7 @@ impl Mempool {
     fn is_oldest_crowded_out(&self) -> bool {
         let oldest = self.round_robin.order().next().and_then(|account| self.accounts.get(&account));
         let claim = oldest.and_then(|queue| queue.claim(queue.ready()?));
+        // `had_room` means that the last committed block was less than half full. `BLOCK` is the cost of a whole block.
         self.fair.had_room
             && claim.is_some_and(|claim| claim.cost > BLOCK / 2 && !self.fair.usage.is_ahead(claim.group))
     }

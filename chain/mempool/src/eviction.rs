@@ -26,7 +26,7 @@ pub(super) struct Victims {
 impl Mempool {
     /// Checks whether a transaction of this account and length fits, and returns which others may be evicted
     /// for it. `gapped` states whether it would wait behind a missing nonce, and `is_next` whether it has the
-    /// account's next nonce.
+    /// account's next nonce. `claim` has the transaction's group and its cost as a share of a block.
     pub(super) fn find_room(
         &self,
         account: AccountId,
@@ -37,6 +37,8 @@ impl Mempool {
     ) -> Option<Victims> {
         let queue = self.accounts.get(&account);
         let (own, share) = queue.map_or((0, Share::default()), |queue| (queue.bytes(), queue.share()));
+        // The rank says how far the transaction is from a block. It waits `Behind` an includable one of its account, or is
+        // `Deferred` behind one that cannot be included at present. A next transaction has no rank.
         let rank = match queue.and_then(|queue| queue.place).filter(|_| !is_next) {
             _ if gapped => Some(Rank::Gapped),
             Some(Place::Deferred(_)) => Some(Rank::Deferred),

@@ -94,7 +94,8 @@ impl RoundRobin {
         self.long_bytes
     }
 
-    /// Returns the account that most recently joined the round robin with a long transaction.
+    /// Returns the account that most recently joined the round robin with a long transaction, which is one above
+    /// `SHORT_BYTES_MAX`. A full mempool may evict that one to make room for a short transaction.
     pub(super) fn last_long(&self) -> Option<AccountId> {
         self.long.last_key_value().map(|(_, (account, _))| *account)
     }

@@ -2,7 +2,8 @@
 //!
 //! Each group *bids* the block space that it would have received with its first transaction (see `fair_order.rs`), and
 //! the lowest bid is served next. Within a group, *cheap* transactions (at most 1/128 of a block) and *costly* ones
-//! wait in separate lanes.
+//! wait in separate lanes. A `Claim` has a transaction's payer and its cost in block space. Within a lane, the lowest *tag*
+//! goes first, which is the space that the payer will have received with the transaction.
 //!
 //! The mempool counts only committed blocks, and selection does not change those counts. When selection reaches an
 //! account, it adds that account's transactions in uncommitted blocks to its own copy.
@@ -84,6 +85,7 @@ struct Bidder<'a> {
     order: &'a GroupOrder,
     cheap: Lane<'a>,
     costly: Lane<'a>,
+    /// The block space by which the group's cheap transactions may still overtake its costly ones.
     cheap_credit: CheapCredit,
     /// The space that the group has received, including uncommitted blocks and this one.
     received: u64,

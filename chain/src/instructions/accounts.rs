@@ -131,6 +131,7 @@ pub(super) fn create_account(
     id: AccountId,
     mut account: Account,
 ) -> Outcome {
+    // A key's *name* is its 32-byte identifier, and not every value can be one.
     check_name(draft.rules, PublicKey(id.0))?;
     if draft.rules.new_accounts_start_without_quota {
         // Otherwise, anyone could obtain more work quota by creating accounts.
@@ -153,6 +154,7 @@ pub(super) fn set_organisation(
     let mut account = open_account(draft, id)?;
     may(draft, Action::SetOrganisation, actor, id, &account)?;
     ensure(account.organisation.is_none(), ExecutionError::NotPermitted)?;
+    // A chain admin may give up that position only if another active one is known.
     admins::ensure_another(draft, actor, id)?;
     check_organisation_not_closed(draft, Some(organisation))?;
     // An account that has sent a transaction must sign. Any other account can consent later, and
@@ -291,6 +293,7 @@ pub(super) fn name_admin(draft: &mut Draft<'_>, actor: AccountId, id: AccountId)
         }
     }
     admins::record(draft, id)?;
+    // Recording the time of this governance proposal invalidates earlier approvals, except those of validator set changes.
     draft.put_decided()?;
     draft.authority_changed = true;
     draft.emit(Event::AdminNamed { account: id });

@@ -66,6 +66,7 @@ pub(super) fn use_mint_power(
         let limit = controls.grant(draft, address)?.mint_limit.0.checked_sub(amount.0).ok_or(NotPermitted)?;
         let slot = mapped(GRANTS_SLOT, address);
         let grant = with_mint_limit(draft.storage(controls.token, slot)?, limit);
+        // The slot already holds the delegate's powers, so there are no new bytes to charge.
         write_slot(draft, actor, StateKey::Slot(controls.token, slot), grant)?;
     }
     Ok(())

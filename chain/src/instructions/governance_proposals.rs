@@ -43,6 +43,8 @@ pub(crate) fn check<R: StateReader>(
             parameters.check_change(&state.parameters()?).map_err(ProposalError::from)?;
         }
     }
+    // Approvals count only if they were signed after `last`. `decided` is the time of the last block that set the
+    // parameters or the contract settings, or appointed an admin.
     let last = match decision {
         GovernanceProposal::Seat(change) => check_set_change(state, change, &set)?,
         GovernanceProposal::Parameters(..) | GovernanceProposal::Admin(_) => now.decided,

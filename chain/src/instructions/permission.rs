@@ -261,6 +261,7 @@ pub(super) fn may(
         membership_flags: membership_flags_for(draft, act, id, account)?,
     };
     ensure(permitted(act, |who| case.is(who)), ExecutionError::NotPermitted)?;
+    // The state lists the chain admins that are known, so that the last one can be kept from resigning.
     let records_admin = draft.rules.protect_last_admin && is_chain_admin(&acting);
     if records_admin { admins::record(draft, actor) } else { Ok(()) }
 }

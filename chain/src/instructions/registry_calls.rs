@@ -106,6 +106,7 @@ fn set_setting(draft: &mut Draft<'_>, setting: Setting, approvals: &Approvals) -
         approval.time_ms <= now && setting.is_approved_by(approval, chain, &set)
     });
     require(checked.is_ok(), "InvalidApprovals()")?;
+    // This records the block's time as `decided`, which invalidates the earlier approvals of settings.
     draft.put_decided()?;
     draft.contracts.setting = Some(setting);
     let [name, value] = setting.words();
@@ -210,6 +211,7 @@ fn control_asset(draft: &mut Draft<'_>, actor: AccountId, token: Address, powers
         draft.charge_state(actor, 0, bytes)?;
     }
     count_office(draft, office, 1)?;
+    // This clears the cache of the last asset that was found to have no controls, which may be this one.
     draft.contracts.uncontrolled = None;
     log("AssetControlled(address,address,uint8)", &[token.into(), office.into()], &Word::from(powers).0)
 }

@@ -118,6 +118,7 @@ fn write_account(
         if code.len() > CODE_BYTES_MAX && code.len() > code_bytes_max(&*draft)? {
             return Err(ExecutionError::EngineFault.into());
         }
+        // The account becomes a contract and loses its roles, so the block's later transactions must be authorised again.
         draft.authority_changed |= !is_new && account.roles != Roles::NONE;
         account =
             Account { holdings: account.holdings, quota: account.quota, ..Account::new(None, Roles::NONE) };

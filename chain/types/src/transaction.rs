@@ -254,6 +254,7 @@ impl Transaction {
     #[must_use]
     pub fn readable_since(&self) -> u16 {
         let steps = self.body().instructions.iter();
+        // Generations are numbered separately from protocol versions. The forms of protocol version 3 are generation 4.
         let least = if self.has_form_of_version_3() { 4 } else { 1 };
         steps.map(|step| step.instruction.readable_since()).fold(least, u16::max)
     }

@@ -102,6 +102,8 @@ impl Survivors {
         if statement.chain != self.context.chain {
             return Err(FinalStatementError::Chain(statement.chain));
         }
+        // `words` has one message for each consensus key that the validator held. Each is a ViewChange to `SEAL_VIEW`, a
+        // view that no running chain can reach.
         let claims: Result<Vec<_>, _> =
             statement.words.iter().map(|message| self.verify(message, check_signature)).collect();
         self.claims.extend(claims?.into_iter().flatten());

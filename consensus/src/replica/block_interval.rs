@@ -21,6 +21,7 @@ impl Replica {
         let timeout_ms = self.epoch.timeout.ms();
         // The tip was proposed before this replica committed it, and before this replica started.
         let ends_at = self.epoch.tip_at + self.block_interval_ms;
+        // The anchor is the block from which the view started. A primary does not wait with its first block above it.
         let may_wait = self.epoch.tip.height > self.view.anchor.height && ends_at > now;
         let timer = &mut self.view.timer;
         match waits_for {

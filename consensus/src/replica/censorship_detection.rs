@@ -84,11 +84,13 @@ impl OmittedTransactions {
 impl Replica {
     /// Processes a new summary of the mempool, which the driver sends after a change or a commit.
     pub(super) fn on_pending(&mut self, pending: Pending) {
+        // `exhausted_parent` is the block on top of which the mempool had nothing to propose, which may no longer be true.
         (self.pending, self.exhausted_parent) = (pending, None);
         self.watch();
     }
 
-    /// Counts a block committed in this view that had room for more transactions (R38).
+    /// Counts a block committed in this view that had room for more transactions (R38). Blocks up to the anchor, from which
+    /// the view started, do not count.
     pub(super) fn on_room(&mut self, height: Height) {
         self.view.watching.non_full_blocks += u64::from(height > self.view.anchor.height);
     }

@@ -24,6 +24,8 @@ impl Replica {
             self.send_status_to(peer);
             self.resend_now();
         }
+        // A `Recall` asks peers for the newest messages that its sender has signed. The peer may have missed this
+        // replica's `Recall`, or the response to its own.
         self.repeat_recall(peer, ResponseKind::RecallOnConnect);
         self.repeat_answer(peer);
     }

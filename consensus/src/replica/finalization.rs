@@ -22,7 +22,8 @@ impl Replica {
         }
         if height <= self.epoch.tip.height {
             self.compare_with_own(&certificate);
-            // R26: a certificate for the anchor block may be the first one of this view.
+            // R26: a certificate for the view's starting block (anchor) may be the first one of this view, which lets the
+            // replica withdraw its view change request (`Ask`).
             self.withdraw_ask();
         } else {
             self.epoch.decided.entry(height).or_insert(certificate);
@@ -143,6 +144,7 @@ impl Replica {
         self.epoch.tip =
             CommittedTip { height, block: hash, result, timestamp_ms, certificate: Some(certificate) };
         self.epoch.tip_at = self.now.time;
+        // The settings that a governance proposal in this block has changed take effect now.
         if let Some(settings) = self.decisions.remove(&hash) {
             self.on_parameters(hash, settings);
         }

@@ -72,7 +72,8 @@ impl Replica {
         let is_usual = signer == sender
             && self.epoch.context.set.get(signer).is_some()
             && (vote.epoch(), slot.view) == (self.epoch(), view)
-            // R17: at the anchor's height, a vote counts even if that height is committed.
+            // R17: the anchor is the block from which the view started. A vote at its height counts even if that height
+            // is committed.
             && slot.height != self.view.anchor.height
             && slot.height.0 <= tip.0 + self.settings.window;
         let quorum = self.q() - usize::from(has_bug!(self, SetsNeededVoteAside));

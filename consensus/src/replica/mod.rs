@@ -329,6 +329,8 @@ impl Replica {
         if message.epoch() != self.epoch.context.epoch {
             return;
         }
+        // Remember the message's signatures for their signers' startup checks (R42). This replica's own signatures among them
+        // can reveal that its vote log is incomplete (R47).
         self.see(&message);
         self.notice_loss();
         // A message that others may relay does not show that the primary is alive.
@@ -356,6 +358,7 @@ impl Replica {
         self.limit_term();
         self.follow_asks();
         if self.votes_now() {
+            // The anchor is the block from which the view starts. If it is only prepared, it is voted on again (R20).
             self.adopt_anchor();
             self.accept();
             #[cfg(debug_assertions)]
@@ -364,6 +367,7 @@ impl Replica {
             self.commit();
             self.propose();
         }
+        // Send the withheld messages whose vote log records and blocks have become durable.
         self.release();
         self.arm_timers();
     }

@@ -235,6 +235,7 @@ pub(super) fn new_view_contents(view: View, view_changes: &[Arc<ViewChange>]) ->
         ]
     };
     let mut attached = view_changes.iter().flat_map(certificates).flatten();
+    // A certificate's *key* is its pair (view, height). The certificate with the highest key determines the anchor.
     let key = match highest.key.view {
         None => KeyCertificate::EpochStart,
         Some(_) => attached.find(|certificate| certificate.block() == Some(highest.key))?,

@@ -102,6 +102,7 @@ impl Replica {
     fn may_leave(&self, message: &WithheldMessage) -> bool {
         let Some((view, height, block)) = message.vote() else { return true };
         let in_view = self.votes_now() && view == self.view.number;
+        // `leaves_without_parent` and `has_bug!` are false unless a test has injected a bug.
         let stored = self.is_stored(height, block) || self.leaves_without_parent(message);
         (in_view || has_bug!(self, KeepsWithheldVotes)) && stored
     }

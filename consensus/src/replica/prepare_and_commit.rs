@@ -192,6 +192,8 @@ impl Replica {
         self.cast_prepare(height, hash);
     }
 
+    /// Starts storing a block's body, and marks the block as prepared. That mark keeps the body on disk until a commit at or
+    /// above its height (R43).
     pub(super) fn store(&mut self, hash: BlockHash) {
         let Some(entry) = self.epoch.blocks.get_mut(hash) else { return };
         entry.prepared = true;

@@ -76,6 +76,7 @@ impl Replica {
             return;
         }
         let in_flight = parent.height > self.epoch.tip.height;
+        // On top of an exhausted parent, the mempool has nothing left to propose.
         let may_have_more = self.exhausted_parent != Some(parent.block);
         let pending = if may_have_more { self.pending } else { Pending::Nothing };
         let due = match pending {
@@ -201,6 +202,7 @@ impl Replica {
 
     /// Returns the protocol version that the state after `parent` requires for its child (R51).
     fn rules_after(&self, parent: &Parent) -> u16 {
+        // `decisions` has the settings that governance proposals in uncommitted blocks will put into effect.
         if let Some(decided) = self.decisions.get(&parent.block) {
             return decided.rules;
         }

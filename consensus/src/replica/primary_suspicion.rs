@@ -31,6 +31,7 @@ impl Replica {
 
     pub(super) fn on_suspect(&mut self, suspect: &Signed<Suspect>) {
         self.epoch.asks.suspect(suspect.signer, suspect.payload.view);
+        // A primary gives up its view, for example before a shutdown, by sending a complaint about itself (R58).
         self.notice_hand_over(suspect);
         self.view.asks_changed = true;
     }
@@ -38,6 +39,7 @@ impl Replica {
     /// Requests the next view, as if the timer had expired, once a quorum has suspected the primary
     /// or asked for a later view (R39).
     pub(super) fn follow_suspects(&mut self) {
+        // Requests for a later view count like complaints, except in tests that inject this bug.
         let asks_count = !has_bug!(self, SuspectsLiterally);
         if self.view.phase == Phase::Normal
             && self.epoch.asks.against(self.view.number, asks_count) >= self.q()

@@ -1,5 +1,8 @@
 //! Starts a replica from only its vote log, its ledger's tip and its stored uncommitted blocks (R14). Rules such as R14
 //! are in `docs/internals/protocol.md`.
+//!
+//! A view's *anchor* is the block from which it starts. The *lease* is the vote log entry that lets a primary propose up to
+//! some height. A *recall* is the startup check that asks peers what they have seen this replica sign.
 
 use super::blocks::{ABANDONED_MAX, RequestState};
 use super::epoch_state::EpochState;
@@ -156,6 +159,8 @@ impl Replica {
             self.resume_chain((self.epoch.tip.height, self.epoch.tip.block));
         }
         self.starts = self.starts.max(durable.starts.saturating_add(1));
+        // Peers may still hold a view change request (`Ask`) from before the restart, whose content is unknown. It is
+        // withdrawn once the height `goal` is committed (R26).
         let earlier_ask = OwnRequest { ask: None, goal: self.withdrawal_goal() };
         self.view.own_ask = (durable.starts > 0).then_some(earlier_ask);
         // The tip's certificate may be a descendant's (R22), and the NewView's may be above the tip.

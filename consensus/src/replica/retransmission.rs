@@ -27,6 +27,8 @@ pub(super) enum ResponseKind {
     /// A progress report (`Status`) that is broadcast because the connection to this validator, the primary,
     /// was lost.
     Disconnected,
+    /// The response to a restarted validator's latest request (`Recall`), with the newest messages that it is known to have
+    /// signed.
     Newest,
     /// A response to a validator's request for the messages that it has signed (`Recall`), if that request is
     /// not its latest one.
@@ -102,6 +104,7 @@ impl Replica {
             Phase::Normal => {
                 let uncommitted =
                     self.view.chain.last_key_value().is_some_and(|(h, _)| *h > self.epoch.tip.height);
+                // The anchor is the block from which the view has started. `is_opening` holds until a new epoch has a block.
                 let anchor = self.view.anchor.kind == AnchorKind::Prepared
                     && self.view.anchor.height > self.epoch.tip.height;
                 let transactions = self.pending.oldest().is_some();

@@ -24,6 +24,7 @@ pub(super) struct StartupCheck {
 /// Returns a description of a message in `seen` (what a peer has seen this replica sign) that is missing
 /// from the vote log as it was at startup, if there is one.
 fn missing_from(log: &DurableState, seen: &NewestSigned) -> Option<Lost> {
+    // A primary does not log each proposal. It logs a lease, which is the highest height that it may propose in its view.
     if let Some(Signed { payload: claim, .. }) = &seen.proposal
         && (claim.view, claim.height) > (log.view, log.lease.unwrap_or(Height::ZERO))
     {
@@ -137,6 +138,7 @@ impl Replica {
         let answers = self.epoch.recalling.as_ref().map(|recalling| recalling.answered.len());
         if answers.is_some_and(|answers| answers + 1 >= self.q()) {
             self.epoch.recalling = None;
+            // `recorded` is the copy of the vote log as it was at startup, which only this check needs.
             self.epoch.recorded = DurableState::default();
         }
     }

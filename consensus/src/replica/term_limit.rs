@@ -67,6 +67,7 @@ impl Replica {
         let tip = &self.epoch.tip;
         let view = &self.view;
         let lag_ms = self.now.clock.0.saturating_sub(tip.timestamp_ms.max(view.term.began).0);
+        // The anchor is the block from which the view started, so only higher blocks come from this view's primary.
         if lag_ms > LAG_MS && tip.height > view.anchor.height {
             self.end_term(NO_TRANSACTION);
         }

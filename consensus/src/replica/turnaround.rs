@@ -78,6 +78,7 @@ impl Replica {
     /// Stops the clock for the timed transactions (probes) that an accepted block contains, and suspects the
     /// primary if most recent probes were slow (R60).
     pub(super) fn time_probes(&mut self, block: &SealedBlock) {
+        // While the mempool holds a full block, a correct primary may have no room for a probe, so none is timed.
         if self.pending.is_full() {
             return self.view.probes.waiting.clear();
         }

@@ -82,6 +82,7 @@ impl Replica {
             && self.epoch.tip.height >= own.goal
             && own_view
         {
+            // An Ask for the current view replaces the earlier one, and so withdraws it.
             self.ask(self.view.number, Height::ZERO);
         }
     }
@@ -157,6 +158,7 @@ impl Replica {
     /// Builds a ViewChange from this replica's highest commit certificate by height, and its
     /// highest prepared certificate by view and height (R18).
     fn make_view_change(&self, target: View) -> ViewChangeRecord {
+        // `forgets` is true only for a bug that a test has injected.
         let highest = self.epoch.highest_prepared.as_ref().filter(|p| !self.forgets(p));
         let committed = self.epoch.highest_commit.as_ref();
         ViewChangeRecord {

@@ -82,6 +82,7 @@ impl<S: Service, D: Storage> Host<S, D> {
                 // The host whose operations are taken first changes with each height.
                 let first =
                     usize::try_from(height.0 % self.execution.next_nonces().len() as u64).unwrap_or(0);
+                // `reach` executes the parent if its state is not available yet.
                 self.execution.reach(parent, &self.bodies);
                 let next = self.execution.next_after(parent);
                 let transactions = next.map(|next| self.pool.take(next, first, BLOCK)).unwrap_or_default();

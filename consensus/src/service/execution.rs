@@ -1,4 +1,5 @@
 //! Validates blocks and executes them tentatively, keeping one service state for each uncommitted block (R6, R23).
+//! A *host* is a validator that runs the service. It signs the operations that are submitted to it, with its own nonces.
 //! Rules such as R6 are in `docs/internals/protocol.md`.
 
 use super::pool::Pool;

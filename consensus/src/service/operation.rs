@@ -1,5 +1,5 @@
 //! Wraps an operation in a transaction that its host signs. The transaction writes one data entry,
-//! whose value is the operation.
+//! whose value is the operation. An *operation* is a request to a replicated service, and a *host* is a validator that runs it.
 
 use quorate_types::codec::{Bytes, DecodeError};
 use quorate_types::crypto::SecretKey;

@@ -162,6 +162,7 @@ impl Run<'_> {
         let mut any = false;
         for (id, succeeded) in transactions {
             let Some(signed) = self.work.number_of(id) else { continue };
+            // The two numbers differ only with `--no-retry`, which sends a rejected transaction in place of a later one.
             let number = self.tally.scheduled_as(signed);
             any = true;
             if self.tally.commit(number, *succeeded) {

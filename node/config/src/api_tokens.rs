@@ -130,6 +130,7 @@ fn check(rights: &Rights) -> Result<(), String> {
 pub fn add(home: &Path, name: &str, rights: Rights) -> Result<String, ConfigError> {
     check(&rights).map_err(ConfigError::Invalid)?;
     let _lock = lock(home)?;
+    // A marker in `data/` records that the node has required tokens, so that a lost `tokens.toml` does not open the API.
     let open = !Requirement::Tokens.is_recorded(&home.join("data"));
     let mut file = file(home)?.unwrap_or_else(|| TokenFile { open, token: Vec::new() });
     file.open = file.is_open() && rights.private.is_some() && !rights.has_public();

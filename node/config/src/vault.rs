@@ -227,7 +227,7 @@ fn share_a_port(one: SocketAddr, other: SocketAddr) -> bool {
 }
 
 /// Rejects a path for the private data vault's files that overlaps with the node's own files, which backups
-/// copy and repairs delete (P21).
+/// copy and repairs delete (rule P21 in `docs/internals/private-data.md`).
 fn check_place(setting: &str, path: &Path, home: &Path) -> Result<(), ConfigError> {
     let path = resolved(path);
     for name in NODE_DIRECTORIES {

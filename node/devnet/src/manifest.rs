@@ -28,7 +28,7 @@ pub struct Manifest {
     /// Whether the devnet was started with `--delay` or `--bandwidth`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_emulated_links: bool,
-    /// The settings for Ethereum tools, if the chain started with protocol version 3.
+    /// The settings for Ethereum tools, if the chain started with protocol version 3 or later.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ethereum: Option<Ethereum>,
     /// The organisations, their private data vaults and their collection of records, if the devnet was

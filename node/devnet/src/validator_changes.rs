@@ -142,6 +142,7 @@ pub fn join(dir: &Path, output: Output) -> Result<(), DevnetError> {
         ])?;
     }
     write_missing_files(dir, plan, index)?;
+    // The devnet keeps a copy of each identity key outside its validator's directory.
     keep_identity(dir, index)?;
     let directory = approvals(index);
     let rpc = &operator.member()?.rpc;

@@ -100,6 +100,7 @@ impl Reachability {
             ""
         };
         let why = |set: &ValidatorSet, when: &str, missing| match missing {
+            // These validators do not receive the messages of the joining validator.
             NotReady::Deaf(unconnected) => {
                 let unconnected = || unconnected.iter().filter_map(|index| set.get(*index));
                 let without: Vec<_> = unconnected()

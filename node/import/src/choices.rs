@@ -124,6 +124,7 @@ impl Choices {
             if let Some(replacement) = misfit.and_then(|kind| self.groups.get(&kind)).cloned() {
                 self.replacements.entry(address).or_insert(replacement);
             }
+            // A key controls the account if it has no code, or only an EIP-7702 delegation.
             let is_key = misfit.map_or(code_hash.is_none(), |kind| kind == Kind::Delegation);
             if is_key && (1..=HIGHEST_NONCE).contains(&nonce) && self.drops(address) {
                 return invalid(format!(

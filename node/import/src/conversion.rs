@@ -151,6 +151,7 @@ impl Snapshot {
         std::mem::take(&mut entries.first).iter().try_for_each(|(key, value)| entries.add(key, value))?;
 
         progress.show("writing the state file");
+        // The source has no Quorate chain id, so its state root serves as one.
         let chain = ChainId(self.state_root.0);
         Inheritance::write_head(chain, entries.count, &mut sink)?;
         // All these keys have a fixed size, so their encodings sort as they do.

@@ -151,6 +151,8 @@ pub(crate) fn misfit_of_code(code: &[u8]) -> Option<Kind> {
     }
 }
 
+/// Returns the findings about a contract's code. `counts_nanoseconds` says that the source chain's block timestamps are in
+/// nanoseconds.
 pub(crate) fn kinds_of_code(code: &[u8], counts_nanoseconds: bool) -> BTreeSet<Kind> {
     let opcodes = opcodes::reachable(code).into_iter();
     let kinds = opcodes.filter_map(|opcode| Kind::of_opcode(opcode, counts_nanoseconds));

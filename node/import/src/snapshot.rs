@@ -22,7 +22,9 @@ pub struct Snapshot {
     /// The block's gas limit, or 0 if the source does not state it.
     pub(crate) gas_limit: u64,
     pub(crate) has_later_blocks: bool,
+    /// Whether the source is GoQuorum, which may also have private state.
     pub(crate) has_private_state: bool,
+    /// The SQLite database that holds the state during the import.
     pub(crate) work: Work,
 }
 

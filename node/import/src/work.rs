@@ -15,6 +15,9 @@ const APPLICATION_ID: i32 = 0x5149_4d31;
 
 /// A dump can name an account after its slots, so slots refer to the account's row. They are only appended, because sorting
 /// them once is much faster than keeping an index.
+///
+/// `besu_nonces` has a genesis file's nonces as Besu reads them, which is in hex even without `0x`. They wait there until the
+/// file has shown which client it is for.
 const SCHEMA: &str = "
     CREATE TABLE IF NOT EXISTS positions (name TEXT PRIMARY KEY, value TEXT NOT NULL);
     CREATE TABLE IF NOT EXISTS accounts (

@@ -73,6 +73,7 @@ impl Signer for GuardedSigner<'_> {
         Ok(HeldKeys { consensus, network: network.iter().map(|file| file.secret().clone()).collect() })
     }
 
+    /// Selects the consensus key that votes from now on, and opens its vote log. `new` says that the node had no ledger before.
     fn take_up(&mut self, public: PublicKey, new: bool) -> Result<Voter, SignerError> {
         self.check_vote_log()?;
         self.selected = None;

@@ -1,5 +1,7 @@
 //! Creates and erases a validator's consensus keys together with their files, whether the secret is in a file, in a
 //! PKCS#11 token or behind an external command (R46, R47). Rules such as R46 are in `docs/internals/protocol.md`.
+//!
+//! The *hot keys* are a consensus key and its network key. A key has a `reference()` if its secret is not in its file.
 
 use crate::error::SignerError;
 use crate::key_place::KeyPlace;

@@ -83,7 +83,8 @@ fn connection_lost(link: &SignerAddress, error: &io::Error) -> SignerError {
 }
 
 impl RemoteSigner {
-    /// Connects to a remote signer and becomes the only node that it serves. A supervised signer requires `ticket`.
+    /// Connects to a remote signer and becomes the only node that it serves. A supervised signer requires `ticket`, a
+    /// random secret that admits the node until its next proactive recovery (a scheduled clean restart).
     ///
     /// # Errors
     /// Returns [`SignerError::Unavailable`] if a retry may succeed. Other errors concern this node's certificates.

@@ -33,6 +33,7 @@ pub(crate) struct Hello {
 }
 
 /// The [`Hello`] with the ticket that a supervised node appends to it. Without a ticket, nothing is appended.
+/// A ticket is a random secret that admits the node to its signer until the node's next proactive recovery.
 pub(crate) struct Greeting {
     pub(crate) hello: Hello,
     pub(crate) ticket: Option<NodeTicket>,
@@ -65,9 +66,11 @@ pub(crate) enum Request {
     /// Selects a consensus key for voting. The response is the state in that key's vote log (double-sign
     /// protection). The flag is set if the node had no ledger before.
     TakeUp(PublicKey, bool) = 2,
+    /// Makes records durable in the vote log of the selected key.
     Write(#[borsh(deserialize_with = "read_records")] Vec<Record>) = 3,
     /// Requests a signature by the selected consensus key.
     Sign(Signable) = 4,
+    /// Erases a consensus key together with its vote log.
     Erase(PublicKey) = 5,
 }
 

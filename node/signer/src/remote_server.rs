@@ -183,6 +183,8 @@ impl KeyDirectory {
         peer: &str,
     ) -> io::Result<()> {
         let Greeting { hello, ticket } = read(stream).await?;
+        // A ticket is a random secret that admits a node until the next proactive recovery (a scheduled clean restart with key
+        // rotation). Only a signer that stores a ticket's fingerprint requires one.
         let fingerprint = ticket.as_ref().map(NodeTicket::fingerprint);
         let open_keys = match hello {
             Hello { version, .. } if version != VERSION => Err(format!(
@@ -243,6 +245,7 @@ fn answer(signer: &mut GuardedSigner<'_>, request: Request) -> Result<Vec<u8>, S
                 (held.consensus, held.network.iter().map(|key| *key.seed()).collect())
             }))
         }
+        // This selects a consensus key for voting, and returns its vote log's state. `new` means that the node had no ledger.
         Request::TakeUp(key, new) => encode_response(signer.take_up(key, new).map(|voter| voter.record)),
         Request::Write(records) => {
             signer.write(records)?;

@@ -67,7 +67,8 @@ fn voting_in(log: &DurableState, epoch: Epoch, view: View) -> Option<&DurableSta
     of_epoch(log, epoch).filter(|state| state.view == view && view_change_target(state) <= Some(view))
 }
 
-/// Returns whether `vote` is the only vote that `votes` has ever had at this height.
+/// Returns whether `votes` has never had a vote other than `vote` at this height. A missing entry shows that only at a
+/// height whose votes the log is certain not to have discarded.
 fn is_only<T: PartialEq>(
     state: &DurableState,
     votes: &BTreeMap<Height, T>,

@@ -48,6 +48,7 @@ impl VoteJournal {
     /// Returns [`SignerError::VotedElsewhere`] if the key has voted on another chain, and fails if the log cannot be
     /// opened.
     pub fn of(keys: &HotKeyFiles, chain: ChainId, new: bool) -> Result<Self, SignerError> {
+        // `keys` locates the files of one consensus key. Their methods call the vote log the key's "record".
         let directory = keys.record();
         let mut votes = Self::open(&directory, keys.owner())?;
         votes.belong_to(&directory, chain, new)?;

@@ -1,6 +1,9 @@
 //! The last stage of a proactive recovery: generates new validator keys after the node has restarted from trusted files
 //! (R54), and waits until a commit certificate has their signature. Rules such as R54 are in
 //! `docs/internals/protocol.md`.
+//!
+//! `self.memory` is the supervisor's saved state. An `Awaited` is a value, or the text of what is still missing, and `wait`
+//! polls until it is a value. A `Card` is a validator's signed descriptor, with its public keys and its address.
 
 use crate::error::SupervisorError;
 use crate::identity_signing::{Identity, sign_rotation, signature_in};
@@ -302,6 +305,7 @@ impl Supervisor {
         let via = self.options.via.iter().filter(|_| own.is_err() || !is_first);
         let via: Vec<_> = via.map(|node| self.send(rotation, presence, node, ValidatorState::Down)).collect();
         if via.iter().any(|has_it| matches!(has_it, Ok(true))) {
+            // Another node has committed the rotation, so tell the supervised node to connect with its new network key.
             self.network = Some(rotation.card.validator.network);
         }
         let via = via.into_iter().filter_map(Result::err).map(error_text).collect();

@@ -46,7 +46,7 @@ impl SuspectedDamage {
 }
 
 /// Repairs the ledger as far as the suspected damage (`suspected`) requires, and returns a description of each
-/// problem that it found.
+/// problem that it found. `home` is the node's directory, and `clean` has the supervisor's tamper-proof copies of its files.
 pub(crate) fn repair_ledger(
     home: &Path,
     clean: &Path,

@@ -37,7 +37,8 @@ pub(crate) enum MaintenanceTask {
     Settle(Box<Card>, PublicKey),
 }
 
-/// Runs the maintenance operation that standard input describes, and returns its result.
+/// Runs the maintenance operation that standard input describes, and returns its result. `home` is the node's directory,
+/// and `clean` is the directory with the supervisor's trusted copies of the node's program and configuration.
 pub fn work(home: &Path, clean: &Path) -> Result<Value, SupervisorError> {
     let task = serde_json::from_reader(std::io::stdin().lock()).map_err(|error| {
         SupervisorError::Invalid(format!(

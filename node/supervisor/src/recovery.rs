@@ -30,6 +30,7 @@ impl Supervisor {
         // Keep the findings of an interrupted attempt. Its duration is unknown.
         let mended = self.memory.unfinished.take().unwrap_or_default().mended;
         self.memory.unfinished = Some(Recovered { mended, ..Recovered::default() });
+        // Other members' nodes (`via`) name the validators that the node must admit as peers during the recovery.
         let views = self.options.via.iter().filter_map(|node| node.ask(&RecoveryOf {}).ok());
         self.named = views.flat_map(|view| self.peers_in(&view)).collect();
         // The node's own report only triggers a check, and is not trusted beyond that.
@@ -177,6 +178,8 @@ impl Supervisor {
         self.memory.last = self.memory.unfinished.take().map(|done| Recovered { ended_ms: now(), ..done });
         (self.stage, self.due) =
             (None, self.recovery_schedule().due(self.memory.place, self.memory.since_ms));
+        // `identity_was_here` means that the identity key was accessible while the node may have been compromised. Only a
+        // recovery that ends with the key detached clears it.
         if !self.is_identity_here() {
             self.memory.identity_was_here = false;
         } else if !self.memory.identity_was_here {

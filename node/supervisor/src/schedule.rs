@@ -1,5 +1,7 @@
 //! Keeps the node running between two proactive recoveries, until this validator's next one is due (R55). Rules such as
 //! R55 are in `docs/internals/protocol.md`.
+//!
+//! `memory` is the supervisor's saved state, which survives its restarts. A *seat* is a validator in the set.
 
 use crate::error::SupervisorError;
 use crate::identity_signing::Identity;

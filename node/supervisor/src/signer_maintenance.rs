@@ -2,6 +2,7 @@
 //!
 //! Each runs in a short-lived process beside the running signer, with the signer's privileges. No answer contains a
 //! secret. The new consensus key signs only its own descriptor and its own key rotation, so a caller gets no vote.
+//! In names, a *card* is a validator descriptor, and *hot keys* are a consensus key with its network key.
 //! Rules such as R46 are in `docs/internals/protocol.md`.
 
 use crate::error::SupervisorError;

@@ -87,6 +87,7 @@ pub(crate) type Awaited<T> = Result<T, String>;
 pub struct Supervisor {
     pub(crate) options: Options,
     pub(crate) directory: Directory,
+    /// The state that is saved to disk, so that it survives a restart of the supervisor.
     pub(crate) memory: SavedState,
     pub(crate) processes: Processes,
     pub(crate) chain: ChainId,
@@ -132,6 +133,7 @@ impl Supervisor {
         this.memory.since_ms = this.memory.since_ms.min(now());
         this.due = this.recovery_schedule().due(this.memory.place, this.memory.since_ms);
         this.check_identity_file()?;
+        // A ticket is a random secret that admits the node to its remote signer until the next recovery.
         this.prepare_ticket()?;
         this.publish_status()?;
         let _ = sd_notify::notify(&[NotifyState::Ready]);

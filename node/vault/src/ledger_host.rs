@@ -86,7 +86,8 @@ impl Host for LedgerHost {
         let has_later_state = || self.reader.snapshot_headers().iter().any(|last| last.height >= height);
         let has_repair_failed = || {
             let damage = self.reader.journal_damage();
-            // The count includes the failures for earlier damage, but the obstacle does not.
+            // The count also includes failures for earlier damage. `obstacle`, the reason why the last attempt failed, is
+            // cleared once a repair makes progress.
             damage.failed_attempts >= FAILED_REPAIRS && damage.obstacle.is_some()
         };
         let committed = match self.reader.block(height) {

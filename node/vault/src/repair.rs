@@ -52,6 +52,8 @@ struct Progress {
 
 /// A peer vault's verified response to a request for missing records.
 struct Delivery {
+    /// The versions of the collection's terms and of the members' vault keys that the peer has used. This vault stores the
+    /// records only if its own versions are at least as new.
     view: View,
     /// The number of the last record that was answered.
     reached: u64,

@@ -2,6 +2,9 @@
 //!
 //! Each side opens one stream and only reads from it. The other side writes one byte, and then [`Ack`] records of three
 //! little-endian `u64`s each.
+//!
+//! Both ends run inside `urgently`, so their writes do not wait for room in the send window. There, `last_meter` returns the
+//! meter (byte counters and send window) of the connection on which the future has last read or written.
 
 use super::Meter;
 use super::transport::{last_meter, urgently};

@@ -36,6 +36,7 @@ impl Task {
             self.swarm.close_connection(id);
             return;
         };
+        // Whether the node with the smaller key has dialled. If two dials cross, both nodes keep that connection.
         let by_smaller = endpoint.is_dialer() == (self.local < key);
         let began = now.checked_sub(handshake).unwrap_or(now);
         let connection = Connection { id, by_smaller, relay, began };

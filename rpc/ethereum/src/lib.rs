@@ -98,7 +98,7 @@ impl EthereumApi {
         Ok(Self { context: Arc::new(context), filters: Filters::default(), tracer })
     }
 
-    /// Returns the names of all methods, for the test that tries each of them with narrow rights.
+    /// Returns the names of all methods, for the test that tries each with a credential that is limited to some accounts.
     #[doc(hidden)]
     pub fn method_names() -> impl Iterator<Item = &'static str> {
         methods::names().chain(["eth_subscribe", "eth_unsubscribe"])

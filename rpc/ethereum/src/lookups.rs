@@ -25,6 +25,8 @@ impl Form {
     fn committed(self, block: InBlock, shown: &VisibleTransaction<'_>) -> Result<Json> {
         match self {
             Self::Object => json(&TransactionObject::committed(block, shown)?),
+            // A native transaction is encoded as the legacy Ethereum transaction that stands for it. An Ethereum transaction
+            // has no such form, and returns its own bytes, as it does while it is pending.
             Self::Raw => match LegacyForm::new(shown.transaction, shown.receipt) {
                 Some(native) => json(&Data(native.encode())),
                 None => self.pending(shown.transaction),

@@ -38,10 +38,12 @@ pub(crate) struct Explorer {
     /// Reads of the previous chain's history run one at a time and do not count as ledger reads, because the first read of a
     /// long history takes seconds.
     pub(crate) previous_chain_reads: Reads,
+    /// The account names from the genesis document, and the display names that were read recently.
     pub(crate) names: Arc<Names>,
     pub(crate) empty_blocks: Arc<EmptyBlocks>,
     /// The contract ABIs that lists of transactions have looked up recently.
     pub(crate) listed_abis: Arc<Mutex<KnownAbis>>,
+    /// The latest transfers that visitors have ordered from the demo accounts, with their signed transactions.
     pub(crate) demo_orders: Arc<DemoOrders>,
     /// Whether the visitor may see only some accounts.
     pub(crate) is_limited: bool,

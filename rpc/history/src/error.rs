@@ -59,7 +59,7 @@ pub(crate) type Result<T> = std::result::Result<T, HistoryError>;
 impl HistoryError {
     /// Returns whether the disk has reported a failure, which may pass or may be a bad sector.
     pub(crate) fn is_disk_failure(&self) -> bool {
-        matches!(self, Self::Io(error) if ResourceShortage::from_io_error(error) == Some(ResourceShortage::Disk))
+        matches!(self, Self::Io(error) if ResourceShortage::from_io_error(error) == Some(ResourceShortage::DiskFailure))
     }
 }
 

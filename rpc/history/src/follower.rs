@@ -1,4 +1,7 @@
 //! The threads that keep the index up to date. They never delay a commit, and a failure never stops the node.
+//!
+//! The index has *lists* of the current state entries, and optionally *history* (past states and transactions). A rebuild
+//! may move the *previous* (old) index aside, because on a pruned node nothing else has the state at the oldest block.
 
 mod backfill;
 mod initial_state;

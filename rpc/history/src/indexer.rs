@@ -68,6 +68,7 @@ impl<'a> Indexer<'a> {
         self.index_state(header.height, header.timestamp_ms, &block.changes, before)?;
         if self.tree.is_some() {
             self.check_root(header.height, block.committed.result.state_root)?;
+            // Heights and times in keys have their bits inverted, so that the newest entry sorts first.
             self.batch.put(Table::Headers, &[&inverted(header.height)], header);
             self.index_transactions(&block.committed);
             self.count_activity(block)?;

@@ -93,6 +93,7 @@ impl<'a> PastTree<'a> {
             self.tree = self.tree.evict_all();
             self.loaded_keys = 0;
         }
+        // Each versioned key ends with the height's complement, so that newer versions sort first.
         let version = inverted(height);
         let mut sorted: Vec<_> = changes.iter().map(|change| (change.key.hash(), change)).collect();
         // With the keys in order, the tree's map of changes is built without sorting, and a flush reads the values

@@ -43,6 +43,7 @@ impl NodeView {
         node.halted = node.halted.or_else(|| self.ledger_failure());
         let snapshots = self.reader.snapshot_catalog().status();
         let damage = damage::notes(&self.reader, &snapshots, index);
+        // This is set while the ledger lacks blocks that it had before damage made it open at a lower height.
         let has_lost_blocks = self.reader.journal_damage().set_aside_up_to.is_some();
         let mut health =
             HealthInputs { damage, has_lost_blocks, ..HealthInputs::new(&node, diagnosis, &tip, now()) }
@@ -116,6 +117,7 @@ impl<'a> HealthInputs<'a> {
         let mut urgent = warnings::urgent(diagnosis, tip, now);
         let tolerated = diagnosis.tolerated_failures(node, tip);
         let mut routes = tolerated.and_then(|failures| topology::note(diagnosis, tip, failures));
+        // `lost_tolerance` is how many fewer failures the chain tolerates because some validators have no direct connection.
         urgent.extend(routes.take_if(|_| diagnosis.lost_tolerance > 0));
         urgent.extend(self.damage.iter().cloned());
         urgent.extend(clocks::own_clock_note(node, tip, now).into_iter().chain(self.stall_note()));

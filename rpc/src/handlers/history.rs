@@ -41,6 +41,7 @@ impl Api {
     pub(crate) async fn statement(self, call: StatementOf) -> Result<StatementAnswer, ApiError> {
         let mut turn = None;
         if call.prove {
+            // A narrow credential is limited to some accounts, and a proof would reveal the entries of others.
             self.refuse_narrow(STATE_PROOF)?;
             let _waiting = self.waiting.try_acquire().map_err(|_| Rejection::Busy)?;
             turn = Some(Arc::clone(&self.proving).acquire_owned().await.map_err(|_| ApiError::Stopping)?);

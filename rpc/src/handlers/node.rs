@@ -88,6 +88,7 @@ impl Api {
         if let Some(halted) = node.halted.or_else(|| self.view.ledger_failure()) {
             Some(format!("the node has halted: {halted}"))
         } else if self.view.reader.journal_damage().set_aside_up_to.is_some() {
+            // Damage made the ledger open at a lower height than it had before, and its later blocks were set aside.
             Some(format!("the node is at height {height}, and is restoring later blocks after damage"))
         } else if height == Height::ZERO && (behind > 0 || has_peer_with_blocks) {
             Some("the node has no block, but a peer reports that the chain has some".to_owned())

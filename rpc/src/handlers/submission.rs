@@ -199,6 +199,7 @@ impl Api {
         let transaction = transaction.clone();
         let read = move |reader: &Reader| {
             let found = match reader.transaction(transaction.id())? {
+                // Another *form* of a transaction has the same body and shares a signature with it, but has another id.
                 None => find_form(reader, &transaction)?,
                 found => found,
             };

@@ -59,6 +59,7 @@ impl Api {
 
     pub(crate) async fn signed_tx_status(self, call: SignedTxStatus) -> Result<TxStatusView, ApiError> {
         let transaction = from_hex(&call.tx)?;
+        // No transaction has expired at height 0, so this checks only that it is for this chain.
         check_form(&transaction, self.view.reader.chain(), Height::ZERO).map_err(Rejection::from)?;
         self.wait_until_final(transaction.body(), Duration::from_millis(call.wait_ms)).await?;
         self.status_of(transaction, call.prove).await

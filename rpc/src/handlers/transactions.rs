@@ -53,6 +53,7 @@ impl Api {
         let submitted = self.recent_submissions.get(id).filter(|_| !prove);
         let read = move |reader: &Reader| {
             let found = match (by_id_or_hash(reader, id)?, &submitted) {
+                // The same body may have been committed with another set of signatures, and so under another id.
                 (None, Some(transaction)) => find_form(reader, transaction)?,
                 (found, _) => found,
             };

@@ -55,6 +55,7 @@ impl Session {
                     return;
                 }
             }
+            // The subscription cannot continue. This closes the connection, so that the client notices the gap.
             interrupted.notify_one();
         });
         Ok(format!("{number:#x}").into())

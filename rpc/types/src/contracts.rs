@@ -117,7 +117,7 @@ pub struct ContractSettingsView {
     pub mode: ContractMode,
     /// The chain id that Ethereum transactions sign (EIP-155), or 0 if none has been chosen.
     pub evm_chain_id: u64,
-    /// The difference between an EVM block number and its height. It is 0 until a disaster recovery.
+    /// The difference between an EVM block number and its height. It is 0 until a disaster recovery or an import.
     pub number_offset: u64,
 }
 

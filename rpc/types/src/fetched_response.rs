@@ -60,6 +60,7 @@ pub fn to_saved(response: &Value) -> Result<SavedProof, String> {
     }
     let (method, mut params) = request(result)
         .ok_or("the request cannot be derived from this response. Use `quorate proof save`")?;
+    // A response about a contract repeats this request flag, which derives an asset's code and slots as protocol version 4 does.
     if result["version_4"] == true {
         params["version_4"] = true.into();
     }

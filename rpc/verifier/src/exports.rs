@@ -24,6 +24,8 @@ extern "C" fn put(input: u32, byte: u32) {
 /// Verifies the buffered inputs and clears them. Returns the length of the JSON result in bytes.
 #[unsafe(no_mangle)]
 extern "C" fn verify() -> u32 {
+    // `saved` is the proof file, `pin` is a trusted checkpoint, and `known` has the validator sets from an earlier result.
+    // `layout` and `path` select a Solidity variable, and `assets` has the proofs that give amounts their symbols.
     let [saved, genesis, texts @ ..] = INPUTS.take();
     let [pin, known, layout, path, assets] = texts.each_ref().map(|bytes| String::from_utf8_lossy(bytes));
     let wanted = crate::Wanted { layout: &layout, path: &path, assets: &assets };

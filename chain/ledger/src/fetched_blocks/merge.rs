@@ -52,6 +52,7 @@ fn write(
     catalog: &SnapshotCatalog,
     options: Options,
 ) -> Result<(), LedgerError> {
+    // This marker file tells the next start that a merge has begun and not succeeded. Its number is always 0.
     catalog.directory.mark(Kind::Attempt, 0)?;
     let (journal, _) = Journal::open(Arc::new(FsDisk), merging, Owner::Chain(catalog.chain()), options)?;
     let mut successor = Successor { journal, last: None, logged_at: Instant::now() };

@@ -1,5 +1,8 @@
 //! Verifies a complete new journal, and puts it in the place of the old one. Its directory's name records the step, which
 //! can be repeated.
+//!
+//! The new journal, or *successor*, has older blocks that were fetched from peers, and then the ledger's own. Its directory
+//! is named `merged` once it is complete and durable, and `moving` once the old segments are removed.
 
 use super::{MERGED, MOVING, abandon, discard};
 use crate::data_directory::{journal_directory, store_directory};

@@ -151,7 +151,7 @@ impl RunFile {
         read_exact_at(file, number * PAGE_BYTES as u64, into).map_err(|error| match error.kind() {
             ErrorKind::UnexpectedEof => self.mark_damaged("is truncated"),
             // A rebuild writes a new file, which does not use the unreadable sector.
-            _ if ResourceShortage::from_io_error(&error) == Some(ResourceShortage::Disk) => {
+            _ if ResourceShortage::from_io_error(&error) == Some(ResourceShortage::DiskFailure) => {
                 self.mark_damaged(&format!("cannot be read: {error}"))
             }
             _ => RunError::Failed(self.directory.failed(&self.run, error)),

@@ -1,5 +1,8 @@
 //! Writes the index runs, which are the sorted, immutable files that hold the indexes.
 //!
+//! A run's *merge level* is the number of times that its entries have been merged. An `IndexLevel` is unrelated, and selects
+//! the indexes that the node keeps.
+//!
 //! A checkpoint of the store lists a run only after its file and its name are durable (rule R64 in
 //! `docs/internals/protocol.md`). A file is removed only after a checkpoint without it is durable, and when no reader has it
 //! open.

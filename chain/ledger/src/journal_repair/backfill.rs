@@ -130,6 +130,7 @@ impl Backfill {
         if !backfill.is_retained(newest) {
             return Self::give_up(catalog).map(|()| None);
         }
+        // The *gap* marker file records that earlier blocks are missing although they have not expired. Its number is always 0.
         catalog.directory.mark(Kind::Gap, 0)?;
         backfill.report("It fetches them from the validators once it has caught up");
         Ok(Some(backfill))

@@ -21,7 +21,8 @@ pub(super) struct DamagedBlock {
 }
 
 /// Returns whether the index of blocks confirms that a record is at its own position, and was not misplaced by the disk.
-/// It returns `false` if a lookup fails, which only makes the repair restore the record.
+/// It returns `false` if a lookup in that index fails, which only makes the repair restore the record. A record of
+/// changes is accepted, however, if the index has its commit but that commit cannot be read from the journal.
 pub(super) fn belongs(shared: &Shared, position: Position, kind: u8, payload: &[u8]) -> bool {
     let place = |height: Height| shared.block_place(height).ok().flatten();
     match kind {

@@ -9,6 +9,9 @@
 //! A damaged commit's receipts and state changes come from executing its block again, or from other validators if the state
 //! before the block is pruned or lies behind other damage. Every record keeps its position, so the state store does not change.
 //!
+//! If the state cannot be restored past a damaged segment, opening the ledger takes that segment and all later ones out of
+//! the journal (R71). Those segments are *set aside*, and their intact blocks are later committed again.
+//!
 //! | file | content |
 //! | --- | --- |
 //! | `obstacle.rs` | the reasons why a segment is not repaired |

@@ -152,7 +152,8 @@ impl SetAside {
         Ok(blocks)
     }
 
-    /// Returns the lowest bodies above `tip`, the first time that `tip` has reached the last commit.
+    /// Returns the lowest uncommitted bodies above `tip`, the first time that `tip` has reached the last commit. The caller
+    /// must store them again, because the validator may have voted for them.
     pub(super) fn take_bodies_above(
         &mut self,
         tip: Height,

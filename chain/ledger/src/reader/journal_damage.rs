@@ -1,4 +1,7 @@
 //! Reports the damage that has been found in the journal.
+//!
+//! Opening a ledger can take a damaged segment and all later ones out of the journal. They are then *set aside*, and the
+//! tip is lower than before until their blocks are restored. The *scrub* is the background check of stored data.
 
 use super::Reader;
 use crate::shared::JournalDamage;
@@ -17,7 +20,10 @@ impl Reader {
         let reported = self.shared.repair.lock().clone();
         let segments = self.shared.journal.damaged_segments();
         let tip = self.tip().height;
+        // The reason why a segment cannot be repaired counts only while that segment is still damaged.
         let obstacle = reported.obstacle.filter(|(segment, _)| segments.contains(segment));
+        // The segments that were set aside show a height that the ledger once had. So do the state store and the vote log
+        // (`stored_up_to`). Blocks are missing until the tip has reached both heights.
         let last = reported.set_aside_up_to.max(reported.stored_up_to);
         JournalDamage {
             segments: segments.len() as u64,

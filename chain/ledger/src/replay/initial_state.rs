@@ -137,6 +137,8 @@ fn index(
     let mut applied =
         StoreCheckpoint { height: catalog.first().previous(), scan_from: journal.first(), index };
     let mut batch = Batch::new(applied, Tree::EMPTY, 0);
+    // The position of the first body of a block above the snapshot. It can precede the commits of lower blocks, and replay
+    // must not start after it.
     let mut body_above = None;
     let mut entries = journal.scan(journal.first());
     while applied.height < snapshot.id.height {

@@ -25,6 +25,7 @@ impl Shared {
     ) -> Result<Vec<Pair>, StateError> {
         let (first, last) = prefix.range();
         for _ in 0..LEAF_READS_MAX {
+            // `entries` overrides the store, and has `None` for a key without a value. `seen` is the tip at this moment.
             let (mut entries, seen) = {
                 let inner = self.inner();
                 let tip = inner.history.last();
@@ -35,6 +36,7 @@ impl Shared {
                     let changed = batch.state_range(&first, &last);
                     entries.extend(changed.map(|(hash, entry)| (*hash, digest(entry))));
                 }
+                // Undo the blocks above `height` with the values that they overwrote.
                 let before = inner.history.before_range(height, &first, &last);
                 entries.extend(before.map(|(hash, entry)| (*hash, digest(entry))));
                 (entries, tip)

@@ -1,4 +1,7 @@
 //! The reported state of the journal's repair, and the logging of newly found damage.
+//!
+//! If the state cannot be restored past a damaged segment, opening the ledger takes that segment and all later ones out of
+//! the journal. Those segments are *set aside*. Their files stay on disk, and may hold committed blocks above the new tip.
 
 use super::Shared;
 use crate::snapshot::EpochBoundary;

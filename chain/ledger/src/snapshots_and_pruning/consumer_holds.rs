@@ -43,6 +43,7 @@ impl Upkeep {
         // Without the registry's lock, a consumer could register for blocks that are about to be deleted.
         let Some(mut registry) = self.shared.consumers.lock() else { return Ok(()) };
         let positions = self.consumers_needing(checkpoint).into_iter().map(|consumer| consumer.next);
+        // `held_from` is the first block that the node itself has asked to keep, such as for the rebuild of an index.
         let needed = positions.chain(registry.stored.held_from).fold(checkpoint, Height::min);
         let before = self.reader.first_block();
         let first = self.first_to_keep(older, needed)?;

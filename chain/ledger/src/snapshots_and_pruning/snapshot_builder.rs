@@ -47,8 +47,8 @@ impl Upkeep {
         let progress =
             catalog.begin(Task::Making, height, changed + before.map_or(0, |snapshot| snapshot.id.bytes));
         let mut sorted = self.sort(&progress, pace)?;
-        // This replaces a damaged snapshot that no peer could repair. Verify the previous one before
-        // discarding the ranges that are still intact.
+        // A snapshot that already exists at this height is a damaged one that no peer could repair. Verify the previous
+        // snapshot before discarding the damaged one, whose other ranges are still intact.
         if let Some(snapshot) = before.filter(|_| catalog.at(height).is_some()) {
             catalog.read(snapshot, pace)?;
         }

@@ -72,12 +72,14 @@ pub struct Transfer<'a, P> {
     catalog: &'a SnapshotCatalog,
     choice: Choice<P>,
     trust: Option<TrustedCheckpoint>,
+    /// The node's disk reserve. The download fails if completing the snapshot's file would leave less than twice this free.
     reserve_bytes: u64,
     sources: BTreeMap<P, Source>,
     /// The time at which a peer was last asked to start sending the headers and the chunk table that prove
     /// the state snapshot.
     turn: Option<Instant>,
     chunk_writer: Option<ChunkWriter<'a>>,
+    /// The peers that were dropped from this download, each with the reason, for the node's status.
     blamed: BTreeMap<String, String>,
     received_bytes: u64,
     /// The response time of the last request for a snapshot chunk that was answered quickly.
@@ -192,6 +194,7 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
         source.count_outcome(request, answer.is_some());
         let verdict = match (answer, request, &mut self.chunk_writer) {
             (None, ..) if source.silences >= SILENCES => Err("the peer does not answer".to_owned()),
+            // An empty response means that the peer lacks the data or cannot read it.
             (Some([]), ..) => {
                 source.verifier = None;
                 source.lacks.insert(request);

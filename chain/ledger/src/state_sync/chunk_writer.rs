@@ -15,8 +15,10 @@ use std::collections::BTreeSet;
 pub(crate) struct ChunkWriter<'a> {
     catalog: &'a SnapshotCatalog,
     file: SnapshotFile,
+    /// The ends of the epochs that link the snapshot's proof to the genesis document.
     ends: Vec<EpochBoundary>,
     manifest: SnapshotHeaders,
+    /// The snapshot's table, with the location and the digest of each range.
     rows: Vec<Row>,
     /// The table indexes of the state snapshot's ranges (chunks) that are still missing.
     pub(crate) missing: BTreeSet<u32>,
@@ -61,6 +63,7 @@ impl<'a> ChunkWriter<'a> {
                 missing.insert(index);
                 lacking += u64::from(row.length);
             } else {
+                // After a failed sync, a range can be readable although it never reached the disk, so it is written again.
                 file.file.rewrite(row.offset, row.length as usize)?;
             }
             pause_or_cancel(pace)?;

@@ -61,6 +61,8 @@ impl SnapshotVerifier {
     pub(crate) fn wants(&self) -> Option<SnapshotRequest> {
         let height = self.id.height;
         let rows = self.rows.len() as u32;
+        // `Ends` requests the last header of each epoch with the next validator set, and `Note` the snapshot's certified headers
+        // (the `manifest`). `Opening` requests an epoch's first header and its validator set. `Headers` continues downwards.
         match (&self.manifest, self.trust, &self.trusted) {
             (None, ..) if self.light.epoch() < self.id.epoch => {
                 Some(SnapshotRequest::Ends(self.light.epoch()))

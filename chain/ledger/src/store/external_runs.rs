@@ -36,6 +36,7 @@ impl Store for WithRuns {
     }
 
     fn mark_damaged(&self, what: &str) -> Result<(), StoreError> {
+        // A refusal is a resource shortage. It leaves the data intact, so the store is not marked as damaged.
         if self.runs.refusal().is_some() { Ok(()) } else { self.store.mark_damaged(what) }
     }
 

@@ -117,6 +117,7 @@ impl Store for MemoryStore {
 
     fn get(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
         let state = self.state.lock();
+        // A *sealed* value has its checksum appended. `open` verifies and removes that.
         let sealed = state.now.tables.get(&table).and_then(|entries| entries.get(key));
         sealed.map(|sealed| open(table, key, sealed)).transpose()
     }

@@ -37,7 +37,7 @@ use quorate_journal::Position;
 use quorate_types::ids::Height;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-/// The name of the file in the store's directory that has the scrub's position.
+/// The name of the file in the store's directory that has the position of the scrub, the background search for damage.
 pub(crate) const SCRUB_POSITION: &str = "scrub";
 
 /// A table of the state store.

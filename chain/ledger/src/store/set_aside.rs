@@ -57,6 +57,8 @@ fn delete_copies(
         }
     }
     let Some((largest, largest_path)) = copies.iter().max() else { return Ok(()) };
+    // The largest copy is the estimate of a complete store's size, and the store needs room to grow to that. Copies lie inside
+    // `directory` if that is a mount point or a symbolic link, and they do not count towards the store's present size.
     let inside: u64 =
         copies.iter().filter(|(_, path)| path.starts_with(directory)).map(|(bytes, _)| bytes).sum();
     let needed = largest.saturating_sub(directory_bytes(directory)?.saturating_sub(inside)) + MARGIN_BYTES;

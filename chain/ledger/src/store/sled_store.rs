@@ -210,10 +210,12 @@ impl SledStore {
         if let sled::Error::Io(error) = error { self.io_failed(error) } else { failed(error) }
     }
 
+    /// Raises the floor if a segment of sled's log has been filled, or if many bytes have changed.
     fn keep_floor(&self) -> Result<(), StoreError> {
         self.floor.keep(self.database()?).map_err(|error| self.failed(error))
     }
 
+    /// Syncs everything that sled has written, and records the new floor, which is the durable position in sled's log.
     fn raise_floor(&self) -> Result<(), StoreError> {
         self.floor.raise(self.database()?).map_err(|error| self.io_failed(error))
     }
@@ -270,6 +272,7 @@ impl Store for SledStore {
         }
         let tree = self.table(table.name())?;
         let sealed = self.call(|| tree.get(key).map_err(|error| self.failed(error)))?;
+        // A stored value is sealed with a checksum, which `open` verifies and removes.
         sealed.map(|sealed| open(table, key, &sealed)).transpose()
     }
 

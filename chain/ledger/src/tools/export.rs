@@ -94,6 +94,7 @@ pub fn resume_export(
     if let Some(from) = range.from.filter(|from| *from != first) {
         return Err(ToolError::Heights { from, to: next.previous(), tip: reader.tip().height });
     }
+    // `tail.last` is the highest block that an intact record after the valid prefix holds or counts.
     let tail = DamagedTail::scan(file, &key, first, bytes..total).map_err(failed(bytes))?;
     // A damaged length looks like a truncation, except that intact records follow it.
     let is_damaged = has_bad_record || tail.last >= next;
@@ -148,9 +149,11 @@ struct ResumePoint {
     last: Option<(Height, BlockHash)>,
     /// Whether an invalid record follows the prefix, as opposed to the archive's end or a truncation.
     has_bad_record: bool,
+    /// The length of the valid prefix, in bytes.
     bytes: u64,
     /// The length of the whole file, in bytes.
     total: u64,
+    /// The key of the checksums of the archive's records, which is derived from its header.
     key: [u8; 32],
 }
 

@@ -24,6 +24,7 @@ impl<'a> Pages<'a> {
 
     /// Loads the next page of table entries, which ends early at the end of the table or at a damaged entry.
     fn load_page(&mut self, from: &[u8]) -> Result<(), StoreError> {
+        // `guarded` turns a panic into an error, because the database engine (sled) panics on some kinds of damage.
         let page = match guarded(|| self.store.range(self.table, from, &ABOVE, PAGE)) {
             Err(StoreError::Damaged { table, key }) => {
                 let damaged = StoreError::Damaged { table, key: key.clone() };

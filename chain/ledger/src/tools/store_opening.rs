@@ -15,7 +15,7 @@ pub(super) fn open_store(directory: &Path) -> Result<Result<SledStore, StoreErro
         Ok(store) => Ok(Ok(store)),
         Err(OpenError::Damaged(error)) => Ok(Err(error)),
         Err(OpenError::Refused(error))
-            if ResourceShortage::from_io_error(&error) == Some(ResourceShortage::Disk) =>
+            if ResourceShortage::from_io_error(&error) == Some(ResourceShortage::DiskFailure) =>
         {
             Ok(Err(StoreError::Failed(error.to_string())))
         }

@@ -1,4 +1,6 @@
 //! Commits executed blocks.
+//!
+//! An *overlay* is a block that is executed but not committed, with its receipts and its version of the state.
 
 use super::Ledger;
 use super::speculative_execution::Overlay;

@@ -64,6 +64,7 @@ impl Worker {
         let newest_closed = || self.shared.journal.end().segment.saturating_sub(1);
         let urgency =
             || if has_waited || segment < newest_closed() { Urgency::Behind } else { Urgency::OnTime };
+        // Wait for a random time, so that the nodes of a chain do not all start compressing at the same moment.
         let start = Instant::now() + stagger(STAGGER);
         while Instant::now() < start && urgency() == Urgency::OnTime && !self.shared.is_idle() {
             if !pause(stop, IDLE_AFTER) {

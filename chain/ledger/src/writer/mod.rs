@@ -5,6 +5,7 @@
 //! | `speculative_execution.rs` | executes uncommitted blocks on their parents' states |
 //! | `block_state.rs` | the state after a block, for other threads |
 //! | `journal_sync.rs` | makes bodies and commits durable |
+//! | `journal_loss.rs` | keeps the ledger able to open again if the journal's directory is deleted |
 //! | `commit.rs` | commits an executed block |
 //! | `compaction.rs` | stores long values only once, and compresses closed segments |
 //! | `threads.rs` | the background threads that write the store and run the scrub |
@@ -95,6 +96,7 @@ pub struct Ledger {
     /// A sync that covers the last commit.
     last_commit_sync: Option<JournalSync>,
     workers: Workers,
+    /// Whether a test has injected the bug that makes the state root ignore changes to a quarter of the keys.
     #[cfg(debug_assertions)]
     skips_bucket: bool,
     /// The journal positions of the block bodies above the tip. An outage adds about 100 bytes here for each

@@ -184,6 +184,8 @@ pub(super) fn open_directory(
     data_directory::claim(data, genesis.chain)?;
     let catalog = SnapshotCatalog::open(data, genesis)?;
     catalog.sync_manifests()?;
+    // If the node has fetched blocks below its first one, `merge` writes a new journal that includes them. The opening then
+    // starts again, so that `replace_journal` above puts the new journal in place.
     if fetched_blocks::merge(&journal_directory(data), &journal.reader(), &catalog, options.segments)? {
         drop(journal);
         return open_directory(data, genesis, setup, watch, on_damage);

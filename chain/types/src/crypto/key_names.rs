@@ -62,8 +62,8 @@ fn hashed_name(prefix: &[u8; 12], compressed: &[u8; 33]) -> PublicKey {
     PublicKey(name)
 }
 
-/// Checks that a key's 32-byte identifier (its name) can be an account id or an account key under protocol
-/// version 3.
+/// Checks that a key's 32-byte identifier (its name) can be an account id or an account key from protocol
+/// version 3 on.
 ///
 /// # Errors
 /// Fails for an Ed25519 key that [`check_registrable`] rejects, and for the name of a reserved Ethereum address.

@@ -35,7 +35,8 @@ pub fn change_seat(
 }
 
 /// Creates the instruction for the validator set change `change` with the required approvals, signed with the
-/// keys that `identity` returns. If `consensus` is given, it signs as the new consensus key.
+/// keys that `identity` returns. If `consensus` is given, it signs as the new consensus key. `present` is the current
+/// validator set.
 ///
 /// # Panics
 /// Panics if `present` is empty.
@@ -50,6 +51,7 @@ pub fn agreed(
     consensus: Option<&SecretKey>,
 ) -> Instruction {
     let decision = GovernanceProposal::Seat(change);
+    // A key rotation is approved only by the validator whose keys it rotates.
     let own = decision.own_seat(present);
     let approvers = present.enumerate().filter(|(index, _)| own.is_none_or(|own| own == *index));
     let approvers = approvers.take(decision.approvers(present));

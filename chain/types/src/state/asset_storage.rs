@@ -16,7 +16,8 @@ const CANNOT_RECEIVE: u128 = 4;
 /// only if the current call has made it non-empty, for example by creating a contract there.
 const UNKNOWN: u128 = 8;
 
-/// Returns the id of the native account or asset that is recorded as the owner of a reserved Ethereum address.
+/// Returns the id of the native account or asset that is recorded as the owner of a reserved Ethereum address. Reserved
+/// addresses have no keys. They represent the ledger's own (native) accounts and its assets in the EVM.
 pub(super) fn link<R: StateReader + ?Sized>(
     state: &R,
     address: Address,
@@ -97,6 +98,7 @@ fn is_frozen<R: StateReader + ?Sized>(
     if let Some(StateValue::Balance(holding)) = state.get(&StateKey::Balance(holder, asset))? {
         return Ok(holding.frozen);
     }
+    // The freeze of a holder without a balance is stored in a separate entry.
     let note = state.get(&StateKey::HoldingNote(holder, asset))?;
     Ok(matches!(note, Some(StateValue::HoldingNote(note)) if note.frozen))
 }

@@ -56,6 +56,7 @@ pub fn evm_account<R: StateReader + ?Sized>(state: &R, address: Address) -> Resu
     let Some((id, account)) = owner.zip(owner.map(|id| state.account_entry(id)).transpose()?.flatten())
     else {
         let mut code_hash = if address.is_asset() { state.code_hash(address)? } else { None };
+        // An asset whose issuer has controls (powers such as pausing it) runs other code than a plain ERC-20 asset.
         if code_hash.is_some() && Controls::read(state, address)?.is_some() {
             code_hash = Some(CONTROLLED_CODE_HASH);
         }

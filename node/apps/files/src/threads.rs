@@ -1,5 +1,5 @@
 //! A pool of reusable threads. Starting a new thread for each task would add a tenth to the time that the commit of a
-//! small file takes.
+//! small file takes. A *relay* is the process that serves a shared folder to local programs over WebDAV, FUSE or NFS.
 
 use quorate_system::blocking_pool::keep_a_blocking_thread;
 use std::sync::LazyLock;

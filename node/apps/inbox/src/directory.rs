@@ -248,6 +248,7 @@ fn request_id(entry: &DirEntry) -> Option<Digest> {
     id.parse().ok().filter(|_| entry.file_type().is_ok_and(|kind| kind.is_file()))
 }
 
+/// Returns a text that changes whenever a request gets a signature, because each file's name has the hash of its content.
 fn version(paths: &[PathBuf]) -> String {
     let mut hasher = blake3::Hasher::new();
     for name in paths.iter().filter_map(|path| path.file_name()) {

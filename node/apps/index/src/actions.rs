@@ -112,6 +112,8 @@ impl<'a> Writer<'a> {
         self.changes.update(&HOLDS, vec![text(created.hold)], &columns);
     }
 
+    /// Adds an action's row, and updates its hold if it has one. `position` has the indexes of the transaction, of the event,
+    /// and of the action within that event.
     fn add_action(&mut self, height: Height, position: [usize; 3], mut action: Action) -> Result<()> {
         self.identify(&mut action);
         let mut row = vec![Value::height(height)];

@@ -24,6 +24,8 @@ pub(crate) fn write(store: &mut dyn Store, facts: &[ImplicitAccountFact]) -> Res
                 is_open = open;
                 continue;
             }
+            // `Funded` is an empty wallet account that a call has credited. `Preinstalled` is a contract that exists as
+            // soon as contracts are enabled.
             ImplicitAccountFact::Funded(account, height) if is_open => (account, height, Roles::MEMBER),
             ImplicitAccountFact::Funded(account, height)
             | ImplicitAccountFact::Preinstalled(account, height) => (account, height, Roles::NONE),

@@ -27,6 +27,7 @@ pub(crate) fn write(store: &mut dyn Store, rows: Rows) -> Result<()> {
         if store.change(table, change, &rows)? != rows.len() && change == Change::Update {
             return Err(IndexError::Inconsistent(format!("a row of the table {} is missing", table.name)));
         }
+        // Null means "unchanged" in an update, so a cleared organisation is first written as the empty `NO_ORGANISATION`.
         if *table == ACCOUNTS && rows.iter().any(|row| row.contains(&NO_ORGANISATION)) {
             store.execute("UPDATE accounts SET organisation = NULL WHERE organisation = ''")?;
         }

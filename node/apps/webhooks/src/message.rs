@@ -32,7 +32,7 @@ impl Message {
             Notice::Transaction { transaction, .. } => ("transaction.committed", transaction.timestamp_ms),
             Notice::Block { timestamp_ms, .. } => ("block.committed", *timestamp_ms),
         };
-        // The specification forbids full stops in an id, because they separate the signed fields.
+        // The Standard Webhooks specification forbids full stops in an id, because they separate the signed fields.
         let position = notice.cursor().to_string().replace('.', "_");
         Self::new(chain, &position, kind, time, notice)
     }

@@ -11,7 +11,7 @@ use std::time::{Duration, SystemTime};
 use ureq::Agent;
 use ureq::http::Uri;
 
-/// The time limit of a whole attempt. The specification recommends 15 to 30 seconds.
+/// The time limit of a whole attempt. The Standard Webhooks specification recommends 15 to 30 seconds.
 const TIMEOUT: Duration = Duration::from_secs(20);
 /// How long a response's body may take after its headers. A later body is not read, and its connection is closed.
 const BODY_WAIT: Duration = Duration::from_millis(10);

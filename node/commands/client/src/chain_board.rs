@@ -37,7 +37,7 @@ impl Source for Session {
 }
 
 /// Returns the unexpired posts that concern an account. It warns if the board has more than a reader examines.
-/// An account is skipped once `parse` has rejected several of its posts.
+/// A posting account is skipped once `parse` has rejected several of its posts.
 pub(crate) fn posts<T>(
     session: &Session,
     topic: AccountId,

@@ -74,6 +74,7 @@ pub(crate) struct Read<T> {
 
 /// Runs a state query. Unlike [`Session::find`], it fails if a trusted node does not have the item, and if a verified state is
 /// stale and the user has not accepted that.
+/// A node is *trusted* if the session has no genesis document with which to verify its responses.
 pub(crate) fn read<C: StateCall + Clone>(session: &Session, call: C) -> Result<Read<C::Value>, Error> {
     if let Some(found) =
         session.verified(async |node| node.state(call.clone()).await).map_err(explain_stale)?

@@ -15,7 +15,7 @@ const TRY_FOR: Duration = Duration::from_secs(30);
 /// The risks that the user has accepted with options.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct AcceptedRisks {
-    /// Whether a hold may be created or claimed close to its deadline.
+    /// Whether a hold (an amount in escrow) may be created or claimed close to its deadline.
     pub short_deadline: bool,
     /// Whether a hold may be claimed although forced transfers have taken a part of it.
     pub seized: bool,

@@ -203,6 +203,7 @@ fn restore(source: &Source, home: &Path, output: Output) -> Result<Backup, Error
     let _owner = OwnerGuard::new(data.clone());
     restrict_data(home);
     let (_registered, scratch, backup) = unpack(source, &genesis, &data, output)?;
+    // A requirement is a marker file which records that clients must use, for example, tokens or TLS.
     for requirement in
         Requirement::ALL.into_iter().filter(|requirement| requirement.is_recorded(scratch.path()))
     {

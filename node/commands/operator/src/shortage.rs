@@ -53,7 +53,8 @@ pub(crate) fn start_log(settings: &ConfigFile) -> Result<(Log, impl Sized + use<
 fn install(report: impl Fn(&str) + Send + Sync + 'static) {
     let previous = std::panic::take_hook();
     std::panic::set_hook(Box::new(move |panic| match panic.payload_as_str().and_then(error_of) {
-        // A service's message could otherwise stop all nodes.
+        // The chain's service (application code that every node executes) may panic with any message. Exiting for that
+        // would stop all nodes.
         Some(error) if !quorate_types::service::is_running() => {
             report(error);
             std::process::exit(1);

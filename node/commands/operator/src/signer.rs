@@ -54,6 +54,7 @@ pub(crate) fn run(args: &SignerArgs) -> Result<(), Error> {
     let link = SignerAddress::new(&args.listen, &args.home, identity, ca)?;
     let (_log, _written) = start_log(&ConfigFile::load(&args.home)?)?;
     let chain = load_genesis(&args.home)?.0.chain_id();
+    // If the signer runs as root, the files that it writes go to their directory's owner when this guard is dropped.
     let _owner = OwnerGuard::new(args.home.join("data"));
     restrict_data(&args.home);
     let keys = HotKeyFiles::all(&args.home)?;

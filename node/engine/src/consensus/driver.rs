@@ -239,6 +239,7 @@ impl Core {
                 Some(request) = self.replica_requests.recv() => {
                     let effects = match request {
                         ReplicaRequest::HandOver(_) => self.replica.hand_over(self.clock.now()),
+                        // Before a shutdown, a primary releases its lease: the heights that it has reserved for proposals.
                         ReplicaRequest::GiveLeaseBack(_) => self.replica.give_lease_back(),
                         ReplicaRequest::Summary(_) | ReplicaRequest::InFlight(_) => Vec::new(),
                     };

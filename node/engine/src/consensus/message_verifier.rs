@@ -203,6 +203,7 @@ impl VerifierThread {
                 self.puller.announced(from, ids, Urgency::Repetition);
                 Err(DropReason::Irrelevant)
             }
+            // A probe is an announcement whose sender measures how fast this node, as the primary, proposes the transactions.
             Ok(Frame::Probe(ids)) => {
                 self.puller.announced(from, ids, Urgency::Probe);
                 Err(DropReason::Irrelevant)

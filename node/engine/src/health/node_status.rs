@@ -268,6 +268,7 @@ impl StatusTask {
             routes: self.network.is_relaying().then_some(routes),
             ..Report::default()
         };
+        // A peer "has copies" if two nodes have recently been running with its key.
         let copied = snapshot.reports.iter().filter(|(_, peer)| peer.has_copies(Instant::now()));
         let dial_failures = self.dial_failures.borrow().clone();
         OwnReport { common, copied: copied.map(|(key, _)| *key).collect(), dial_failures }

@@ -62,6 +62,8 @@ impl Recovery {
         tokio::spawn(
             fatal.task("recoveries", ask_others(network.clone(), opened.reader.clone(), shown.clone())),
         );
+        // Only a supervised node has `clean`, the directory of the supervisor's trusted files. The `Notice` there has a `stage`
+        // while a recovery is in progress, and only then is the ledger audited.
         let Some(clean) = &config.clean else { return Ok(Self { recoveries, audit: None }) };
         tokio::spawn(fatal.task("notice", follow_notice(clean.clone(), shown.clone())));
         if Notice::read(clean)?.supervised.stage.is_none() {

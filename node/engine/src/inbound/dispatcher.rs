@@ -157,6 +157,7 @@ impl Dispatcher {
         }
         match decode::<Batch>(&bytes).map(Batch::into_inner) {
             Ok(transactions) => {
+                // The batch is propagated only if all its transactions get validated, which `is_whole` tracks.
                 let verdict = Some(DueVerdict { handle: verdict, is_whole: true });
                 self.intake.enqueue(Delivery { from, transactions, verdict, bytes });
             }

@@ -110,7 +110,7 @@ impl Run {
                 }
             }
             Some(error) => Err(error),
-            // The owner of an embedded node takes success to mean that everything is durable.
+            // The owner of an embedded node (one without a `dedicated` process) takes success to mean that everything is durable.
             None => match self.fatal.storage_error().filter(|_| !self.host.dedicated) {
                 Some(reason) => Err(EngineError::Stopped(reason)),
                 None => Ok(()),
@@ -128,6 +128,7 @@ impl Run {
         let open = move || {
             let opened = startup::open_when_possible(&config, &options, &host);
             if matches!(opened, Err(EngineError::Ledger(LedgerError::Damaged { .. }))) {
+                // If the damage is in a state snapshot, repair that from peers and restart. Otherwise this returns at once.
                 rescue(&config, &host)?;
             }
             opened

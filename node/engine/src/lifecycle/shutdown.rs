@@ -33,6 +33,7 @@ pub(super) async fn stop(
         }
         let _ = index_saved.await;
     };
+    // A process that runs only this node needs no timeout here, because it exits by itself after `STOP_TIMEOUT`.
     if host.dedicated {
         stop.await;
         return Ok(());

@@ -67,6 +67,8 @@ pub(crate) fn rescue(config: &NodeConfig, host: &Host) -> Result<(), EngineError
         choices.sort_by_key(|choice| choice.discards_older_blocks);
         let mut is_refused = false;
         let is_wanted = |choice: &Choice, header: Option<&Header>| {
+            // The retention settings must permit a snapshot that deletes the node's blocks. The node counts as *stranded*
+            // (unable to continue block by block) if an honest peer is among the sources of that snapshot.
             let Some(tip) = last.filter(|_| choice.discards_older_blocks) else { return true };
             let chain = Point {
                 height: choice.id.height,

@@ -192,6 +192,7 @@ impl Tasks {
             verify_all: config.retention.verify_all,
             is_supervised: config.clean.is_some(),
             completing: Default::default(),
+            // From this round trip time on, a range of blocks is requested from a peer in several concurrent parts.
             stripes_from: DISTANT,
         };
         let webhooks = webhooks::start(config, reader.clone(), metrics.webhooks.clone(), fatal)?;
@@ -206,6 +207,7 @@ impl Tasks {
         let (to_core, message_queue) = mpsc::channel(core_queue::MESSAGES_WAITING_MAX);
         tokio::spawn(fatal.task("regossip", regossip::run(mempool.clone(), broadcaster.clone())));
         let ingest = ingest.start(Overload::new(progress.clone(), config.mempool_wait), submitted, fatal)?;
+        // `kept` has the transactions that were in the mempool when the node last stopped.
         tokio::spawn(mempool_store::resubmit(kept, ingest.clone()));
         let dispatcher = Dispatcher {
             network: network.clone(),

@@ -35,6 +35,7 @@ pub(crate) struct Sources {
 pub(crate) struct MemoryMonitor {
     sources: Sources,
     budget: MemoryBudget,
+    /// Derives the limit of the state caches from the measured memory.
     governor: Governor,
     /// Whether the process runs only this node. Otherwise its resident memory says nothing about the node.
     dedicated: bool,
@@ -51,6 +52,7 @@ impl MemoryMonitor {
         metrics.set_budget(budget.total_bytes, &mempool);
         for (part, bytes) in [
             (Part::StoreCache, budget.store_cache_bytes),
+            // The tail consists of the committed blocks whose changes are not in the state store yet.
             (Part::Tail, budget.tail_bytes),
             (Part::RecentStates, budget.recent_states_bytes),
             (Part::Mempool, estimated_memory(mempool.transactions_max as u64, budget.mempool_bytes)),

@@ -65,13 +65,15 @@ const POLL_INTERVAL: Duration = Duration::from_millis(2);
 /// mempool.
 #[derive(Clone)]
 pub(crate) struct IntakeHandle {
+    /// The cache of verified transactions, which also has each peer's queue of unverified ones.
     pub(crate) known: VerifiedTransactions,
     pub(crate) ingest: mpsc::Sender<Incoming>,
     pub(crate) metrics: Metrics,
 }
 
 impl IntakeHandle {
-    /// Checks whether this peer's queue has room, so that decoding its transactions is worthwhile.
+    /// Checks whether this peer's queue has room, so that decoding its transactions is worthwhile. The metric `unseen`
+    /// counts the batches that are dropped for lack of room.
     pub(crate) fn has_room(&self, from: NetworkKey) -> bool {
         let room = self.known.has_room(from);
         if !room {
@@ -299,7 +301,8 @@ impl Intake {
         group
     }
 
-    /// Rejects the transactions that fail a check against the state or exceed the limit, and returns the others.
+    /// Rejects the transactions that fail a check against the state, and returns the others. It also rejects the clients'
+    /// transactions that exceed `limit`, which protects the node against overload.
     fn check_all(&self, group: VerificationGroup, mut limit: Option<Limit<'_>>) -> VerificationGroup {
         let height = self.reader.tip().height.next();
         let terms = self

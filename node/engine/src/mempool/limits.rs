@@ -35,6 +35,7 @@ pub(crate) fn budgeted_limits(budget: &MemoryBudget) -> Limits {
     Limits {
         transactions_max: scaled(full.transactions_max),
         bytes_max: scaled(full.bytes_max),
+        // This limits the transactions behind a missing nonce. It stays large enough for all those of one account.
         gapped_max: scaled(full.gapped_max).max(full.per_account_max),
         ..full
     }

@@ -75,6 +75,7 @@ pub(crate) struct MempoolService {
     overdue: OverdueSearch,
     /// The state under the chain's minimum block interval.
     pacing: Pacing,
+    /// Estimates whether the transactions that no block has taken yet would fill one, which then skips that interval.
     unproposed: Unproposed,
     /// The height of the last proposal for which transactions were selected under a block interval.
     selected_up_to: Height,
@@ -163,6 +164,7 @@ impl MempoolService {
 
     /// Returns whether a waiting transaction may become ready for a block through the passing of time alone.
     const fn needs_timer(&self) -> bool {
+        // `is_short` means that a transaction waits for the write throttle's token bucket to refill.
         self.pace.is_short() || self.early_since.is_some()
     }
 

@@ -57,6 +57,7 @@ impl PeerReport {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct OwnReport {
     pub(crate) common: Report,
+    /// The peers of which this node has recently seen two running copies.
     pub(crate) copied: BTreeSet<NetworkKey>,
     pub(crate) dial_failures: BTreeMap<NetworkKey, String>,
 }

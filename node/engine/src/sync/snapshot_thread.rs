@@ -112,6 +112,7 @@ pub(crate) fn start(
         journal: JournalRepairs::new(repair, reader.clone(), blocks),
         sources: Sources::new(network.clone(), config),
         last_logged: (reader.tip().height, now),
+        // `set_aside_up_to` is set if the ledger had blocks before damage made it open at a lower height.
         is_joining: reader.tip().height == Height::ZERO && reader.journal_damage().set_aside_up_to.is_none(),
         upkeep,
         reader,
@@ -235,6 +236,7 @@ impl Thread {
         }
     }
 
+    /// Prunes old blocks, and creates the next snapshot if it is due. Returns whether it created one.
     fn build_snapshot(&mut self) -> bool {
         if !is_due(&mut self.make_at, Duration::ZERO) || self.reader.failure().is_some() {
             return false;
@@ -256,6 +258,7 @@ impl Thread {
         made.unwrap_or(false)
     }
 
+    /// Verifies the next part of the snapshots if a scrub is due. Returns whether that pass continues.
     fn scrub(&mut self) -> bool {
         if self.scrub_at.is_none_or(|at| at > Instant::now()) {
             return false;

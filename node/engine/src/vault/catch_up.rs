@@ -44,6 +44,7 @@ impl PeerHeights {
         let target = if own == 1 && status.validators.len() == 1 {
             Some(Height::ZERO)
         } else {
+            // `highest` is this node's own height or one that f + 1 validators report, so no single peer can inflate it.
             lowest.map(|lowest| lowest.max(status.highest))
         };
         Self { target, has_quorum, is_fetching: status.catching_up }

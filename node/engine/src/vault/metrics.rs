@@ -8,7 +8,8 @@ use prometheus_client::metrics::gauge::ConstGauge;
 use prometheus_client::registry::Registry;
 use quorate_vault::VaultMetrics;
 
-/// Returns the metrics in the OpenMetrics text format, without its end marker.
+/// Returns the metrics in the OpenMetrics text format, without its end marker. `coarse` rounds the stored bytes down, because
+/// the difference between two exact readings would reveal a record's size.
 #[rustfmt::skip]
 pub(crate) fn text(figures: &VaultMetrics, writer_bytes_max: u64) -> String {
     let gauges = [

@@ -39,6 +39,7 @@ pub(crate) async fn start(
 ) -> Result<(Option<RunningVault>, Option<NodeVault>), EngineError> {
     let Some(vault) = &config.vault else { return Ok((None, None)) };
     let running = match open(config, vault, view, clients).await {
+        // `clean` is the supervisor's directory of trusted files, so only a supervised node has it.
         Err(error) if config.clean.is_some() => {
             tracing::error!(%error, "the node runs without its vault. Remove the cause, and restart the node");
             Err(error)

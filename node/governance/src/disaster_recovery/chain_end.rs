@@ -72,8 +72,10 @@ impl ChainEnd {
                 .add(statement, strict)
                 .map_err(|error| GovernanceError::in_file(path, explain(&error, &tip)))?;
         }
+        // `counts` returns the count of statements for the ledger's epoch, and then that for the next set if one is given.
         let own = survivors.counts(None, byzantine).remove(0);
         policy.admit(&own, &tip.validators, "")?;
+        // `ending` is correct only with enough statements. Without them, `salvage` recovers the blocks that it can.
         let ending = if own.is_enough() { survivors.ending() } else { survivors.salvage() };
         let ending = ending.map_err(|error| GovernanceError::Invalid(explain(&error, &tip)))?;
         let End { blocks: above, entries } = execute(old, &ending, progress)?;

@@ -179,6 +179,7 @@ fn rename(from: &Path, to: &Path) -> io::Result<()> {
 /// # Errors
 /// Fails if a statement cannot be read.
 pub fn kept_seal(keys: &Path, chain: ChainId) -> Result<Option<FinalStatement>, GovernanceError> {
+    // A statement's `words` are its signed messages, one for each consensus key.
     let mut words = Vec::new();
     let mut blocks = BTreeMap::new();
     for path in consensus_files(keys, "seal")? {
@@ -208,7 +209,8 @@ fn seal_of(
     })
 }
 
-/// Returns the files `keys/consensus*.ENDING`, sorted by name.
+/// Returns the files `keys/consensus*.ENDING`, sorted by name. As everywhere in this file, the parameter `keys` is the
+/// directory that contains `keys/`.
 fn consensus_files(keys: &Path, ending: &str) -> Result<Vec<PathBuf>, GovernanceError> {
     let directory = keys.join("keys");
     let listed =

@@ -141,6 +141,7 @@ fn read_whole_value<'de, M: MapAccess<'de>>(map: &mut M) -> Result<Value, M::Err
 struct Reader<'a> {
     work: &'a Work,
     progress: &'a Progress<'a>,
+    /// Limits the bytes of input between two accounts or slots, because they are held in memory.
     piece: &'a Piece,
     document: Document,
     slots: u64,

@@ -102,6 +102,7 @@ impl Node {
     }
 
     fn reply<T: DeserializeOwned>(&self, method: &str, params: &Value) -> Result<Reply<T>> {
+        // `Piece` counts the bytes that are read, and makes the read fail above the size limit of one response.
         let piece = Piece::default();
         let response = BufReader::new(piece.limit(self.stream(method, params)?));
         match serde_json::from_reader::<_, Response<T>>(response) {

@@ -18,7 +18,8 @@ use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::path::Path;
 
-/// The name of the position in the work file. Its value is the number and the hash of the last block that was traced.
+/// The name of the position in the work file, the SQLite database from which an interrupted import resumes. Its value is the
+/// number and the hash of the last block that was traced.
 const POSITION: &str = "traced";
 /// The number of blocks that are fetched at once. Most blocks of a permissioned chain are empty.
 const BLOCKS_PER_BATCH: u64 = 500;

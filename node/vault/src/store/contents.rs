@@ -58,6 +58,7 @@ impl Store {
         let slots: Vec<i64> = records.iter().filter_map(|record| record.slot).collect();
         if !slots.is_empty() {
             self.keys.replace(&slots)?;
+            // The database's log may still contain the encrypted contents after their rows are deleted.
             self.has_stale_log.set(true);
         }
         for slot in &slots {

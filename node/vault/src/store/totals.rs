@@ -9,11 +9,15 @@ use rusqlite::{Params, params};
 /// The sums over a set of records.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Totals {
+    /// The number of private records whose contents the vault stores.
     pub(crate) stored: u64,
     pub(crate) bytes: u64,
+    /// The number of stored records that are not committed on this chain.
     pub(crate) pending: u64,
     pub(crate) pending_bytes: u64,
+    /// The number of records that the vault may read, but has yet to fetch.
     pub(crate) missing: u64,
+    /// The number of erased records that the vault keeps, because its organisation was no longer a member at their erasure.
     pub(crate) retained: u64,
 }
 

@@ -24,6 +24,7 @@ impl Worker {
             self.store.bind(self.directory.own, self.chain, |earlier| self.continues(earlier))?;
         self.store.prepare_keys()?;
         (self.is_caught_up, self.scan) = (false, None);
+        // A ledger that is behind the vault has outdated organisations, so they are read again once it has caught up.
         self.has_old_organisations = self.height > Some(self.host.tip().height);
         self.comparing.clear();
         self.directory.collections.clear();
@@ -55,6 +56,7 @@ impl Worker {
     pub(super) fn follow(&mut self) -> Result<bool> {
         (self.tip, self.is_caught_up) = (self.host.tip(), false);
         match self.height {
+            // The flag of `transact` says whether the database transaction must be durable.
             None => self.transact(true, Self::search)?,
             Some(height) if height < self.tip.height => self.apply_blocks(height)?,
             Some(_) => {}
@@ -157,6 +159,9 @@ impl Worker {
 
     /// Brings a private record's database row up to date with its entry in the chain state. An erased record
     /// is deleted only if the organisation is a member of the collection (`is_member`).
+    ///
+    /// A row has a `slot` if its contents are stored, and is `wanted` if they have yet to be fetched. From `due_ms` on, they
+    /// are deleted or no longer fetched.
     fn reconcile(
         &self,
         collection: &Collection,

@@ -61,6 +61,8 @@ impl Worker {
     ) -> Result<Consent> {
         let mut record = self.committed(id, commitment)?;
         let is_member = self.directory.is_member(&self.known_collection(id)?.terms);
+        // `number` is the record's position on this chain, so a record whose block was lost has none. `own_copy` is set if
+        // the operator has asked to delete only this vault's copy.
         let is_live = record.number.is_some() && record.erasure == Erasure::None;
         match (is_member, own_copy) {
             // Consent must never turn into a deletion, because the node may not know yet that the organisation has rejoined.
@@ -122,6 +124,7 @@ impl Worker {
             _ if !self.is_valid(consent, signed) => Refusal::Invalid,
             Some(record) => {
                 self.store.save_consent(&record, signed)?;
+                // The store lists this vault's own consent as `None`, and it is signed when it is needed.
                 let has_agreed = self.store.consents(&record)?.contains(&None);
                 return Ok(Response::Consent(has_agreed.then(|| self.sign(consent)).transpose()?));
             }

@@ -17,7 +17,8 @@ const SCRUB_BYTES: u64 = 4 * 1024 * 1024;
 impl Worker {
     /// Does the periodic work that is due. Returns whether there is more to do at once.
     pub(super) fn run_maintenance(&mut self, is_new_second: bool) -> Result<bool> {
-        // A pending record is abandoned only if the store knows every committed one.
+        // A pending record is abandoned only if the store knows every committed one. `comparing` lists the collections
+        // whose records are still being compared with the chain state.
         let can_delete = self.height == Some(self.tip.height) && self.comparing.is_empty();
         if is_new_second || self.maintenance.is_deleting {
             self.transact(false, |worker| {
@@ -44,6 +45,7 @@ impl Worker {
         let mut due = self.store.due(time, ROUND_DELETIONS_MAX)?;
         let has_more = due.len() as u64 == ROUND_DELETIONS_MAX;
         // Release 0.6.0 gave a deadline to the committed records that a successor chain lacks (P14).
+        // A successor chain is one that disaster recovery has created. Such records stay until they expire or are erased.
         let must_stay = |record: &mut Record| {
             record.time_ms.is_some() && record.erasure != Erasure::Erased && !record.is_expired(time)
         };
@@ -54,6 +56,7 @@ impl Worker {
         let deleted = self.store.destroy_contents(&mut due)?;
         self.signals.count(|metrics| metrics.deleted_total += deleted as u64);
         for record in &mut due {
+            // Only a record that is committed on this chain has a `number`. `wanted` would make the vault fetch it again.
             if record.number.is_none() && record.erasure == Erasure::None {
                 self.store.remove(record)?;
             } else {

@@ -193,6 +193,7 @@ impl Worker {
     /// record that it cannot fetch again, because the organisation has left the collection, and a record that has
     /// expired only by the node's clock, which may be fast.
     fn is_lacking(&self, record: &Record) -> bool {
+        // A record has a `slot`, which holds its encryption key, if its contents are stored.
         let is_kept = record.erasure != Erasure::Erased && !record.is_expired(self.tip.time_ms);
         self.state_at(record, self.tip.time_ms) == RecordState::NotFetched
             || (is_kept && record.slot.is_some())
@@ -201,6 +202,7 @@ impl Worker {
     pub(crate) fn export(&self, id: CollectionId, after: u64) -> Result<PrivateExportView> {
         let mut page = PrivateExportView::default();
         let mut bytes = 0;
+        // This view names the versions of the terms and of the members' vault keys by which this vault decides who may read.
         let view = self.directory.view(self.chain, &self.known_collection(id)?.terms);
         let next = self.page(id, after, PRIVATE_PAGE_MAX.into(), |mut record| {
             if let Some(contents) = self.served(&mut record, true)? {

@@ -109,6 +109,7 @@ impl Worker {
         let memberships =
             self.directory.collections.values().filter(|one| self.directory.is_member(&one.terms));
         self.signals.metrics.send_modify(|metrics| {
+            // `comparing` lists the collections whose records are still being compared with the chain state.
             metrics.ready = self.ready().is_ok() && self.comparing.is_empty();
             metrics.key_published = self.directory.own_descriptor().is_ok();
             metrics.height = self.height.unwrap_or_default();

@@ -26,6 +26,8 @@ pub(crate) struct WritePlan {
     pub(crate) claim: StorageClaim,
     pub(crate) copies: usize,
     pub(crate) members: Vec<Contact>,
+    /// The versions of the collection's terms (members and rules) and of the members' vault descriptors that this vault
+    /// knows. Another vault stores the record only if it has the same terms, and no older descriptor.
     pub(crate) view: View,
     /// The members that have just replaced their vault descriptors (key lists). Another replacement would
     /// invalidate the storage receipts that they sign.
@@ -130,6 +132,7 @@ impl Worker {
         let mut record = stored.unwrap_or_else(|| Record::new(row, claim.commitment, contents.writer()));
         let is_stored = self.read(&mut record)?.is_some();
         record.claim = Some(*claim);
+        // `due_ms` is the time from which the contents are deleted. A repeated offer must not shorten an earlier receipt's term.
         record.due_ms = record.due_ms.max(Some(claim.until_ms.next()));
         if is_stored {
             self.store.save(&mut record)?;

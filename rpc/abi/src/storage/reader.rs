@@ -110,6 +110,7 @@ impl<'a> Reader<'a> {
                 hashed.extend(place.slot.0);
                 Ok(Place { kind: value, slot: Word::keccak(&hashed), offset: 0 })
             }
+            // A per-holder table of a ledger asset's ERC-20 view adds the holder's address to its slot, without hashing.
             (Shape::ByHolder { value }, Selector::Key(key)) => Ok(Place {
                 kind: value,
                 slot: number::add(place.slot, Scalar::Address.parse(key)?),
@@ -150,6 +151,7 @@ impl<'a> Reader<'a> {
             Shape::Bytes { is_text: true } => return Ok(key.as_bytes().to_vec()),
             Shape::Bytes { .. } => return scalar::bytes(key),
             Shape::Scalar(scalar) => scalar.parse(key)?,
+            // An opaque type is a user-defined value type or a function, of which the layout gives only the size.
             Shape::Opaque(32) if !key.starts_with("0x") => {
                 if key.starts_with('-') { Scalar::Int(32) } else { Scalar::Uint(32) }.parse(key)?
             }
@@ -176,6 +178,7 @@ impl<'a> Reader<'a> {
             Shape::Opaque(size) => self.scalar(place, Scalar::Bytes(size)),
             Shape::Bytes { is_text: true } => Ok(String::from_utf8_lossy(&self.bytes(place)?).into()),
             Shape::Bytes { .. } => Ok(hex::encode_prefixed(self.bytes(place)?).into()),
+            // The symbol in a ledger asset's ERC-20 view has its length in the last byte.
             Shape::Symbol => {
                 let word = self.load(place.slot)?.unwrap_or_default().0;
                 Ok(String::from_utf8_lossy(&word[..usize::from(word[31].min(31))]).into())

@@ -1,4 +1,5 @@
-//! Appends entries to one series of audit files, and rotates them.
+//! Appends entries to one series of audit files, and rotates them. A *series* is a hash chain of one kind of events, such
+//! as logins. Its *head* is the number and hash of its last entry. The file `heads` keeps a copy, which reveals a lost end.
 //!
 //! A process writes only to files that it has created. Damage therefore stays as it was found, and a symbolic link from
 //! an intruder cannot direct entries into another of the node's files.

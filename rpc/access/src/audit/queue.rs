@@ -1,4 +1,6 @@
-//! The events that wait for the audit log's thread, and the limit on refusals.
+//! The events that wait for the audit log's thread, and the limit on entries about refused clients (*refusals*).
+//! A *series* is the log's sequence of files for one kind of event. Each has its own queue, so that events which outsiders
+//! can cause do not displace the others.
 
 use super::event::Event;
 use super::format::Series;

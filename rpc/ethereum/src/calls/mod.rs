@@ -51,6 +51,8 @@ pub(crate) async fn simulate<T: Send + 'static>(
 
 /// Returns the output of the call, which is the result of `eth_call`.
 pub(crate) fn output(simulation: &mut Simulation<'_>) -> Result<Json> {
+    // A *link* ties an Ethereum address to a native asset or account. Indexers call `balanceOf` at the block of each
+    // `Transfer` log, which can predate the link, so a call to an asset also sees the links that were made later.
     simulation.show_later_links();
     json(&Data(simulation.outcome(simulation.run(simulation.call.gas)?.result)?.output))
 }

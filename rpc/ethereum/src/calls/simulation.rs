@@ -82,6 +82,7 @@ impl<'a> Simulation<'a> {
 
     /// Advances the simulated block's timestamp by a second if it equals that of the latest block, and
     /// returns whether it did.
+    /// A gas estimate then runs again, because a contract that keys its storage by the time needs more gas in a new second.
     pub(super) fn leave_latest_second(&mut self) -> bool {
         let is_equal = self.latest_second == Some(self.environment.timestamp);
         self.environment.timestamp += u64::from(is_equal);

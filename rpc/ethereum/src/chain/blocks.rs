@@ -1,4 +1,6 @@
 //! The JSON object for a block (rule C35 in `docs/internals/contracts.md`).
+//!
+//! The object lists only the transactions that `shown` returns: Ethereum ones, and native ones with a contract call or a log.
 
 use super::bloom::{self, Bloom};
 use super::objects::{InBlock, TransactionObject};
@@ -157,6 +159,7 @@ impl Chain {
                 ..empty
             },
         };
+        // go-ethereum computes its own hash from the header, which differs from `hash`. This lets it find the block by that one.
         self.computed_hashes.remember(object.computed_hash(), height);
         json(&object)
     }

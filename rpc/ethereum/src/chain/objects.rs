@@ -87,7 +87,7 @@ impl<'a> TransactionObject<'a> {
         Ok(object.signed(EthereumTransaction::decode(raw).map_err(Error::internal)?))
     }
 
-    /// Adds the fields of a native transaction.
+    /// Adds the fields of a native (non-Ethereum) transaction, from the legacy Ethereum transaction that stands for it.
     fn native(self, form: LegacyForm<'a>) -> Self {
         Self {
             to: Some(form.to),

@@ -85,6 +85,7 @@ impl Scan<'_> {
     fn finish_block(&mut self, block: &CommittedBlock) -> Result<bool> {
         let start = self.position.log_index;
         let mut place = None;
+        // The Ethereum API shows Ethereum transactions, and the native ones that have a contract call or a log.
         for one in shown(block).filter(|one| one.first_log_index + one.log_count > start) {
             let mut hash = None;
             for (log, index) in one.logs().zip(one.first_log_index..) {

@@ -46,6 +46,7 @@ pub(crate) async fn transaction(tracer: &Tracer, client: IpAddr, params: &Params
         let (head, record) = replayer.chain.find_by_any_hash(hash)?.ok_or_else(missing)?;
         let block = replayer.chain.block(head, record.height)?.ok_or_else(missing)?;
         let position = record.index as usize;
+        // The API shows only Ethereum transactions, and the native ones that have a contract call or a log.
         let one = shown(&block).find(|one| one.position == position).ok_or_else(missing)?;
         let replayed = replayer.transaction(head, &block, position, format.opcodes(), deadline)?;
         render_committed(format, &one, replayed)

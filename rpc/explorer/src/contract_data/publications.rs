@@ -50,6 +50,7 @@ pub(crate) struct Published {
     /// The publication's first data entry, which locates the entries with its ABI and its sources.
     head: Head,
     pub(crate) abi: Arc<Abi>,
+    /// The cost in bytes that each attempt to decode with this ABI is charged, which is that of its longest declaration.
     weight_bytes: usize,
     /// The Solidity metadata and the result of comparing it with the contract's code, unless the publication
     /// is a bare ABI.

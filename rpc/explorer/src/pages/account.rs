@@ -2,6 +2,8 @@
 //!
 //! It shows the account's keys, roles and quota, whether it has consented to its organisation, its balances now or in the
 //! past, its open holds (amounts in escrow), a chart of one balance, and its transaction history.
+//!
+//! `labels.is_limited` means that the visitor may see only some accounts. Such a visitor is offered no proofs.
 
 use crate::components::account_header::account_header;
 use crate::components::consent::Consent;

@@ -33,6 +33,7 @@ fn accounts(explorer: &Explorer) -> Result<&[DemoAccount]> {
 
 pub(crate) async fn page(explorer: Explorer) -> Result<Response> {
     let to = accounts(&explorer)?.last().map(|one| one.name.clone()).unwrap_or_default();
+    // `form` is a unique id of this display of the form, so that a second click on its button is no second payment.
     let order =
         Order { form: explorer.demo_orders.new_form(), to, amount: "1".to_owned(), ..Order::default() };
     Ok(form(&explorer, &order, &html! {}))

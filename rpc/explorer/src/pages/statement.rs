@@ -240,6 +240,7 @@ fn totals(statement: &Statement, sums: &Result<Sums>) -> Html {
 fn downloads(labels: &Labels<'_>, address: AccountId, filters: &Filters, print_view: Option<String>) -> Html {
     let file = format!("/v1/accounts/{address}/statement");
     let csv = format!("{file}.csv");
+    // A visitor who may see only some accounts (`labels.is_limited`) gets no proofs, so these two links are then hidden.
     let (proof, verify) = verify::statement_urls(&filters.clone().with("address", address));
     html! {
         p.neighbours.pager.downloads {

@@ -179,7 +179,8 @@ fn words(text: &str) -> Vec<String> {
     parts.filter(|word| !word.is_empty()).map(str::to_lowercase).collect()
 }
 
-/// Shows a page of a search, with the links to the other pages at `path`.
+/// Shows a page of a search, with the links to the other pages at `path`. With a `viewpoint`, the table shows only the
+/// amounts that moved to or from that account.
 pub(crate) async fn results(
     explorer: &Explorer,
     path: &str,
@@ -189,6 +190,7 @@ pub(crate) async fn results(
 ) -> Html {
     let shown = async {
         let kept = filters.clone();
+        // A limited visitor may see only some accounts.
         let is_limited = explorer.is_limited;
         let may_read = move |row: &TransactionRow| !is_limited || viewpoint == Some(row.sender);
         let read = move |reader: &Reader| {

@@ -98,6 +98,8 @@ impl Pass<'_> {
         Ok(())
     }
 
+    /// Indexes new blocks until the pass is over. A new store first imports the state at `floor`, its lowest height.
+    /// `durable` is the last height that is saved on disk, or `None` until that import is complete.
     pub(super) fn follow(&self) -> Result<()> {
         self.hold_unread_blocks();
         let Coverage { floor, durable, .. } = self.store.coverage();
@@ -127,6 +129,7 @@ impl Pass<'_> {
                 true
             } else {
                 self.worker.flags.is_damaged.store(false, Ordering::Relaxed);
+                // No new block waits, so index the contract calls of the old blocks that lack them.
                 backfill.step(&self.worker.reader, &mut indexer, height)
             };
             if has_advanced {

@@ -82,6 +82,7 @@ impl Query<'_> {
             let entries = store.scan(low, high, reverse, wanted)?;
             has_more = entries.len() == wanted;
             examined += entries.len();
+            // An entry without a value is a deletion. It advances the cursor, but takes no place on the page.
             for (key, value) in entries {
                 if last.as_ref() == Some(&key) {
                     continue;

@@ -18,6 +18,7 @@ const PAIRS: usize = 1_000;
 pub struct LogBlocks<'a> {
     query: &'a Query<'a>,
     store: &'a Store,
+    /// The index's list of matching transactions for each searched address, topic or pair of both, in ascending order.
     lists: Vec<Postings<'a>>,
     /// The last block that can be ruled out.
     last: Height,

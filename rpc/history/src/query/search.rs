@@ -216,6 +216,7 @@ impl Query<'_> {
     ) -> Result<Vec<(Height, u32)>> {
         self.reader.check_account_index()?;
         let mut next = Position::new(before.0, before.1).step(true);
+        // The history index has the contract calls only of the blocks above `calls_floor`.
         // The ledger's index lacks some parties of contract calls, so no position can be skipped unless this index has those.
         let has_calls =
             |indexed: &&Indexed| indexed.calls_floor < next.height() && next.height() <= indexed.height;

@@ -141,6 +141,7 @@ impl Query<'_> {
         };
         let mut answer = StatementAnswer::default();
         answer.statement = statement;
+        // This flag exists only for clients of release 0.6.0, which need it to show payment references.
         answer.gross = Some(AlwaysTrue);
         if let Some(position) = next {
             progress.next = (position.height(), position.index());

@@ -92,6 +92,8 @@ impl Query<'_> {
 
     /// Proves the state at `height`. `with_links` adds the entries that show whether contract calls can move the balance.
     fn boundary(&self, statement: &Statement, height: Height, with_links: bool) -> Result<Boundary> {
+        // The state remembers each key that is read, and `entry_proofs` proves those keys. The reads below therefore discard
+        // their results.
         let state = self.state_at(height)?;
         state.get(&StateKey::Account(statement.account))?;
         state.get(&StateKey::Asset(statement.asset))?;

@@ -66,7 +66,8 @@ impl Store {
     pub(crate) fn merge(&self, floor: Height, is_stopping: &dyn Fn() -> bool) -> Result<bool> {
         let (coverage, runs) = self.committed.read().clone();
         let durable = coverage.durable.unwrap_or_default();
-        // A run may hold the newest version of an entry only if the floor is not above the indexed blocks.
+        // A merge keeps the version of each entry that was valid at `floor`. The runs are sure to hold that version only if
+        // `floor` is not above `durable`, the last height whose entries are all in runs.
         let floor = floor.min(durable);
         let sizes: Vec<_> = runs.iter().map(|run| run.bytes).collect();
         let starts: Vec<_> = runs.iter().map(|run| run.id.first_height).chain([durable.next().0]).collect();

@@ -61,7 +61,9 @@ pub(crate) struct Store {
     /// The number of the next run that is written.
     next_number: AtomicU64,
     damage: OnceLock<String>,
+    /// The cached parts of the runs' page directories.
     sections: Arc<SectionCache>,
+    /// A cache of the newest versions of state entries, which saves searching the runs.
     newest: values::NewestVersions,
 }
 

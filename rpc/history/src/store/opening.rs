@@ -39,6 +39,8 @@ impl Store {
         let sections = Arc::new(Cache::new(memory_limit.page_keys()));
         let mut runs = Vec::new();
         for id in &ids {
+            // The coverage records which heights are indexed. `shorter` is that of the runs before this one, or `None` if
+            // indexing cannot continue from them.
             let shorter = coverage.before(*id, first_block);
             match (Run::open(disk.as_ref(), &id.path(directory), *id, &sections), shorter) {
                 (Err(reason), Some(shorter))

@@ -51,6 +51,7 @@ impl<'a> RunWriter<'a> {
     }
 
     fn end_page(&mut self) -> Result<()> {
+        // This appends the page's checksum.
         seal(&mut self.page);
         self.output.append(&self.page)?;
         self.bytes += self.page.len() as u64;

@@ -23,7 +23,7 @@ pub(super) struct Newest {
 /// The newest versions of recently read state entries, by key hash.
 ///
 /// Most entries that a contract call reads, such as code and parameters, have not changed for a long time. Finding one
-/// takes a page of every newer run.
+/// means reading a page of every newer run (sorted index file).
 pub(super) type NewestVersions = Cache<[u8; 32], Newest>;
 
 impl Store {

@@ -37,6 +37,7 @@ impl Term {
     }
 
     /// Returns the search term for the native transaction whose [`LegacyForm`] has this hash.
+    /// That form is the legacy Ethereum transaction which stands for it in the Ethereum API.
     pub(crate) fn legacy_hash(hash: Word) -> Self {
         Self(short_hash(37, &[&hash.0]))
     }

@@ -181,7 +181,9 @@ impl Account {
             ..self.body(steps).await?
         };
         self.client.check_transaction(&body, self.public_keys(&options.co_signers)).await?;
+        // The client's settings may forbid a step that gives an organisation control over the account (its *consent*).
         self.client.0.settings.consent.check_steps(&body)?;
+        // A call of an asset's ERC-20 address has no effect until the issuer has linked the asset to that address.
         self.client.check_linked(&body).await?;
         Ok(Plan { body, options })
     }

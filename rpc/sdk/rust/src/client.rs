@@ -43,7 +43,7 @@ pub struct Settings {
     pub timeout: Duration,
     /// The time limit of one request, apart from the time that the node is asked to wait. The default is 10 seconds.
     pub request_timeout: Duration,
-    /// The organisations to which this client may give an account's consent.
+    /// The organisations to which this client may give an account's consent, which lets their admins replace its keys.
     pub consent: Consent,
     /// The function that receives warnings.
     pub on_warning: Option<fn(&str)>,

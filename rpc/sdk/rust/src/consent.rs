@@ -58,6 +58,7 @@ impl Client {
         if signers.is_empty() || self.0.consent_checked.contains(id) {
             return Ok(());
         }
+        // Only `Consent::Only` lets a first signature give consent. `Explicit` requires a step that names the organisation.
         let consent = self.0.settings.consent;
         let account = match self.existing_account(id).await {
             Ok(account) => account,

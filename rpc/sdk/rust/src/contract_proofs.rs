@@ -40,6 +40,7 @@ impl Client {
         for _ in 0..ROUNDS_MAX {
             let Verified { value, height, timestamp_ms } =
                 self.state(storage(address, &slots, height)?).await?;
+            // The values so far can reveal further slots, as an array's length does. Each round therefore asks again.
             let known = known_slots(&json!(value))?;
             match layout.more_slots(path, &known)? {
                 Some(more) => slots = more,
@@ -114,6 +115,7 @@ impl Client {
         }
         let saved = self.proof(C::METHOD, params).await?;
         let proof = saved.proof().map_err(Error::unverified)?;
+        // `for_chain` gives a query the form that the protocol version needs. That must be the version of the proof's block.
         self.check_form(call, &proof).map(|()| saved)
     }
 }

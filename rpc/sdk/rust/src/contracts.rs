@@ -43,7 +43,7 @@ impl Client {
         }
         let version = match self.read_state(Rules::new(), true).await {
             Ok(rules) => rules.value.map_or(0, |rules| rules.version),
-            // If the chain started with version 4, the genesis document has already settled that.
+            // There is no proof before the first block. If the genesis document names version 4, `known` has that already.
             Err(error) if error.is_before_first_block() => self.unproven_version().await?,
             Err(error) => return Err(error),
         };

@@ -64,6 +64,7 @@ struct Details {
     kind: ErrorKind,
     message: String,
     cause: Option<Arc<dyn std::error::Error + Send + Sync>>,
+    /// The node's error, or one with the code 0 that the SDK has created to carry a reason and details.
     rpc: Option<RpcError>,
     transaction: Option<Transaction>,
     receipt: Option<Receipt>,

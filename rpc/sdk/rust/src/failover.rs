@@ -61,6 +61,7 @@ impl Client {
     /// # Errors
     /// Fails in the same cases as [`Self::ask`].
     pub async fn ask_json<T: DeserializeOwned>(&self, method: &str, params: &Value) -> Result<T, Error> {
+        // A claim releases an amount in escrow with a secret preimage, and reveals that even if it is only simulated.
         if let Some(steps) = claiming_steps(method, params) {
             Box::pin(self.check_claims(&steps)).await?;
         }
@@ -238,6 +239,7 @@ impl<'a> Attempts<'a> {
             client.leave(self.node)
         };
         self.failures += 1;
+        // Keep the error that says most. A wrong URL says least, then an unavailable node. Otherwise a temporary error wins.
         let rank = |error: &Error| {
             (!error.is_wrong_url(), error.kind() != ErrorKind::Unavailable, error.is_temporary())
         };
@@ -246,6 +248,7 @@ impl<'a> Attempts<'a> {
             self.error = Some(error);
             return Ok(());
         }
+        // `behind` means that a node lacks the requested height. It is temporary, but gets no further round.
         if !error.is_temporary()
             || error.reason() == Some("behind")
             || self.failures == ROUNDS * client.0.settings.urls.len()

@@ -11,6 +11,7 @@ use quorate_types::{Amount, Instruction, Step};
 /// hash-locked hold (an amount in escrow that a preimage releases) in a way that is unsafe for a swap.
 #[must_use]
 pub fn find_mistakes(steps: &[Step]) -> Vec<String> {
+    // The step that claims a hold reveals the preimage even if another step fails and undoes it, so it must be alone.
     let shared_claim = check_claim_is_alone(steps).err().map(|error| do_not_sign(&error));
     steps.iter().filter_map(|step| mistake(&step.instruction)).chain(shared_claim).collect()
 }

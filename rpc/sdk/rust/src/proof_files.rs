@@ -46,7 +46,8 @@ impl Client {
         if let Some((folder, file)) = saved.file() {
             saved.add_writer(self.writer_of(node, folder, &file).await?);
         }
-        // These changes are not verified yet, so a malicious node could send them without end.
+        // The proof needs the last block of each earlier epoch, which proves a validator set change. These changes are not
+        // verified yet, so a malicious node could send them without end.
         let mut bytes = 0;
         while let Some(from) = saved.missing_epoch_end() {
             let ends = self.epoch_ends(node, from).await?;

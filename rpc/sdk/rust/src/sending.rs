@@ -57,7 +57,8 @@ impl Sent {
     }
 }
 
-/// Returns the origin of a body whose nonce this client has chosen.
+/// Returns the origin of a body whose nonce this client has chosen. The origin decides when the body may be signed again
+/// with another nonce. `Guarded` means that executing it twice does no harm, and `Fresh` only that it was just signed.
 pub(crate) fn origin_of(body: &TransactionBody) -> Origin {
     if IdempotencyKey::of(body).is_some() { Origin::Guarded } else { Origin::Fresh }
 }

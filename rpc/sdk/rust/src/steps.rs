@@ -101,7 +101,7 @@ pub fn register_account(account: AccountId, organisation: Option<OrganisationId>
     Instruction::RegisterAccount { account, organisation, roles }.into()
 }
 
-/// Replaces an account's keys, which can be in any order, and the number of signatures that it requires.
+/// Replaces an account's keys, which can be in any order, and the total weight that the signing keys must reach.
 pub fn set_account_keys(
     account: AccountId,
     mut keys: Vec<AccountKey>,

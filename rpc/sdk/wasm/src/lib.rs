@@ -24,8 +24,9 @@
 //! are paths. The host reads at most `bytes_max` bytes, and replaces a file atomically. A frame can also have `warnings`, a list
 //! of texts that the host logs first.
 //!
-//! The first `http` frame of a task that may submit something also has `stake`. If the host abandons the task from then on, it
-//! reports an unknown outcome with the stake's `message` and `retry_safe`.
+//! The first `http` frame of a task that may submit something also has `stake`, which describes what is at stake if the task
+//! is interrupted. If the host abandons the task from then on, it reports an unknown outcome with the stake's `message` and
+//! `retry_safe`.
 
 mod accounts;
 mod amounts;

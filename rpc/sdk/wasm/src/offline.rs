@@ -136,6 +136,7 @@ fn assemble(arguments: &Value) -> Outcome {
 fn decode_transaction(arguments: &Value) -> Outcome {
     let chain = argument(arguments, "chain_id")?;
     let transaction = Transaction::from_bytes(&bytes(arguments, "tx")?)?;
+    // No transaction has expired at height 0, so this checks only that it is for this chain.
     check_form(&transaction, chain, Height::ZERO).map_err(Error::invalid)?;
     if !transaction.verify_signatures(chain) {
         return Err(Error::invalid("a signature on the transaction is invalid"));

@@ -1,8 +1,8 @@
 //! The operations on private data.
 //!
-//! The SDK that runs this module sends the HTTP requests of those that start with `private_` only to the node with the
-//! organisation's vault (its store of private records), so the API token and the records cannot reach the client's nodes.
-//! Each gets the vault's settings as `vault`. Field values are in the API's JSON form.
+//! For an operation whose name starts with `private_`, the SDK that runs this module sends the HTTP requests only to the
+//! node with the organisation's vault (its store of private records), so the API token and the records cannot reach the
+//! client's nodes. Each such operation gets the vault's settings as `vault`. Field values are in the API's JSON form.
 
 use crate::contract_proofs::file_text;
 use crate::tasks::{EffectHost, EffectSigner, Outcome, argument};

@@ -127,6 +127,7 @@ impl Provider<'_> {
         self.check(transaction).await?;
         let given = field(transaction, "gas", |gas| u64::try_from(quantity(gas)?).ok())?;
         let mut call = instruction(transaction, given.unwrap_or(ESTIMATED_GAS))?;
+        // `ESTIMATED_GAS` is a placeholder for a limit that a simulation has yet to find.
         if call.gas_limit() == Some(ESTIMATED_GAS) {
             match (self.gas_limit(&call).await?, &mut call) {
                 (Err(error), _) => return Ok(Err(error)),

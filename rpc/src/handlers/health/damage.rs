@@ -61,6 +61,7 @@ pub(super) fn notes(reader: &Reader, snapshots: &SnapshotStatus, index: IndexCon
 
 /// Returns a note for each damaged state snapshot. It claims a repair only while one is in progress.
 fn snapshot_notes(snapshots: &SnapshotStatus) -> impl Iterator<Item = String> {
+    // `bases` lists the state snapshots, each with its damage if it has any.
     let newest_intact = snapshots.bases.iter().rfind(|(_, damage)| damage.is_none()).map(|(id, _)| id.height);
     snapshots.bases.iter().filter(|(_, damage)| damage.is_some()).map(move |(id, _)| {
         let repair = if snapshots.work.is_some_and(|work| work.height == id.height) {

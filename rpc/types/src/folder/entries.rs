@@ -60,6 +60,7 @@ pub trait Entries {
 
     /// Returns the leaf bucket of a directory's trie that contains a name, or that would contain it.
     fn leaf(&mut self, directory: InodeNumber, name: &Name) -> Result<Leaf, Self::Error> {
+        // The root bucket has the number 1, and the halves of a split bucket n are 2n and 2n + 1.
         let mut number = 1;
         loop {
             match self.bucket(directory, number)? {

@@ -10,7 +10,7 @@ use quorate_types::contracts::ESCROW;
 use quorate_types::{AccountId, Address, Amount, AssetId};
 use std::collections::BTreeMap;
 
-/// An amount of a native asset that moved during a contract call.
+/// An amount that moved during a contract call, in the chain's native asset or in another asset that the ledger keeps.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct CallTransfer {
     /// The asset's Ethereum address, which is zero for the native asset.

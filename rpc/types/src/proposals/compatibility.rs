@@ -6,8 +6,8 @@
 /// instruction.
 #[must_use]
 pub fn can_decode(program: &str, since: u16) -> bool {
-    // Generations 2 and 3 were first released in 0.4.0. Development builds before it had the lower numbers.
-    // This is the first version (major, minor, patch) that decodes each generation.
+    // This is the first version (major, minor, patch) that decodes each generation. The versions 0.2.0 and 0.3.0 were only
+    // development builds, so the first release with generations 2 and 3 was 0.4.0.
     let first: [u64; 3] = match since {
         0 | 1 => return true,
         2 => [0, 2, 0],

@@ -132,6 +132,8 @@ impl Boundary {
                 trusted.verify(block)?;
                 block.clone()
             }
+            // Genesis has no block, but the first block commits to its result. That block's header is only a placeholder
+            // here, because the entries are verified against the result's state root.
             (None, Some(result), Some(first)) if first.header.parent_result == result.hash() => {
                 CertifiedHeader { result: *result, ..first.clone() }
             }

@@ -74,12 +74,15 @@ impl SledStore {
         let checkpoint_file = Mutex::new(Rank::Store, content);
         // Fail now if the damage mark cannot be opened, because it would later appear to be absent.
         found(File::open(directory.join(DAMAGED)))?;
+        // The *floor* is the position up to which sled's log is durable. The log is truncated there.
+        // Later changes are replayed from the journal.
         floor::cut_back(directory)?;
         let (database, tables) = open_sled(&path, cache_bytes)?;
         // Make the directory name of a new store durable.
         File::open(directory.join(".."))?.sync_all()?;
         let floor = Floor::new(directory, &database)?;
         let watch = Arc::new(Watchdog::new());
+        // After a failed write, sled can leave threads waiting until its next call. This background thread makes such calls.
         let waker = waker::start(&database, checker(Arc::clone(&watch), directory.to_path_buf()))
             .map_err(no_threads)?;
         let runs = RunDirectory::new(Arc::new(FsDisk), directory.join(RUNS));

@@ -159,6 +159,7 @@ impl SledStore {
             target.call(|| {
                 target.write(table, key, Some(value.to_vec()))?;
                 cache_accounting::written(target.table(table)?, key, value.len());
+                // The floor is the recorded position up to which sled's log is durable.
                 target.keep_floor()
             })
         })

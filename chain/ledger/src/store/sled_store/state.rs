@@ -217,6 +217,7 @@ impl StateWriter {
     /// state appears to be small.
     pub(super) fn fill(&mut self, layers: &impl Layers, entries: Vec<Pair>) -> Result<(), StoreError> {
         let (Some((first, _)), Some((last, _))) = (entries.first(), entries.last()) else { return Ok(()) };
+        // `END` is the key of the last page, which is greater than every key hash.
         if entries.len() < FOLD_BATCH_ENTRIES
             || **last > END[..]
             || !self.is_large(entries.len(), first, last)

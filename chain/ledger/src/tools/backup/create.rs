@@ -44,6 +44,7 @@ pub fn create_backup(
 ) -> Result<Backup, BackupError> {
     let chain = genesis.chain;
     let directory = existing_journal(data, chain)?;
+    // A node replaces its journal when it adds earlier blocks that it has fetched. No backup is made during that.
     refuse_replacement(&directory)?;
     let catalog = SnapshotCatalog::open(data, genesis)?;
     let snapshot = catalog.snapshots().pop();

@@ -23,6 +23,7 @@ use std::collections::BTreeMap;
 pub(super) struct Blocks {
     chain: ChainId,
     journal: journal::Reader,
+    /// The facts about the last block so far against which the next one is verified.
     link: Link,
     /// The lowest height that is kept. The journal may still hold records of earlier blocks, which are
     /// ignored.

@@ -17,6 +17,7 @@ pub(super) fn refresh(
 ) -> Result<Node, Error> {
     let prefix = Prefix::of(&keys[0], depth);
     let Node::Inner(inner) = node else {
+        // The subtree is built from the store's pairs. `evict_all` then keeps only each leaf's digest and count in memory.
         return Ok(evict_all(&Node::of(source.pairs_below(&prefix)?, depth)));
     };
     let mut children = inner.children.clone();
@@ -24,5 +25,6 @@ pub(super) fn refresh(
         let child = &mut children[group[0].nibble(depth)];
         *child = refresh(child, source, depth + 1, group)?;
     }
+    // `joined` merges the children into one leaf if few keys are left, and `stored` releases that leaf's pairs from memory.
     Ok(joined(children, source, &prefix)?.stored())
 }

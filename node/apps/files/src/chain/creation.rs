@@ -49,6 +49,7 @@ impl Writers {
         let mut set_up = set_up.collect::<Result<Vec<_>, _>>().map_err(unsendable)?;
         let keys = keys.map_err(unsendable)?;
         set_up.push(Instruction::SetAccountKeys { account, keys, threshold: self.threshold });
+        // A writer can prove its commits only if a node can look up transactions by id.
         nodes.check_index()?;
         let register =
             Instruction::RegisterAccount { account, organisation: self.organisation, roles: Roles::MEMBER };

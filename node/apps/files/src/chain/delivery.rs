@@ -38,6 +38,7 @@ impl Nodes {
         let Some((last, earlier)) = transactions.split_last() else { return Ok(None) };
         let _waiting = warn_if_slow(last);
         let timeout = deadline.saturating_duration_since(Instant::now());
+        // `Guarded` means that executing the change twice does no harm. `AtNode` lets the node itself wait for the commit.
         let delivery = Delivery::new(Origin::Guarded, Wait::AtNode, timeout).may_exist(may_exist);
         let mut route = Route::new(self, earlier);
         let end = match block_on(delivery.run(&mut route, last)) {

@@ -10,6 +10,8 @@
 //! | `sender.rs` | turns changes into transactions and determines their outcomes |
 //! | `delivery.rs` | connects the shared rules for retries and verdicts to the nodes |
 //! | `creation.rs` | creates a shared folder |
+//!
+//! The cache's `floor` is the highest height for which a proof was received. Reads of the current state never go lower.
 
 mod cache;
 mod creation;

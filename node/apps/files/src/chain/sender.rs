@@ -63,6 +63,7 @@ impl Chain {
     pub(super) fn send(&self, changes: &[Change]) -> Result<Vec<Result<()>>> {
         let deadline = Instant::now() + self.nodes.patience;
         let mut state = self.sender.state.lock();
+        // `floor` is the highest height for which a proof was received, so new transactions are committed above it.
         let before = self.cache.lock().floor;
         while Instant::now() < deadline && !changes.is_empty() {
             let known = state.next.take();

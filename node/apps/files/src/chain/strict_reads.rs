@@ -41,6 +41,7 @@ impl Nodes {
             let answer = answer.clone();
             let client = node.client.clone();
             let attesting = Arc::clone(&node.attesting);
+            // Each unanswered request holds a clone, so the reference count counts them.
             if Arc::strong_count(&attesting) <= UNANSWERED {
                 spawn_on_pool(move || {
                     if let Ok(signed) = client.ask(&AttestSettled { challenge }) {
@@ -90,6 +91,7 @@ impl Chain {
             }
             // A validator counts only if it proves the height that it attests. Otherwise the quorum must come
             // from the others.
+            // `read_mark` fetches a proof of when the folder last changed, and returns the height of that proof.
             let is_known = self.cache.lock().holds_at(attested.height);
             if is_known
                 || self

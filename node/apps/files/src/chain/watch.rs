@@ -48,6 +48,7 @@ fn listen(chain: &Weak<Chain>, mut height: Height) {
         // The subscription cannot resume at its cursor. Events may have been missed, so invalidate the cache.
         if let Some(chain) = chain.upgrade() {
             let mut cache = chain.cache.lock();
+            // The next subscription starts at the highest height for which the cache has received a proof.
             height = cache.floor;
             cache.marker_proven(height, height, false);
         }
@@ -56,13 +57,15 @@ fn listen(chain: &Weak<Chain>, mut height: Height) {
 
 impl Chain {
     fn events(&self, height: Height) -> Result<Events, ClientError> {
-        // 0x66 is the key of the folder's marker, which every change rewrites.
+        // 0x66 is the key of the folder's marker, a data entry that every change of an inode or a directory rewrites.
         let query = format!("account = {} AND data = 66", self.folder);
         Events::new(&self.nodes.all[0].client, &query, Some(Cursor { height, index: None }))
     }
 
     /// Reads the folder's marker entry, to learn when an inode or a directory bucket last changed. Every such
     /// change rewrites the marker. Returns the height of the proof.
+    ///
+    /// Cached entries from before that change are invalidated, unless `trusts_events` is set and an event has reported it.
     pub(super) fn read_mark(&self, node: &super::Node, trusts_events: bool) -> Result<Height, ClientError> {
         let (height, mark) = self.proven(node, &[Key::Mark])?;
         let changed = mark.into_iter().flatten().next().map_or(height, |mark| mark.written);

@@ -135,6 +135,7 @@ async fn answer(State(server): State<Server>, request: Request) -> Response {
     if let Some((status, error)) = state.failure() {
         response = (status, [(header::CONNECTION, "close")], format!("{error}\n")).into_response();
     } else if state.method == Method::PUT && state.modified_ms.is_some() && response.status().is_success() {
+        // This confirms the modification time that rclone and Nextcloud's clients send in the header of the same name.
         response.headers_mut().insert("x-oc-mtime", HeaderValue::from_static("accepted"));
     }
     // Scripts in files that others have stored must not run on this origin, where they could write with our keys.

@@ -82,6 +82,7 @@ impl Request {
             method: method.clone(),
             names: DavPath::from_uri(uri).ok().and_then(|path| names(&path).ok()).unwrap_or_default(),
             is_conditional: conditions.iter().any(|name| headers.contains_key(name))
+                // WebDAV's `If` header puts entity tags in square brackets. Lock tokens alone do not count.
                 || text("if").is_some_and(|conditions| conditions.contains('[')),
             may_overwrite: text("overwrite") != Some("F"),
             is_shallow: text("depth") == Some("0"),

@@ -1,5 +1,6 @@
 //! Decides for whom a shared folder's files are encrypted with the program `age`. A recipient is a public key that can
-//! decrypt a file. If the folder lists recipients, that list applies to every writer.
+//! decrypt a file. If the folder lists recipients, that list applies to every writer. A *relay* is the process that
+//! presents the folder as local files.
 
 use super::Folder;
 use super::attempt::{Attempt, RECIPIENTS};

@@ -1,6 +1,9 @@
 //! Tracks and deletes loose chunks, which are file chunks on the chain that no file refers to. The chain cannot list
 //! keys, so one of a folder's 256 cleanup slots (data entries) records such chunks from before the first is written
 //! until the last is deleted. If a relay dies, any other can then free the space, which is called a sweep.
+//!
+//! A *generation* is the random id of one file version. A large version refers to its chunks through *chunk lists*, which are
+//! entries too. A *piece* is a reference to a chunk or to such a list.
 
 use super::Folder;
 use super::attempt::Attempt;

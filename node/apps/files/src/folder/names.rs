@@ -2,6 +2,8 @@
 //!
 //! A directory's names are in a binary trie of data entries, called buckets. Bucket 1 is the root, and the children of
 //! bucket `b` are `2b` and `2b + 1`, so `b ^ 1` is its sibling. Only the leaves hold names.
+//!
+//! An `Attempt` builds one optimistic transaction. `Orphans` are the file chunks that are left to remove after its commit.
 
 use super::attempt::Attempt;
 use super::loose::Orphans;
@@ -203,6 +205,7 @@ impl Move {
             attempt.require_outside(moved.inode, to.directory)?;
             let key = Key::Inode(moved.inode);
             let (inode, height) = attempt.inode(moved.inode)?.ok_or(FileError::Damaged(key))?;
+            // Rewriting the inode must keep the height at which its contents were written. `PENDING` means uncommitted.
             let contents_height = Some(height).filter(|height| *height != PENDING);
             attempt.put(key, &Inode { parent: to.directory, contents_height, ..inode });
         }

@@ -100,6 +100,8 @@ pub(super) struct Queue {
     /// Held while a change is built, which gives the changes their order.
     state: Mutex<State>,
     changed: Condvar,
+    /// The entries that the pending changes write. Writers see all of them, and readers only those up to the latest change
+    /// that was acknowledged before its commit.
     overlay: Mutex<Overlay>,
 }
 
@@ -244,6 +246,8 @@ impl Queue {
             let tries = self.state.lock().pending.front().map_or(0, |first| first.tries);
             // Back off randomly, so that two conflicting relays do not retry at the same time.
             std::thread::sleep(Duration::from_micros(rand::random_range(0..=u64::from(tries) * 2_000)));
+            // Drop the cached entries that the failed changes required, and the folder's list of encryption recipients, so
+            // that the rebuild reads them afresh.
             self.store.forget(&required.map(Step::key).chain([RECIPIENTS]).collect::<Vec<_>>());
             self.rebuild(&mut self.state.lock(), &counts, outcomes);
         }

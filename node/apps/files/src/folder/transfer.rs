@@ -33,7 +33,7 @@ pub(crate) struct Transfer {
     /// The random id of the new file version, which is part of its chunks' keys.
     pub(super) generation: u64,
     /// The cleanup slot (a data entry) that tracks this upload's chunks, with its value after the latest
-    /// queued transaction.
+    /// queued transaction. A `Loose` is the record of an unfinished upload or removal.
     pub(super) slot: Option<(Key, Loose)>,
     sent: BTreeMap<Key, Digest>,
     /// The index of the first chunk that [`Self::stream`] has not considered yet.

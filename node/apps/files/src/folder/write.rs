@@ -101,6 +101,7 @@ impl Target {
 struct Publication {
     target: Target,
     plan: Plan,
+    /// The `age` public keys for which the folder's files are encrypted. The list is empty if the folder is not encrypted.
     recipients: Vec<String>,
     /// The cleanup slot that tracks the upload's chunks, with its final value, or `None` if the chunks go
     /// into this transaction.
@@ -186,8 +187,8 @@ impl Folder {
                 let publication = Publication { target, plan, recipients, slot, clock_ms: now() };
                 self.commit(durability, move |attempt| publication.apply(attempt))
             });
-            // If an upload's transaction fails, the publication only sees a stale counter, so prefer the upload's own
-            // error.
+            // The cleanup slot counts the upload's committed transactions. If one of them fails, the publication only sees a
+            // wrong count and fails with `Stale`, so prefer the upload's own error.
             let cause = |error| transfer.failure().filter(|_| error == FileError::Stale).unwrap_or(error);
             match outcome.map_err(cause) {
                 Ok(()) => {

@@ -1,5 +1,8 @@
 //! Carries out the kernel's FUSE requests, which other modules decode and answer. A node is an inode as the kernel
 //! knows it. Each open version of a file has a node of its own.
+//!
+//! The `relay` is the shared folder on the chain together with this machine's open files. With *strict* reads, an `open`
+//! sees everything that was committed before it.
 
 use super::locks::{FileLocks, Range};
 use super::waiting::Waiter;

@@ -105,6 +105,7 @@ impl Requests {
         let Ok(open) = self.0.file(handle) else { return reply.error(Errno::EBADF) };
         if kind != LockType::Unlock {
             let answer = |_: &Mount, reply: ReplyEmpty, mut taken: LockGuard| {
+                // The lock is granted, so the guard must not release it when it is dropped.
                 taken.0 = None;
                 reply.ok();
             };
@@ -113,6 +114,7 @@ impl Requests {
         }
         let file = self.0.locks.of(open.handle.number());
         file.unlock(&range);
+        // The lease is the file's lock on the chain. It is given up as far as the remaining local locks allow.
         let work = move |mount: &Mount, _: &_| file.reduce_lease(&mount.relay, &open.handle).map_err(errno);
         self.0.defer(request, &[], reply, work, ok);
     }

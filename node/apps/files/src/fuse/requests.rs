@@ -310,6 +310,8 @@ impl Filesystem for Requests {
         let number = open.handle.number();
         let mount = self.0.id.get().copied().flatten();
         let unlocked = self.0.locks.unlock_all(number, owner.0, false);
+        // The kernel sends `flush` for each closed descriptor. The commit is left to a later one if this is the file's only
+        // writing handle, and the process that opened it still has a descriptor that writes to the file.
         let is_last = || {
             !(open.handle.is_only_writer() && opener::still_writes(open.opener, mount, [number.0, node.0]))
         };
@@ -319,6 +321,7 @@ impl Filesystem for Requests {
         }
         let work = move |mount: &Mount, _: &_| {
             let closed = if publishes { open.settled().close() } else { Ok(()) };
+            // The lease is the file's lock on the chain. It is given up as far as the remaining local locks allow.
             let reduced = unlocked.map_or(Ok(()), |file| file.reduce_lease(&mount.relay, &open.handle));
             closed.and(reduced).map_err(plain_errno)
         };

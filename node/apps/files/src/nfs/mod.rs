@@ -55,6 +55,7 @@ pub async fn bind(
     let outside = tokio::net::TcpListener::bind(address).await?;
     let server = Server::new(relay, Access::new(on_mount));
     let path = server.access.mount_path();
+    // The NFS library listens on a second port. `gate` is a proxy from `outside` to it, which limits the size of requests.
     let library = NFSTcpListener::bind("127.0.0.1:0", server.clone()).await?;
     let inside = (library.get_listen_ip(), library.get_listen_port()).into();
     let commit_idle = async move {
@@ -139,6 +140,8 @@ impl Server {
         self.run(move |server| work(server, &place?)).await
     }
 
+    /// Returns an inode's handle and attributes. The id in a handle stands for one version of a file. For a directory or a
+    /// link, it is the inode number.
     fn found(&self, number: InodeNumber, kind: Kind) -> Result<(SecretHandle, fattr3)> {
         let id = self.files.id(number, kind)?;
         Ok((self.access.handle(id), fattr(self.files.attributes(id)?)))

@@ -201,6 +201,8 @@ impl Relay {
             return Ok(());
         }
         let place = self.place(number);
+        // While a temporary file of `rsync` waits for its commit, changes of its attributes are acknowledged at once too, even
+        // if write-behind is off.
         let is_temporary = place.as_ref().is_some_and(|place| open::is_temporary(&place.name))
             && self.folder.is_pending(number)?;
         let durability =

@@ -1,5 +1,8 @@
 //! Creates, removes and moves names in a shared folder, and updates the open files that they refer to. Where that would
 //! destroy a version that no local user has read, one file is kept under a new name as a conflict copy.
+//!
+//! The `Relay` is the folder together with this machine's open files. A *generation* identifies one version of a file's
+//! contents. With *write-behind*, a change is acknowledged before it is committed.
 
 use super::publish::CONFLICT_MESSAGE;
 use super::{Handle, Relay};
@@ -73,6 +76,7 @@ impl Relay {
         self.check_nothing_is_written_in(number)?;
         let handles = self.handles_of([number]);
         let _editing: Vec<_> = handles.iter().map(|handle| handle.file.edit_lock.lock()).collect();
+        // `named` finds a new file that is not on the chain yet. Removing such a file needs no transaction.
         if self.shared.files.lock().named(place) != Some(number) {
             handles.iter().for_each(Handle::keep_readable);
             // A removal that is applied later must not take a newer version with it.

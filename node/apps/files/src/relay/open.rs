@@ -232,6 +232,8 @@ impl Handle {
     /// written the file.
     pub(crate) fn is_latest(&self) -> Result<bool> {
         let draft = self.file.draft();
+        // A diverted file has lost a conflict, and its writes go to the conflict copy. `merged` counts the appended bytes that
+        // were committed on top of another machine's version, which this draft does not show.
         if draft.is_removed || draft.is_diverted || draft.merged > 0 || self.file.is_dirty.get() {
             return Ok(!draft.is_removed && !draft.is_diverted && draft.merged == 0);
         }
@@ -351,8 +353,8 @@ impl Handle {
         })
     }
 
-    /// Applies an edit to the write buffer (draft) and marks the file as dirty. The caller must hold the edit
-    /// lock `turn`.
+    /// Applies an edit to the write buffer (draft) and marks the file as dirty. The caller must hold the file's `edit_lock`.
+    /// Fails while an earlier write has timed out and may still be committed (`unsettled`).
     pub(super) fn edit<T>(&self, edit: impl FnOnce(&mut Draft) -> Result<T>) -> Result<T> {
         let mut draft = self.file.draft_mut();
         if !self.writes {

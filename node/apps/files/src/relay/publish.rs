@@ -1,5 +1,8 @@
 //! Publishes (commits) the buffered changes of an open file, its draft. An append that loses a race with another writer
 //! is applied again. Any other write that loses is kept as a separate file beside the original, the conflict copy.
+//!
+//! A draft is *diverted* once it has lost a conflict, and its writes then go to the conflict copy. Its *unsettled* writes
+//! have timed out and may still commit. Its *merged* bytes are appends that were committed onto another machine's version.
 
 use super::files::{Draft, OnFailure};
 use super::{Handle, Relay};

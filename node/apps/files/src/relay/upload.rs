@@ -19,6 +19,7 @@ impl Relay {
     pub fn upload(&self, directory: InodeNumber, name: &Name, keeps: bool) -> Result<Upload> {
         let place = NameInDirectory::new(directory, name);
         self.folder.may_write()?;
+        // If this relay has the file open, commit its buffered changes first. `publish(false)` commits without write-behind.
         let own = self.number(&place)?.and_then(|number| self.shared(number));
         own.map_or(Ok(()), |handle| handle.publish(false))?;
         let file = match self.folder.child(&place)? {
@@ -26,6 +27,7 @@ impl Relay {
             Some(child) if child.kind == Kind::Link => return Err(FileError::Exists),
             Some(child) => self.stored_file(child.inode)?,
         };
+        // Only the error matters here. The call fails if the rules for encryption forbid this relay to store the file.
         self.folder.encrypts(file.draft().target.old.as_ref())?;
         file.draft_mut().on_failure = OnFailure::Copy;
         file.is_upload.set(true);

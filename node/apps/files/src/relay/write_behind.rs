@@ -1,5 +1,6 @@
 //! Write-behind, in which a change to a shared folder is acknowledged before its commit, and the calls that wait for
-//! such changes. If one fails later, its data is saved, usually as a separate file called a conflict copy.
+//! such changes. If one fails later, its data is saved, usually as a separate file called a conflict copy. The *relay* is
+//! the process that presents the folder as local files.
 
 use super::{Handle, Relay};
 use crate::error::{FileError, Result};

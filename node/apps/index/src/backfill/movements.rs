@@ -22,6 +22,7 @@ const TRANSACTIONS_PER_PAGE: usize = 100;
 type TransactionPosition = (u64, usize);
 
 pub(super) fn run(store: &mut dyn Store) -> Result<()> {
+    // Refuse if a user has added triggers or foreign keys on `movements` or `balances`, whose rows are about to be replaced.
     let dependants = store.rows(store.dependants_query())?.concat();
     if !dependants.is_empty() {
         return Err(IndexError::Dependants(dependants.join(", ")));

@@ -29,7 +29,7 @@ pub enum AssetArg {
 }
 
 /// Returns the asset in a node's response about an ERC-20 address. It needs no proof, because the address is derived from the
-/// asset's id.
+/// asset's id. If the node knows no such asset, the error says that the issuer must first link it to the address.
 fn linked_asset(address: Address, found: Option<EthereumAddressView>) -> Result<AssetId, Error> {
     let asset = found.and_then(|found| found.asset).filter(|asset| asset_address(*asset) == address);
     asset.ok_or_else(|| Error::Usage(format!("{}. Until then, give its id", unlinked_asset(address))))

@@ -1,4 +1,5 @@
 //! Encodes the calls of a contract's functions and constructor from text arguments, and runs a call on a node.
+//! A *linked asset* is an asset of the ledger that has been given an ERC-20 address.
 
 use crate::amounts::Units;
 use crate::contract_output::{abi_at, missing_function, revert_text};

@@ -117,6 +117,7 @@ pub(crate) fn run(command: &FilesCommand, output: Output) -> Result<(), Error> {
 
 fn encrypt(EncryptArgs { age_to, folder }: &EncryptArgs, output: Output) -> Result<(), Error> {
     let is_change = !age_to.is_empty();
+    // Reads need not be strictly current, and no keys for encryption are needed. The last flag says that the command writes.
     let folder = folder.open(false, None, is_change)?;
     if is_change {
         folder.set_recipients(age_to)?;

@@ -41,6 +41,7 @@ impl<'a> Records<'a> {
         record.push(&String::from_utf8_lossy(&self.cell[..length]));
         record.damage = quoting_error(written).or(record.damage);
 
+        // Note each separator between two digits, because it may split an amount such as 1,000 that lacks its quotes.
         let is_digit = |c: char| c.is_ascii_digit();
         if written.ends_with(is_digit) && self.rest.starts_with(is_digit) && record.width <= COLUMNS_MAX {
             record.splits_between_digits.push(record.width - 1);

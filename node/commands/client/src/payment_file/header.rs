@@ -1,4 +1,4 @@
-//! Decides which column of a payment file has each meaning.
+//! Decides which column of a payment file has each *role*: payee, amount, reference (idempotency key), asset or memo.
 
 use super::column_names::{NAMES, Role, SEARCHED_ROWS, currency_in, find_header};
 use super::file::Problem;

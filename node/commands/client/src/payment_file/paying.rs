@@ -32,6 +32,7 @@ impl PaymentFile {
         stop: &AtomicBool,
     ) -> Result<(), Error> {
         self.check_payable()?;
+        // An account's first transaction consents to its organisation managing it. Fail if the user has not allowed that.
         run(session
             .sdk()?
             .check_first_signature(self.payer, &Vec::from_iter(keys.iter().map(OpenKey::public))))?;

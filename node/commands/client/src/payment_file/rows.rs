@@ -55,6 +55,7 @@ impl PaymentFile {
         today: Day,
         currencies: Currencies,
     ) -> Result<(), Error> {
+        // Only amounts that are written as text show the file's decimal mark. A workbook's numeric cells are "exact".
         let written = sheet.lines.iter().filter(|line| !line.is_amount_exact);
         let notation = Notation::of(written.map(|line| line.amount.as_str()), options.decimal_mark);
         let has_decimal_comma = notation.mark.map(|mark| mark == DecimalMark::Comma);
@@ -138,6 +139,7 @@ impl RowReader<'_, '_> {
         Ok(self.currencies.of_row(&names)?.and_then(|currency| {
             let notation = line.notation(self.notation);
             let amount = notation.read(&number, &currency.unit)?;
+            // An amount is "open" if the file ends in it without a line break, so a truncated file may have lost digits.
             if line.is_amount_open && !notation.is_complete(&number, &currency.unit) {
                 return Err(cut_off("it ends in an amount that could have more digits"));
             }

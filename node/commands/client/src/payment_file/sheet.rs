@@ -268,6 +268,7 @@ fn check_kinds(header: &Header, record: &Record) -> Result<(), String> {
 
 /// Checks that the cells of a CSV file's row are below their names.
 fn check_shape(header: &Header, record: &Record, separator: char, is_rectangle: bool) -> Result<(), String> {
+    // A record's `width` counts all its cells, whereas `cells` ends with the last one that has content.
     let width = record.width;
     let expected = header.record.width;
     if width < header.record.cells.len() {

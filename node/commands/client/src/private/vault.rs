@@ -17,6 +17,7 @@ const LOOKUP_PAUSES: usize = 10;
 
 /// Fails if [`write_step`] could not create its output file.
 pub(super) fn check_step_out(path: &Path) -> Result<(), Error> {
+    // The closure accepts no content as replaceable, so an existing file must be empty.
     check_output_path(path, |_| false)?;
     if !path.exists() {
         temporary_file_in(parent_directory(path), 0o600).map_err(Error::file("write", path))?;

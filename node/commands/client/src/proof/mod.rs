@@ -143,7 +143,8 @@ fn verify(args: &VerifyArgs, output: Output) -> Result<(), Error> {
     };
     let verified = verifier.verify(&saved, args.against.as_deref())?;
     args.copy.iter().try_for_each(|copy| check_copy(copy, &saved))?;
-    // An auditor's copy of the file may be read-only; the proof holds all the same.
+    // This saves the verified validator set changes in the trust file. An auditor's copy of that file may be read-only, and
+    // the proof holds all the same.
     if let Err(error) = verifier.keep() {
         output.progress(&format!("warning: {error}"));
     }

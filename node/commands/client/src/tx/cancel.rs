@@ -53,10 +53,12 @@ pub struct CancelArgs {
 pub(super) fn cancel(args: &CancelArgs, output: Output) -> Result<(), Error> {
     let keys = open_keys(&args.keys, &args.unlocking)?;
     let account = sender(args.account, &keys)?;
+    // The closure says that no existing content may be overwritten.
     args.out.as_deref().map_or(Ok(()), |path| check_output_path(path, |_| false))?;
     let session = args.sending.session(output)?;
     let sender = Sender::new(&session, account, &keys, None)?;
-    // The marker tells mempools that this transaction replaces the pending one with its nonce.
+    // The first steps cancel the idempotency key, if one is given. The last one, `replacement_marker`, tells mempools that
+    // this transaction replaces the pending one with its nonce.
     let key_cancellation = args.idempotency_key.iter().flat_map(|key| key.cancellation(account));
     let mut body = sender.body(key_cancellation.chain([replacement_marker(now())]).collect(), None)?;
     body.sponsor = args.sponsor;

@@ -1,6 +1,7 @@
 //! Finds common mistakes before a transaction is signed, and the causes of failed contract calls.
 //!
-//! A lookup that fails counts as no finding, because the node reports its problem when it gets the transaction.
+//! A lookup that fails counts as no finding, because the node reports its problem when it gets the transaction. The
+//! exception is `check_closures`, which returns the error.
 
 use super::control_failures;
 use crate::contract_output::{missing_function, revert_text};

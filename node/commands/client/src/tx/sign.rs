@@ -141,12 +141,14 @@ fn sign(
     if let Some((session, approvals)) = online.zip(review.approvals.as_ref()) {
         signers.iter().try_for_each(|key| approvals.check_signer(*key))?;
         if !signers.is_empty() {
+            // A signature can give an account's consent, which lets its organisation replace its keys.
             sdk::run(session.sdk()?.check_consent(&file.body, &signers))?;
         }
     } else {
         consent::check_offline(&file.body, &signers, user)?;
     }
     if !keys.is_empty() {
+        // The claim of a hash-locked hold (an amount in escrow) reveals its secret even if another step fails.
         check_claim_is_alone(&file.body.instructions)
             .map_err(|cause| Error::Usage(format!("nothing was signed, because {cause}")))?;
         file.check_signatures().map_err(Error::Usage)?;

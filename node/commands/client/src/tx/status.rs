@@ -50,6 +50,7 @@ pub(super) fn show(args: &StatusArgs, output: Output) -> Result<(), Error> {
             node.ask(&SignedTxStatus { tx: hex::encode(transaction.bytes()), wait_ms: 0, prove: false })?
         }
     } else if let Some((address, idempotency_key)) = args.account.zip(args.idempotency_key.clone()) {
+        // Warn if the account has used the same key (its reference) in another letter case or Unicode form.
         // This is only a hint, so a node that cannot tell does not stop the command.
         for Spelling { used, .. } in used_spellings(&session, address, [&idempotency_key]).unwrap_or_default()
         {

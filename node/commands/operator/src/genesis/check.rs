@@ -70,6 +70,7 @@ pub(super) fn check(
             ));
         }
         // Too few statements are accepted here, because the next line compares their number with the one that the document claims.
+        // `liars` is the number of false statements that the recovery tolerates.
         let outcome = ChainEnd::of(&mut old, &inputs, SealPolicy::new(claimed.liars, true), &mut progress)?;
         check_same_predecessor(claimed, &outcome.predecessor)?;
         check_time(genesis.timestamp_ms(), outcome.timestamp_ms)?;

@@ -116,6 +116,7 @@ fn choose_protocol(args: &MergeArgs, genesis: Genesis) -> Result<Genesis, Error>
             visible(account.address)
         ));
     }
+    // Read the default EVM chain id first, because choosing a version before 4 turns contracts off.
     let derived_id = genesis.contracts().unwrap_or_default().evm_chain_id;
     let genesis = genesis.with_protocol_version(rules)?;
     if args.contracts.is_none() && args.evm_chain_id.is_none() {

@@ -244,6 +244,7 @@ pub(super) fn decision_json(instruction: &Instruction) -> Value {
     let mut json = json!(instruction);
     if let Some(fields) = json.as_object_mut() {
         fields.remove("approvals");
+        // This is the signature by the new consensus key in a validator set change.
         fields.remove("presence");
     }
     json

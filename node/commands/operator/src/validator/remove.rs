@@ -25,8 +25,10 @@ pub(super) fn remove(args: &RemoveArgs, output: Output) -> Result<(), Error> {
     let (key, session) = args.sender.open(output)?;
     let chain = wait_until_caught_up(&session)?;
     let leaver = chain.named(&args.name)?;
+    // `card` would be the descriptor of a joining validator.
     let removal = ValidatorSetChange { leaves: Some(leaver.identity), card: None };
     let files = read_set_change_approvals(&args.approvals, &chain, &session, |change| change == removal)?;
+    // `next` gives the validator set after the change, and `reply` tells whether one of its members can be expected to vote.
     let change = Change {
         member: leaver,
         is_made: &|chain| chain.set.find_by_identity(leaver.identity).is_none(),

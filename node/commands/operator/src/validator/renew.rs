@@ -204,6 +204,7 @@ pub(super) fn renew(args: &RenewArgs, output: Output) -> Result<(), Error> {
         },
         // The new keys may not exist yet, so the current set stands for the next one.
         next: &|chain| check_age(chain, old).map(|()| chain.set.clone()),
+        // This tells whether a validator can be expected to vote after the change.
         reply: &|reachability, seat| {
             if is_stopped(seat) { ValidatorState::Down } else { reachability.reply(seat) }
         },

@@ -1,6 +1,7 @@
 //! `quorate validator upgrade`, which takes a chain to protocol version 4 with the recommended settings, and to the latest version
 //! of its service (the replicated state machine that its nodes run, if any).
 //!
+//! Members exchange their approvals as files, or post them on the chain's *board*, where the others find them.
 //! Applying one governance proposal invalidates the approvals of the others, so the members approve them one after another.
 
 use super::approval::{Member, SignedApproval, default_file, proposal};

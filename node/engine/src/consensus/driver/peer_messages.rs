@@ -33,6 +33,7 @@ impl Core {
     fn input(&mut self, event: PeerEvent) -> Option<Input> {
         Some(match event {
             PeerEvent::Vote(from, vote) => {
+                // `set_aside` stores a vote unverified if it is too late to affect the outcome, and returns whether it did.
                 if self.validators.index_of(from).is_some_and(|index| self.replica.set_aside(index, &vote)) {
                     self.tracker.note_message(&vote);
                     return None;

@@ -140,6 +140,8 @@ impl Executor {
         Ok(())
     }
 
+    /// Executes a certified block, commits it with the ledger method `settle`, and notifies the other tasks. If the
+    /// certificate is for a descendant, `path` has the headers from the block's child to that descendant.
     pub(crate) fn commit(
         &mut self,
         block: &SealedBlock,

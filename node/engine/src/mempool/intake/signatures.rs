@@ -40,6 +40,7 @@ impl Intake {
             let Candidate { transaction, client, .. } = candidate;
             insert.push(Insertion { transaction, client });
         }
+        // `inserting` is a bounded channel for back-pressure. Sending blocks while the mempool has enough batches to insert.
         if !insert.is_empty() && self.inserting.send(()).is_ok() {
             self.mempool.send_or_do(MempoolJob::Insert(insert, Box::new(|accepted| room.forward(accepted))));
         }

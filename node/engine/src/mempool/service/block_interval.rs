@@ -106,6 +106,8 @@ impl MempoolService {
         }
         if now >= self.delayed.again_at {
             let Some(since) = now.0.checked_sub(self.pacing.interval_ms) else { return false };
+            // `pace` is the throttle on disk writes, and is unrelated to `pacing`.
+            // Transactions that it holds back do not count.
             let mut allowance = self.pace.allowance();
             let is_covered = |one: &Transaction| allowance.eligibility(&self.tip, one) != Eligibility::None;
             self.delayed.found = self.find_valid(TimestampMs(since), is_covered);

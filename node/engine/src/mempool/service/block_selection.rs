@@ -44,7 +44,7 @@ impl MempoolService {
         }
     }
 
-    /// Selects the transactions for a block. A governance proposal is alone in its block. It goes first,
+    /// Selects the transactions for a block. A governance proposal (a *decision*) is alone in its block. It goes first,
     /// except directly after another one, so that neither kind of transaction can starve the other.
     fn select(&mut self, request: BatchRequest, parent: &BatchParent, at: TimestampMs) -> Vec<Transaction> {
         let state = &parent.state;
@@ -60,6 +60,7 @@ impl MempoolService {
         let parameters = state.chain_parameters();
         // This `Admission` is not given the chain id, which makes it reject every governance proposal.
         let mut admission = Admission::new(state, parameters, at);
+        // `pace` delays transactions that cause far more disk writes than their size. The allowance is this block's budget.
         let mut allowance = self.pace.allowance();
         let mut rejected = Vec::new();
         // A key may have lost its rights since its transaction arrived, or a quota may be spent.

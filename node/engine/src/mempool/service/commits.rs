@@ -27,6 +27,8 @@ impl MempoolService {
         let block = &committed.block;
         let height = self.height();
         self.committed_transactions += block.transactions.len() as u64;
+        // A claim is what a transaction counts against its payer's fair share of blocks. `written` is the number of bytes
+        // that the block made this node write to disk.
         self.pool.committed(height, &block.transactions, |transaction| claim(&self.tip, transaction).ok());
         self.pace.find_heavy_writers(&self.tip, &block.transactions, &committed.receipts, written);
         self.pace.committed(block, written);

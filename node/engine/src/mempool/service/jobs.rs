@@ -64,11 +64,13 @@ impl MempoolService {
         let at = quota_time(&self.tip);
         // Read once, because many transactions may be pending. If the read fails, the node is about to stop.
         let Ok(rules) = self.tip.rules() else { return Upcoming::default() };
+        // A proposal is readable if the releases of a quorum of the validators can decode it.
         let unreadable = self.decisions.waiting(&self.pool).filter(|one| !self.is_readable(one));
         let unreadable: Vec<_> = unreadable.map(Transaction::id).collect();
         let mut is_any_early = self.decisions.waiting(&self.pool).any(|one| earliest_block_time(one) > at);
         // A transaction that no primary could include now must not start the backups' timers (rule R33 in
         // `docs/internals/protocol.md`).
+        // `pace` delays the transactions that would cause far more disk writes than their size.
         let mut allowance = self.pace.allowance();
         let clock = now().max(at);
         let eligibility = |transaction: &Transaction| {
@@ -190,6 +192,7 @@ impl MempoolService {
             }
         }
         if let Some(id) = newest {
+            // A probe is a transaction by which the consensus core times how fast the primary proposes.
             self.offer_probe(id);
         }
         self.links.metrics.incoming(Outcome::Taken, taken);
@@ -327,6 +330,7 @@ impl MempoolService {
         Ok(())
     }
 
+    /// Returns one batch to relay to peers: `first` if it is pending, then the ready transactions that are at least `age` old.
     pub(super) fn oldest(&self, first: Option<TransactionId>, age: Duration) -> Vec<Transaction> {
         let since = TimestampMs(mempool_time().0.saturating_sub(millis(age)));
         let mut bytes = 0;

@@ -16,6 +16,7 @@ pub(crate) const INSERTS_WAITING_MAX: usize = 4;
 pub(crate) struct Links {
     pub(crate) core: mpsc::UnboundedSender<Input>,
     pub(crate) progress: watch::Sender<Progress>,
+    /// Offers and withdraws probes, the transactions by which the consensus core times how fast the primary proposes.
     pub(crate) probes: mpsc::Sender<Probe>,
     /// Holds one token for each batch of validated transactions that is queued for the mempool. Receiving one
     /// frees a slot.

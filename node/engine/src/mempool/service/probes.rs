@@ -92,6 +92,7 @@ impl MempoolService {
         for nonce in next.0..=body.nonce.0 {
             let transaction = self.pool.with_nonce(body.account, Nonce(nonce))?;
             bytes += bytes_in_batch(transaction);
+            // Every peer must be able to decode it, and it must not be a governance proposal, which needs its own block.
             let is_plain = is_common(transaction) && !transaction.is_decision() && bytes <= BATCH_BYTES_MAX;
             if !is_plain
                 || admission.admit(transaction).is_err()

@@ -90,6 +90,7 @@ pub(super) fn join<B>(ask: RangeRequest, stripes: Vec<Answer<B>>) -> Answer<B> {
                 first.extend(blocks);
                 joined.later_epoch |= stripe.later_epoch;
             }
+            // These blocks come after a gap, so they are kept apart from the consecutive ones, each with its height.
             Ok(blocks) => joined.beyond.extend((stripe.ask.from.0..=stripe.ask.to.0).map(Height).zip(blocks)),
         }
         joined.bytes += stripe.bytes;

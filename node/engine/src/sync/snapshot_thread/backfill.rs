@@ -118,6 +118,7 @@ impl Thread {
             };
             let mut fetch = |peer: usize, height: Height| {
                 let asked_at = Instant::now();
+                // A response ends with the block that exceeds `bytes`, so this asks for one whole block.
                 let request = Request::Range { from: height, to: height, bytes: 1 };
                 let blocks = journal.blocks(peers[peer], &request, &throttle.borrow());
                 charge(peer, asked_at);

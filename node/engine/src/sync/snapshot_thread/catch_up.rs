@@ -76,6 +76,7 @@ impl Thread {
     /// Runs a state transfer if one is needed and permitted. Returns whether the ledger must be opened again.
     pub(super) fn catch_up(&mut self) -> bool {
         let tip = self.reader.tip();
+        // A node is joining from its start with an empty ledger until it first catches up.
         self.is_joining &= self.reached(&tip).is_none_or(|reached| reached > tip.height);
         let Some(need) = self.need(tip.height) else {
             self.witnesses_since = None;
@@ -85,6 +86,7 @@ impl Thread {
         let trusted_peers = self.sources.trusted_peers(known);
         // A round that cannot succeed would delay the next one by `ASK_EVERY`.
         let peers = self.network.connected();
+        // `witnesses_since` is the time since which enough peers to vouch for a snapshot have been connected.
         let is_too_early = need == SyncReason::Behind(tip.height)
             && !trusted_peers.are_connected(&peers, &mut self.witnesses_since, Instant::now());
         if is_too_early || !is_due(&mut self.transfer_at, ASK_EVERY) {
@@ -219,6 +221,7 @@ impl Thread {
             is_stranded: self.is_stranded(need, offers, trusted_peers),
             is_joining: self.is_joining,
         };
+        // Blocks above the tip that were moved aside after journal damage can still be restored, so they count as the node's.
         let situation = situation.with_set_aside(self.reader.journal_damage().set_aside_bounds);
         choice.id.height > tip.height && !has_resumed && permits(&self.retention, situation)
     }

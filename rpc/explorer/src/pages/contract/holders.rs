@@ -60,6 +60,7 @@ fn ranking(labels: &Labels<'_>, token: Address, found: &Holders) -> Html {
         found.balances.by_holder.iter().filter(|(_, value)| **value != Word::ZERO).collect();
     all.sort_by_key(|(_, value)| Reverse(**value));
     let row = |(holder, value): &(&Address, &Word)| {
+        // `is_unique` marks an ERC-721 token, whose balances count tokens.
         let balance = if found.balances.is_unique {
             html! { strong { (with_decimals(**value, 0)) } }
         } else {

@@ -16,7 +16,8 @@ pub enum Status {
     Committed(Box<TransactionAnswer>),
     /// The transaction has expired, or another has used its nonce.
     Never(Box<TxStatusView>),
-    /// The transaction is pending or unknown, according to the node. Only the reason `same_content` is proven.
+    /// The transaction is pending or unknown, according to the node. Only the reason `same_content` is proven. It means that
+    /// a transaction with the same body and other signatures has used the nonce, and may or may not be the same payment.
     Open(Box<TxStatusView>),
 }
 

@@ -79,8 +79,8 @@ impl ClientBuilder {
         self
     }
 
-    /// Sets the organisations to which the client may give an account's consent. The default is
-    /// the environment variable `QUORATE_CONSENT`, or else [`Consent::Explicit`].
+    /// Sets the organisations to which the client may give an account's consent, which lets their admins replace its keys.
+    /// The default is the environment variable `QUORATE_CONSENT`, or else [`Consent::Explicit`].
     pub const fn consent(mut self, consent: Consent) -> Self {
         self.consent = Some(consent);
         self

@@ -78,6 +78,8 @@ impl Vault {
         Ok(status)
     }
 
+    /// Calls a method, and repeats it while the vault is busy or behind. The `0` here and elsewhere in this file is the index
+    /// of the node's only URL.
     pub(super) async fn call<T: DeserializeOwned>(&self, method: &str, params: &Value) -> Result<T, Error> {
         let node = &self.node;
         let deadline = self.node.deadline();

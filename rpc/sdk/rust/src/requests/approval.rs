@@ -29,6 +29,7 @@ impl Client {
         signer: &dyn Signer,
     ) -> Result<(), Error> {
         let standing = self.standing_for_signer(request, signer.public_key()).await?;
+        // An account's first signature can give its organisation control over it, which the client's settings may forbid.
         self.check_first_signature(request.payer(), &[signer.public_key()]).await?;
         request.sign_parts(standing.progress.used_parts, signer).await?;
         request.retain_signers(&standing.keys());
@@ -57,6 +58,8 @@ impl Client {
         Ok(())
     }
 
+    /// Returns the request's *standing*: its state on the chain, and which of the payer's keys have signed it. Fails unless
+    /// the request is open and `key` is one of the payer's.
     async fn standing_for_signer(&self, request: &PaymentRequest, key: PublicKey) -> Result<Standing, Error> {
         let standing = Box::pin(self.standing(request)).await?;
         let closed = |state: &str| {
@@ -142,7 +145,7 @@ impl Client {
             };
             let receipt = simulated.receipt;
             // Step 0 checks the deadline, and `ConditionData` means that a concurrent submission has used a reference.
-            // Neither failure can pass, so holding the request back would not help.
+            // Both failures are permanent, so holding the request back would not help.
             let is_final =
                 receipt.instruction == Some(0) || receipt.error == Some(ExecutionError::ConditionData);
             if receipt.status == Outcome::Failed && !is_final {

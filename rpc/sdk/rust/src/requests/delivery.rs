@@ -20,6 +20,7 @@ impl Client {
         while let Some((first, rest)) = remaining.split_first() {
             let accepted = if rest.is_empty() { 0 } else { self.offer(remaining).await };
             let mut route = self.route(None);
+            // The nonce is fixed, so the transaction cannot be signed again. The nodes are asked for its status in turn.
             let delivery = Delivery::new(Origin::Fixed, Wait::InTurn, self.0.settings.timeout);
             let failure = delivery.run(&mut route, first).await.err();
             if failure.is_none() && accepted > 1 {

@@ -259,6 +259,7 @@ impl Client {
         standing: &Standing,
         review: &mut RequestReview,
     ) {
+        // `standing` compares the request with the chain's state. `used_parts` counts the first parts, whose nonces are used.
         let progress = &standing.progress;
         let used = &progress.references[..progress.used_parts];
         let Some(part) = used.iter().position(|states| states.contains(&ReferenceState::Unused)) else {

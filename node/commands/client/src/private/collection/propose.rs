@@ -104,6 +104,7 @@ pub(super) fn propose(args: &ProposeArgs, node: &NodeAddress, output: Output) ->
         TermsFile { chain_id, collection, terms, previous, previous_signatures, signatures: Vec::new() };
     file.check().map_err(|problem| Error::Usage(format!("invalid terms: {problem}")))?;
     let review = terms_text::proposal(&file, file.verified_previous(&chains, None), Some(&session.node));
+    // The closure tells which existing content may be overwritten, which is none.
     write_output(&args.out, &file.to_bytes(), |_| false)?;
     print_signers(&review, &file, &args.out, Some(&session.node), output)
 }

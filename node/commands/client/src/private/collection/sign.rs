@@ -57,6 +57,7 @@ pub(super) fn sign(args: &SignArgs, node: &NodeAddress, output: Output) -> Resul
     }
     let client = session.as_ref().map(|session| &session.node);
     let identity = args.identity.as_ref().map(|path| identity_key(path, &args.unlocking)).transpose()?;
+    // The previous terms may have been signed for this chain, or for the one that it replaced in a disaster recovery.
     let chains = lineage(file.chain_id, node.trust.genesis(), client)?;
     let review = if let Some(identity) = identity {
         let organisation = OrganisationId(identity.public().0);
