@@ -37,8 +37,8 @@ impl Mempool {
     ) -> Option<Victims> {
         let queue = self.accounts.get(&account);
         let (own, share) = queue.map_or((0, Share::default()), |queue| (queue.bytes(), queue.share()));
-        // The rank says how far the transaction is from a block. It waits `Behind` an includable one of its account, or is
-        // `Deferred` behind one that cannot be included at present. A next transaction has no rank.
+        // The rank says how far the transaction is from a block. It waits `Behind` an includable one of its account, is
+        // `Deferred` behind one that cannot be included at present, or is `Gapped` by a missing nonce. A next one has no rank.
         let rank = match queue.and_then(|queue| queue.place).filter(|_| !is_next) {
             _ if gapped => Some(Rank::Gapped),
             Some(Place::Deferred(_)) => Some(Rank::Deferred),

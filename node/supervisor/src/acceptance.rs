@@ -361,7 +361,7 @@ mod tests {
     }
 
     #[test]
-    fn a_revocation_keeps_the_records_of_required_credentials_that_the_node_has_lost() {
+    fn a_revocation_keeps_the_record_that_the_api_requires_credentials() {
         let place = tempfile::tempdir().unwrap();
         let home = place.path().canonicalize().unwrap();
         let directory = with_tokens(&home, &["teller"]);

@@ -53,7 +53,7 @@ struct Progress {
 /// A peer vault's verified response to a request for missing records.
 struct Delivery {
     /// The versions of the collection's terms and of the members' vault keys that the peer has used. This vault stores the
-    /// records only if its own versions are at least as new.
+    /// records only if it has the same terms, and keys that are no older.
     view: View,
     /// The number of the last record that was answered.
     reached: u64,

@@ -52,8 +52,8 @@ impl Worker {
         }
         // A member may read only the records from its `since_ms` on. Storing the record under a later time than the
         // source's could therefore reveal it to more members.
-        // `covers` and `follows` check that this vault's collection terms and vault descriptors are not older than those that
-        // the source knew (its `view`). `directory` holds the ones that this vault has verified.
+        // This vault's verified descriptors (in `directory`) must be no older than those that the source knew (its `view`).
+        // `covers` also demands the same collection terms, whereas `follows` accepts newer ones.
         let is_up_to_date = match source {
             Source::Vault(_) if !record.wanted => return Ok(ImportOutcome::Unknown),
             Source::Vault(view) => {

@@ -93,9 +93,16 @@ impl Nodes {
         let mut client =
             idle.unwrap_or_else(|| VerifyingClient::new(node.client.clone(), (*trusted).clone()));
         let answer = call(&mut client);
-        let mut known = self.trusted.lock();
-        if client.trusted().epoch() > known.epoch() && client.trusted().continues(&known) {
-            *known = Arc::new(client.trusted().clone());
+        let learned = client.trusted();
+        if learned.epoch() > trusted.epoch() {
+            // Another call may have learned the end of the same epoch in the meantime, from another node.
+            let mut known = self.trusted.lock();
+            if learned.continues(&known) {
+                *known = Arc::new(learned.clone());
+            } else if !known.continues(learned) {
+                let conflict = "validator set changes that contradict those of another response";
+                return Err(ProofError::Other(conflict.to_owned()).into());
+            }
         }
         node.verifiers.lock().push(client);
         answer

@@ -165,6 +165,7 @@ fn server_token(path: &Path) -> Result<String, Error> {
         let mut random = [0; 32];
         getrandom::fill(&mut random).map_err(quorate_client_commands::Error::from)?;
         let token = hex::encode(random);
+        // Unlike `create_file`, this installs no signal handlers. The server has its own, which let calls finish.
         write_output(path, format!("{token}\n").as_bytes(), |_| false)?;
         return Ok(token);
     };
