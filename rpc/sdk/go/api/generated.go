@@ -769,7 +769,7 @@ type ContractSettingsViewAnswer struct {
 	// The chain id that Ethereum transactions sign (EIP-155), or 0 if none has been chosen.
 	EVMChainID uint64 `json:"evm_chain_id"`
 
-	// The difference between an EVM block number and its height. It is 0 until a disaster recovery.
+	// The difference between an EVM block number and its height. It is 0 until a disaster recovery or an import.
 	NumberOffset uint64 `json:"number_offset"`
 
 	// The height of the block whose resulting state was read.

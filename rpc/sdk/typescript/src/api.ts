@@ -553,7 +553,7 @@ export interface ContractSettingsViewAnswer {
   mode: ContractMode;
   /** The chain id that Ethereum transactions sign (EIP-155), or 0 if none has been chosen. */
   evm_chain_id: number;
-  /** The difference between an EVM block number and its height. It is 0 until a disaster recovery. */
+  /** The difference between an EVM block number and its height. It is 0 until a disaster recovery or an import. */
   number_offset: number;
   /** The height of the block whose resulting state was read. */
   height: Height;

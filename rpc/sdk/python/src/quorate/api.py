@@ -620,7 +620,7 @@ class ContractSettingsViewAnswer(TypedDict):
     evm_chain_id: int
     """The chain id that Ethereum transactions sign (EIP-155), or 0 if none has been chosen."""
     number_offset: int
-    """The difference between an EVM block number and its height. It is 0 until a disaster recovery."""
+    """The difference between an EVM block number and its height. It is 0 until a disaster recovery or an import."""
     height: Height
     """The height of the block whose resulting state was read."""
     timestamp_ms: TimestampMs

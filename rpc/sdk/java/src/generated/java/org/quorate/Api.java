@@ -2306,7 +2306,7 @@ public final class Api {
             return get("evm_chain_id", Long.class);
         }
 
-        /** The difference between an EVM block number and its height. It is 0 until a disaster recovery. */
+        /** The difference between an EVM block number and its height. It is 0 until a disaster recovery or an import. */
         public long numberOffset() {
             return get("number_offset", Long.class);
         }
