@@ -148,9 +148,9 @@ def hide_headers(request, forward):
 def test_the_epoch_ends_of_a_proof_file_are_adopted_before_headers_are_linked_to_them(chains, tmp_path):
     """Otherwise, a failed download would leave blocks behind that are linked to a forgotten, and perhaps forged, end."""
     honest, file = chains.honest, tmp_path / "trust.json"
-    with Proxy(honest.url, hide_headers) as node, honest.client([node.url], trust_file=file) as client:
-        with pytest.raises(errors.Unverified, match=NOT_AN_ANCESTOR):
-            client.proof("statement", address=honest.other, allow_other_payments=True)
+    rejection = pytest.raises(errors.Unverified, match=NOT_AN_ANCESTOR)
+    with Proxy(honest.url, hide_headers) as node, honest.client([node.url], trust_file=file) as client, rejection:
+        client.proof("statement", address=honest.other, allow_other_payments=True)
     assert len(json.loads(file.read_text())["ends"]) == 1
 
 
