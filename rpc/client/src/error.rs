@@ -48,7 +48,10 @@ pub enum ClientError {
     Rpc(#[from] RpcError),
     /// The proof is missing, is invalid or does not match the response. Do not trust the response, and query another
     /// node.
-    #[error("cannot verify the response: {0}")]
+    #[error(
+        "cannot verify the response: {0}{hint}",
+        hint = if matches!(.0, ProofError::Certificate(_)) { ". Check that the genesis document is this chain's" } else { "" }
+    )]
     Proof(#[from] ProofError),
     /// A TLS certificate or private key in [`Access`](crate::Access) cannot be read.
     #[error("cannot use the TLS certificate or key: {0}")]
