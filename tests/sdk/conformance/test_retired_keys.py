@@ -157,7 +157,7 @@ def test_the_epoch_ends_of_a_proof_file_are_adopted_before_headers_are_linked_to
 def test_a_command_with_a_trust_file_links_the_blocks_of_a_statement(chains, tmp_path):
     honest = chains.honest
     with Proxy(honest.url, hide_headers) as node:
-        statement = ["statement", honest.other, "--rpc", node.url, "--genesis", honest.genesis]
+        statement = ["statement", honest.other.address, "--rpc", node.url, "--genesis", honest.genesis]
         honest.cli(*statement)
         assert NOT_AN_ANCESTOR in honest.cli(*statement, "--trust", tmp_path / "trust.json", check=False).stderr
 
