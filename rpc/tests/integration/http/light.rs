@@ -124,7 +124,8 @@ fn a_block_forged_into_an_ended_epoch_is_neither_the_latest_nor_history() {
 
 #[test]
 fn the_genesis_document_of_another_chain_is_named_as_a_cause() {
-    let mut client = client(&after(&[Pay(5)]), LightClient::new(ChainId([1; 32]), validators()));
+    let node = after(&[Pay(5)]);
+    let mut client = client(&node, LightClient::new(ChainId([1; 32]), validators()));
     let error = client.possibly_stale(Account::new(alice())).unwrap_err().to_string();
     assert!(error.ends_with("Check that the genesis document is this chain's"), "{error}");
 }
