@@ -84,11 +84,11 @@ impl Session {
     }
 
     /// Returns the validator sets that have been verified so far, or `None` if the node is trusted.
-    pub fn trusted(&self) -> Result<Option<LightClient>, Error> {
+    pub fn trusted(&self) -> Result<Option<Arc<LightClient>>, Error> {
         if self.trust.is_none() {
             return Ok(None);
         }
-        Ok(run(self.sdk()?.light_client())?.map(Arc::unwrap_or_clone))
+        run(self.sdk()?.light_client())
     }
 
     /// Returns the SDK's client of the node, which is the session's only light client. `sdk::run` completes its calls.

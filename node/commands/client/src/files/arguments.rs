@@ -17,6 +17,7 @@ use quorate_types::proof::LightClient;
 use quorate_types::{AccountId, PublicKey};
 use serde_json::Value;
 use std::path::PathBuf;
+use std::sync::Arc;
 use std::time::Duration;
 
 const GENESIS_REQUIRED: &str =
@@ -141,10 +142,18 @@ impl Nodes<'_> {
         Ok(())
     }
 
+    /// Sends a request to each node in turn through a session that verifies responses. Without `--genesis`, it sends none.
+    fn first_verified<T>(&self, ask: impl Fn(Session) -> Result<Option<T>, Error>) -> Result<T, Error> {
+        let verified = match &self.trust {
+            Some(trust) => self.first(|node| ask(Session::new(node, Some(trust.clone()))))?,
+            None => None,
+        };
+        verified.map_or_else(|| reject(GENESIS_REQUIRED), Ok)
+    }
+
     /// Returns the light client with which responses are verified.
     pub(super) fn trusted(&self) -> Result<LightClient, Error> {
-        let trusted = self.first(|node| Session::new(node, self.trust.clone()).trusted())?;
-        trusted.map_or_else(|| reject(GENESIS_REQUIRED), Ok)
+        self.first_verified(|session| session.trusted()).map(Arc::unwrap_or_clone)
     }
 
     /// Returns the first proof file that can be verified, and the response that it proves.
@@ -153,10 +162,9 @@ impl Nodes<'_> {
         method: &str,
         params: &Value,
     ) -> Result<(SavedProof, Verified<Value>), Error> {
-        self.first(|node| {
-            let saved = node.save_proof(method, params.clone())?;
-            let verified = Session::new(node, self.trust.clone()).verify_saved(&saved)?;
-            verified.map_or_else(|| reject(GENESIS_REQUIRED), |verified| Ok((saved, verified)))
+        self.first_verified(|session| {
+            let saved = session.node.save_proof(method, params.clone())?;
+            Ok(session.verify_saved(&saved)?.map(|verified| (saved, verified)))
         })
     }
 }
