@@ -270,7 +270,7 @@ impl Store for Chain {
         let time = self.nodes.ask(|node| {
             let call = HeaderAt { height: At::Height(height), prove: true };
             // The time of a file is not worth the download of all headers up to the end of its epoch.
-            match self.nodes.verifying(node, |client| client.clone().allow_retired_keys().block(call)) {
+            match self.nodes.verifying_with_retired_keys(node, |client| client.block(call)) {
                 Err(ClientError::Proof(ProofError::BeforePin { .. })) => Ok(None),
                 Err(error) if error.reason() == Some("pruned") => Ok(None),
                 header => header.map(|header| Some(header.timestamp_ms)),

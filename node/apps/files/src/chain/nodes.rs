@@ -26,6 +26,8 @@ pub struct Node {
     pub(super) for_commits: Client,
     /// A pool of idle verifying clients, which grows to the number of concurrent requests.
     verifiers: Mutex<Vec<VerifyingClient>>,
+    /// A second pool, whose clients accept a block of an ended epoch on its signatures alone.
+    lenient_verifiers: Mutex<Vec<VerifyingClient>>,
     /// A reference count of the threads that are waiting for this node's attestations (signed statements of
     /// its latest height).
     pub(super) attesting: Arc<()>,
@@ -43,6 +45,7 @@ impl Node {
             for_commits: client.within(COMMIT_TIMEOUT)?,
             client: client.within(READ_TIMEOUT)?,
             verifiers: Mutex::default(),
+            lenient_verifiers: Mutex::default(),
             attesting: Arc::default(),
         })
     }
@@ -88,10 +91,29 @@ impl Nodes {
         node: &Node,
         call: impl FnOnce(&mut VerifyingClient) -> Result<T, ClientError>,
     ) -> Result<T, ClientError> {
+        self.pooled(&node.verifiers, |trusted| VerifyingClient::new(node.client.clone(), trusted), call)
+    }
+
+    /// Works like [`Self::verifying`], but accepts a block of an ended epoch on its signatures alone.
+    pub(super) fn verifying_with_retired_keys<T>(
+        &self,
+        node: &Node,
+        call: impl FnOnce(&mut VerifyingClient) -> Result<T, ClientError>,
+    ) -> Result<T, ClientError> {
+        let create = |trusted| VerifyingClient::new(node.client.clone(), trusted).allow_retired_keys();
+        self.pooled(&node.lenient_verifiers, create, call)
+    }
+
+    /// Runs `call` with an idle client that knows the latest validator set, or else with a new one.
+    fn pooled<T>(
+        &self,
+        pool: &Mutex<Vec<VerifyingClient>>,
+        create: impl FnOnce(LightClient) -> VerifyingClient,
+        call: impl FnOnce(&mut VerifyingClient) -> Result<T, ClientError>,
+    ) -> Result<T, ClientError> {
         let trusted = self.trusted();
-        let idle = node.verifiers.lock().pop().filter(|client| client.trusted().epoch() == trusted.epoch());
-        let mut client =
-            idle.unwrap_or_else(|| VerifyingClient::new(node.client.clone(), (*trusted).clone()));
+        let idle = pool.lock().pop().filter(|client| client.trusted().epoch() == trusted.epoch());
+        let mut client = idle.unwrap_or_else(|| create((*trusted).clone()));
         let answer = call(&mut client);
         let learned = client.trusted();
         if learned.epoch() > trusted.epoch() {
@@ -104,7 +126,7 @@ impl Nodes {
                 return Err(ProofError::Other(conflict.to_owned()).into());
             }
         }
-        node.verifiers.lock().push(client);
+        pool.lock().push(client);
         answer
     }
 
