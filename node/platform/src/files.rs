@@ -92,7 +92,8 @@ pub(crate) fn persist_new(file: NamedTempFile, path: &Path) -> std::io::Result<(
     sync_parent_directory(path)
 }
 
-fn create(path: &Path, mode: u32, bytes: &[u8]) -> std::io::Result<()> {
+/// Atomically and durably creates a file. Fails with [`ErrorKind::AlreadyExists`] if the name is taken.
+pub fn create(path: &Path, mode: u32, bytes: &[u8]) -> std::io::Result<()> {
     let mut file = temporary_file_in(parent_directory(path), mode)?;
     file.write_all(bytes)?;
     persist_new(file, path)

@@ -11,7 +11,7 @@ use std::path::PathBuf;
 /// untrusted writers, because its contents determine which validators the client trusts.
 #[derive(Clone, Debug)]
 pub struct TrustFile {
-    pub(crate) file: quorate_sdk::TrustFile,
+    file: quorate_sdk::TrustFile,
     genesis: LightClient,
 }
 
@@ -39,5 +39,11 @@ impl TrustFile {
     /// that conflict with `trusted`.
     pub fn keep(&self, trusted: &LightClient) -> Result<(), ClientError> {
         Ok(block_on(self.file.keep(trusted))?)
+    }
+}
+
+impl From<TrustFile> for quorate_sdk::TrustFile {
+    fn from(wrapper: TrustFile) -> Self {
+        wrapper.file
     }
 }

@@ -136,7 +136,7 @@ impl VerifyingClient {
         }
         let mut settings = Settings::new(Vec::new());
         settings.light_client = Some(self.trusted().clone());
-        settings.trust_file = self.file.as_ref().map(|file| file.file.clone());
+        settings.trust_file = self.file.clone().map(Into::into);
         settings.allow_retired_keys = self.allow_retired_keys;
         let sdk = sdk_client(vec![self.client.clone()], settings)?;
         Ok(self.sdk.insert(sdk).clone())

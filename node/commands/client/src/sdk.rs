@@ -145,6 +145,7 @@ impl Signer for KeySigner {
 /// Returns the error of the node, the connection or the proof behind an error of the SDK. The evidence of a fork is saved.
 fn cause(error: &quorate_sdk::Error) -> Error {
     if let Some(ForkFound { fork, trusted, trust_file }) = error.cause() {
+        // `Settings::on_fork` has tried to save it, but cannot tell the user why that failed.
         return save_evidence(fork, trusted, trust_file.as_deref());
     }
     match ClientError::from(error.clone()) {

@@ -70,10 +70,11 @@ impl Trust {
     /// Reads the files, and returns the settings of an SDK client that verifies responses against them.
     pub(crate) fn sdk_settings(&self) -> Result<Settings, Error> {
         let genesis = Genesis::load(&self.genesis)?;
+        let (trusted, file) = self.load_with(&genesis)?;
         let mut settings = Settings::new(Vec::new());
-        settings.light_client = Some(self.load_with(&genesis)?.0);
+        settings.light_client = Some(trusted);
         settings.genesis_rules = genesis.rules();
-        settings.trust_file = self.file.as_ref().map(quorate_sdk::TrustFile::new);
+        settings.trust_file = file.map(Into::into);
         // Without a trust file, a command learns the end of an epoch from the same node that supplies the blocks. A node with
         // stolen keys could forge both, so the headers between them would prove nothing.
         settings.allow_retired_keys = self.file.is_none();

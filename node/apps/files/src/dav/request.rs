@@ -35,7 +35,7 @@ pub(super) struct RequestState {
     state: Mutex<Recorded>,
 }
 
-/// What a request has recorded while `dav-server` handled it.
+/// The facts that a request has recorded while `dav-server` handled it.
 #[derive(Debug, Default)]
 struct Recorded {
     /// The first error that `dav-server` cannot report, or would ignore.

@@ -50,7 +50,7 @@ impl Flag {
     }
 }
 
-/// What the relay does with a write that cannot be committed.
+/// The treatment of a write that cannot be committed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum OnFailure {
     /// The writer may never learn of the failure, so the file relay tries again after a timeout and keeps a

@@ -12,7 +12,7 @@ use clap::{ArgGroup, Args, Subcommand};
 use quorate_input::FileKind;
 use quorate_platform::ErrorContext;
 use quorate_platform::clock::now;
-use quorate_platform::files::{parent_directory, read_as, sync_parent_directory, temporary_file_in};
+use quorate_platform::files::{create, read_as};
 use quorate_rpc_client::types::Time;
 use quorate_rpc_client::types::amount::WrittenAmount;
 use quorate_rpc_client::types::operations::Operation;
@@ -21,7 +21,6 @@ use quorate_rpc_client::types::system_state::deadline_time;
 use quorate_types::state::Hold;
 use quorate_types::{AccountId, ChainId, Step, Word};
 use std::io;
-use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -188,14 +187,7 @@ fn read_secret(path: &Path) -> Result<Word, Error> {
 
 /// Writes a preimage durably to a new file that only its owner can read.
 fn save_secret(secret: Word, path: &Path) -> Result<(), Error> {
-    let write = || -> io::Result<()> {
-        let mut file = temporary_file_in(parent_directory(path), 0o600)?;
-        writeln!(file, "{secret}")?;
-        file.as_file().sync_all()?;
-        file.persist_noclobber(path)?;
-        sync_parent_directory(path)
-    };
-    write().map_err(|error| match error.kind() {
+    create(path, 0o600, format!("{secret}\n").as_bytes()).map_err(|error| match error.kind() {
         io::ErrorKind::AlreadyExists => Error::in_file(
             path,
             "the file already exists, and may have the secret of an earlier hold. Look for that hold with `quorate \
