@@ -42,6 +42,8 @@ macro_rules! call {
             pub $field: $kind,
         )*}
 
+        $($(const _: () = assert!(matches!(stringify!($default).as_bytes(), b"None" | b"false"));)?)*
+
         impl $crate::call::Call for $name {
             const METHOD: &'static str = $method;
             type Answer = $answer;
