@@ -64,6 +64,7 @@ pub mod fixture;
 mod index_runs;
 mod journal_records;
 mod journal_repair;
+mod leaves;
 mod locks;
 mod options;
 mod reader;
@@ -77,6 +78,7 @@ pub mod sorted_runs;
 mod state_and_index_updates;
 pub mod state_sync;
 mod store;
+mod stored_state;
 #[cfg(test)]
 mod tests;
 mod thread_limit;

@@ -20,25 +20,22 @@ pub(super) enum Rank {
     ScrubPosition,
     /// The right to write into the state store. It is held while one slice of a batch is written.
     WriteState,
-    /// The right to write state entries into sled, and to fold recently written ones into pages, which pack
-    /// many entries into one sled row.
+    /// The leaves in memory and the recent states. Its holder reads the store only after a read without it has been overtaken.
+    State,
+    /// The right to change the state's pages in sled.
     StateWriter,
-    /// The lock on the state's pages and on the changes that wait for them. It is held while entries are
-    /// read, or while one page or change is written.
+    /// The lock on the state's pages. It is held while entries are read, or while one page is written.
     Pages,
-    /// A store's internal lock. It comes before `Commits`, so that the holder of that lock, which all readers
-    /// need, never waits for the store.
+    /// A store's internal lock. It comes before `Commits`, so that the holder of that lock never waits for the store.
     Store,
     /// The record of how much of sled's log is durable. It is held while the log is synced.
     Floor,
-    /// The in-memory data that each commit changes: recent states, unwritten batches and cached values.
+    /// The index entries that are not in the store yet, and the count of unsynced commits.
     Commits,
     /// The lock on the copy of the tip (the last committed block) for readers that need nothing else.
     Tip,
     /// The lock on the current set of index runs (files of sorted index entries).
     Runs,
-    /// The cache of Merkle tree leaves.
-    Leaves,
     /// The cache of recent blocks.
     Blocks,
     /// The list of state snapshots, or their reported status.

@@ -68,14 +68,13 @@ pub struct LedgerOptions {
     /// These states are in memory, so fewer are kept if they are too large, and only the tip's is available
     /// after a start.
     pub retain_states: u32,
-    /// Memory for caches, in bytes. Half goes to the store's pages, an eighth to decoded values, and the rest
-    /// to Merkle tree leaves.
+    /// Memory for the state's entries, in bytes. An account takes about 190, and the entries that do not fit are read from the
+    /// store. The store's own cache gets a sixteenth more, up to 32 MiB.
     pub cache_bytes: u64,
-    /// Maximum number of blocks by which the state store may lag behind. At the limit, a commit waits for the
-    /// store.
+    /// Maximum number of blocks by which the indexes in the store may lag behind. At the limit, a commit waits for the store.
     pub lag_heights: u32,
-    /// Maximum size in bytes of the commits that are not in the state store yet. At the limit, a commit waits
-    /// for the store.
+    /// Maximum size in bytes of the index entries that are not in the store yet. Unwritten state entries may take as much, or
+    /// half of `cache_bytes` if that is more. At either limit, a commit waits for the store.
     pub lag_bytes: u64,
     /// The transaction indexes to keep.
     pub index: IndexLevel,
@@ -114,20 +113,12 @@ impl LedgerOptions {
     }
 
     /// Returns the size of the state store's own page cache, in bytes.
-    pub(super) const fn store_cache_bytes(&self) -> u64 {
-        let half = self.cache_bytes / 2;
-        // sled needs room for some pages.
-        if half < MIB { MIB } else { half }
+    #[must_use]
+    pub fn store_cache_bytes(&self) -> u64 {
+        (self.cache_bytes / 16).clamp(MIB, 32 * MIB)
     }
 
-    /// Returns the size of the cache of decoded state values, in bytes.
-    pub(super) fn value_cache_bytes(&self) -> usize {
-        usize::try_from(self.cache_bytes / 8).unwrap_or(usize::MAX)
-    }
-
-    /// Returns the size of the cache of Merkle tree leaves, in bytes. It is three times the value cache,
-    /// because each changed value shares its leaf with about ten others.
-    pub(super) fn leaf_cache_bytes(&self) -> usize {
-        self.value_cache_bytes().saturating_mul(3)
+    pub(super) fn leaves_bytes(&self) -> usize {
+        usize::try_from(self.cache_bytes).unwrap_or(usize::MAX)
     }
 }

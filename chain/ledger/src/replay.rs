@@ -4,27 +4,27 @@ mod initial_state;
 
 use crate::error::{LedgerError, StoreError, damaged, missing_block};
 use crate::index_runs::Writer;
-use crate::journal_records::{self, LongCommit, read_body_of, read_commit_of};
-use crate::options::IndexLevel;
+use crate::journal_records::{self, LongCommit, decode_front, read_body_of, read_commit_of};
+use crate::options::{IndexLevel, LedgerOptions};
 use crate::snapshot::SnapshotCatalog;
-use crate::state_and_index_updates::{BlockPlace, Commit, EpochStart, decoded, pair};
-use crate::store::{Store, StoreCheckpoint, Table, TreeFile, entries};
+use crate::state_and_index_updates::{BlockPlace, Commit, EpochStart, decoded, holding};
+use crate::store::{Store, StoreCheckpoint, Table};
+use crate::stored_state::StoredState;
 use crate::tip::Tip;
 use crate::unwritten_commits::{Batch, Cursor, Slice};
 use quorate_journal::{Journal, Position};
-use quorate_types::block::Block;
-use quorate_types::codec::decode;
+use quorate_types::block::Header;
 use quorate_types::genesis::GenesisState;
 use quorate_types::ids::{BlockHash, Height};
 use quorate_types::injected_bugs::InjectedBug;
-use quorate_types::state::tree::{self, KeyHash, LEAF_KEYS_MAX, LeafSource, Pair, Prefix, RangeSource, Tree};
-use quorate_types::state::{Changes, StateError, StateKey};
-use std::collections::{BTreeMap, BTreeSet};
+use quorate_types::state::tree::Tree;
+use quorate_types::state::{Changes, StateKey};
+use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
-/// Bytes of changes that replay collects before it writes them to the store. A key is written only once per
-/// batch.
+/// Bytes of index entries that replay collects before it writes them to the store. State changes may take as much, or half of
+/// the memory that the leaves get later.
 const REPLAY_BATCH_BYTES: usize = 16 * 1024 * 1024;
 /// The part of a batch of changes that journal replay writes before it advances the merges of index files.
 const REPLAY_SLICE: Slice = Slice { rows: 4_096, run_entries: 4_096 };
@@ -70,8 +70,9 @@ struct Replay<'a> {
     replayed: u64,
     batch: Batch,
     runs: Writer,
-    /// The keys that have changed since the Merkle tree was saved, or `None` if there is no saved tree.
-    touched: Option<BTreeSet<KeyHash>>,
+    state: StoredState,
+    /// The checkpoint from which the replay starts.
+    applied: StoreCheckpoint,
 }
 
 /// Passes the height that replay has reached to `watch`, and fails if that callback cancels the opening.
@@ -83,10 +84,11 @@ fn report_height(watch: ReplayCallback<'_>, height: Height) -> Result<(), Ledger
 pub(super) fn catch_up(
     sources: Sources<'_>,
     store: &dyn Store,
-    level: IndexLevel,
+    options: &LedgerOptions,
     watch: ReplayCallback<'_>,
 ) -> Result<Replayed, LedgerError> {
     let journal = sources.journal;
+    let level = options.index;
     let applied = match store.applied() {
         Some(applied) => applied,
         None => initial_state::begin(sources, store, level, watch)?,
@@ -99,6 +101,12 @@ pub(super) fn catch_up(
     manifest.check(applied.index, applied.height)?;
     let level = level.min(applied.index);
     let applied = StoreCheckpoint { index: level, ..applied };
+    // The saved tree may be older than the stored state.
+    let tree_at = saved.as_ref().map_or(applied, |saved| saved.applied);
+    let mut state =
+        StoredState::new(saved.map(|saved| saved.tree), REPLAY_BATCH_BYTES.max(options.leaves_bytes() / 2));
+    // Verify the leaves that opening reads, so that damage near the parameters is found during replay and not later.
+    READ_FIRST.iter().for_each(|key| state.touch(key.hash()));
     let mut replay = Replay {
         journal,
         store,
@@ -109,26 +117,22 @@ pub(super) fn catch_up(
         replayed: 0,
         batch: Batch::new(applied, Tree::EMPTY, 0),
         runs: Writer::new(store, manifest, level)?,
-        // Verify the leaves that opening reads, so that damage near the parameters is found during replay and
-        // not later.
-        touched: saved.as_ref().map(|_| READ_FIRST.iter().map(StateKey::hash).collect()),
+        state,
+        applied,
     };
-    let from =
-        saved.as_ref().map_or(applied.scan_from, |saved| saved.applied.scan_from.min(applied.scan_from));
-    for entry in journal.scan(from) {
+    for entry in journal.scan(tree_at.scan_from.min(applied.scan_from)) {
         let entry = entry?;
         let undecoded = |error: quorate_types::codec::DecodeError| damaged(replay.tip.height, &error.0);
         match entry.kind {
             journal_records::BODY => {
-                let block: Block = decode(&entry.payload).map_err(undecoded)?;
-                replay.bodies.insert(block.hash(), (block.header.height, entry.position));
+                let header: Header = decode_front(&entry.payload, entry.position)?;
+                replay.bodies.insert(header.hash(), (header.height, entry.position));
             }
             // These records are read through the commit that refers to them, and are ignored without one.
             journal_records::CHANGES => {}
             kind if journal_records::is_commit(kind) => {
                 let found = journal_records::decode_commit(kind, &entry.payload).map_err(undecoded)?;
-                replay.record_changed_keys(saved.as_ref(), &found)?;
-                if found.commit.height > applied.height {
+                if found.commit.height > tree_at.height.min(applied.state_height()) {
                     replay.commit(&found, entry.position)?;
                 }
             }
@@ -138,37 +142,55 @@ pub(super) fn catch_up(
             }
         }
     }
-    replay.write()?;
+    replay.write_indexes()?;
     let tip = replay.tip.height;
     replay.bodies.retain(|_, (height, _)| *height > tip);
-    let (tree, from_kept_tree) = replay.tree(saved)?;
+    let (tree, from_kept_tree) = replay.tree()?;
     let Replay { tip, runs, bodies, replayed, .. } = replay;
     Ok(Replayed { tip, tree, runs, bodies, replayed, from_kept_tree })
 }
 
 impl Replay<'_> {
-    fn record_changed_keys(
-        &mut self,
-        saved: Option<&TreeFile>,
-        found: &LongCommit,
-    ) -> Result<(), LedgerError> {
-        let later = saved.is_some_and(|saved| found.commit.height > saved.applied.height);
-        if let Some(touched) = self.touched.as_mut().filter(|_| later) {
-            touched.extend(found.commit.changes.iter().map(|entry| entry.key.hash()));
-            // `others` reads the part of the commit's state changes that is stored in other journal records.
-            for changes in found.others(&self.journal.reader()) {
-                touched.extend(changes?.iter().map(|entry| entry.key.hash()));
-            }
-        }
-        Ok(())
-    }
-
-    fn set(&mut self, changes: Changes) {
-        let hashes: Vec<_> = changes.iter().map(|entry| entry.key.hash()).collect();
-        self.batch.set(&Arc::new(changes), hashes.into_iter().zip(0..));
-    }
-
+    /// Applies whatever the store or its saved tree lack of a commit.
     fn commit(&mut self, found: &LongCommit, position: Position) -> Result<(), LedgerError> {
+        let height = found.commit.height;
+        if height > self.applied.height {
+            self.index(found, position)?;
+        }
+        // `others` reads the part of the commit's state changes that is stored in other journal records.
+        for changes in found.others(&self.journal.reader()) {
+            self.change(height, &changes?)?;
+        }
+        self.change(height, &found.commit.changes)?;
+        if height <= self.applied.state_height() {
+            return Ok(());
+        }
+        self.replayed += 1;
+        if self.replayed.is_multiple_of(PROGRESS_HEIGHTS) {
+            tracing::info!(height = height.0, "replaying blocks from the journal into the state store");
+        }
+        report_height(self.watch, height)
+    }
+
+    /// Applies state changes. Writing a part of a commit is safe, because the store may hold any data from after its checkpoint.
+    fn change(&mut self, height: Height, changes: &Changes) -> Result<(), LedgerError> {
+        if height > self.applied.state_height() {
+            self.state.apply(changes);
+        } else {
+            changes.iter().for_each(|entry| self.state.touch(entry.key.hash()));
+        }
+        if height > self.applied.height {
+            let holdings = changes.iter().filter_map(|entry| holding(&entry.key, entry.value.is_some()));
+            holdings.for_each(|(key, value)| self.batch.put(key, value));
+        }
+        if self.batch.bytes >= REPLAY_BATCH_BYTES {
+            self.write_indexes()?;
+        }
+        self.state.write_if_full(self.store, &mut || ControlFlow::Continue(()))
+    }
+
+    /// Makes the next commit the tip, and collects its index entries.
+    fn index(&mut self, found: &LongCommit, position: Position) -> Result<(), LedgerError> {
         let commit = &found.commit;
         let block = read_body_of(&self.journal.reader(), commit.block, commit.body)?;
         let header = &block.header;
@@ -182,62 +204,34 @@ impl Replay<'_> {
                 "a committed block in the journal does not follow the previous one",
             ));
         }
-        for changes in found.others(&self.journal.reader()) {
-            self.set(changes?);
-            // Writing part of a commit is safe, because the store may hold any data from after its last
-            // checkpoint.
-            if self.batch.bytes >= REPLAY_BATCH_BYTES {
-                self.write()?;
-            }
-        }
-        self.set(commit.changes.clone());
         let record = commit.as_ref();
         let indexed = Commit { record, position, block: &block };
         self.batch.index(&indexed, indexed.run_entries(self.level));
         self.batch.applied.height = commit.height;
         self.tip = self.tip.after(&block.header, &record);
-        self.replayed += 1;
-        if self.batch.bytes >= REPLAY_BATCH_BYTES {
-            self.write()?;
-        }
-        if self.replayed.is_multiple_of(PROGRESS_HEIGHTS) {
-            tracing::info!(
-                height = commit.height.0,
-                "replaying blocks from the journal into the state store"
-            );
-        }
-        report_height(self.watch, commit.height)
+        Ok(())
     }
 
-    /// Writes the collected batch of replayed changes into the state store, and starts an empty one.
-    fn write(&mut self) -> Result<(), LedgerError> {
+    /// Writes the collected index entries into the store, and starts an empty batch.
+    fn write_indexes(&mut self) -> Result<(), LedgerError> {
         let next = Batch::new(self.batch.applied, Tree::EMPTY, 0);
         let batch = std::mem::replace(&mut self.batch, next);
         write(self.store, &mut self.runs, &batch)
     }
 
-    /// Restores the Merkle tree of the stored state, and checks its root against the tip's certified root.
-    /// Also returns whether the saved tree could be used.
-    fn tree(&mut self, saved: Option<TreeFile>) -> Result<(Tree, bool), LedgerError> {
+    /// Writes the rest of the state, restores its Merkle tree, and checks the root against the tip's certified one. Also returns
+    /// whether the saved tree was used.
+    fn tree(&mut self) -> Result<(Tree, bool), LedgerError> {
+        self.state.write(self.store, &mut || ControlFlow::Continue(()))?;
         let certified = self.tip.result.state_root.0;
-        if let (Some(saved), Some(touched)) = (saved, self.touched.take()) {
-            match saved.tree.refreshed(&StoredLeaves(self.store), touched) {
-                Ok(tree) if tree.root() == certified => return Ok((tree, true)),
-                Ok(_) => {
-                    tracing::warn!(
-                        "the saved Merkle tree does not match the certified state root, so it is rebuilt \
-                         from the state"
-                    )
-                }
-                Err(error) => {
-                    tracing::warn!(
-                        %error,
-                        "cannot update the saved Merkle tree, so it is rebuilt from the state"
-                    )
-                }
-            }
+        match self.state.tree.take() {
+            Some(tree) if tree.root() == certified => return Ok((tree, true)),
+            Some(_) => tracing::warn!(
+                "the saved Merkle tree does not match the certified state root, so it is rebuilt from the state"
+            ),
+            None => {}
         }
-        let tree = Tree::try_build(pairs_below(self.store, &Prefix::ROOT)).map_err(StateError::from)?;
+        let tree = self.state.tree(self.store)?;
         if tree.root() == certified || InjectedBug::VoteBeforeRootFits.is_injected() {
             Ok((tree, false))
         } else {
@@ -313,7 +307,12 @@ pub(super) fn reindex(
 ) -> Result<(), LedgerError> {
     tracing::info!(%level, heights = tip.0, "building the indexes from the journal");
     let batch = |height| {
-        let applied = StoreCheckpoint { height: Height(height), scan_from: journal.first(), index: level };
+        let applied = StoreCheckpoint {
+            height: Height(height),
+            scan_from: journal.first(),
+            index: level,
+            state_lag: 0,
+        };
         Batch::new(applied, Tree::EMPTY, 0)
     };
     let mut next = batch(0);
@@ -335,30 +334,4 @@ pub(super) fn reindex(
         }
     }
     Ok(())
-}
-
-/// A source of Merkle tree leaves that reads the store directly. It is valid only while nothing else writes.
-pub(super) struct StoredLeaves<'a>(pub(super) &'a dyn Store);
-
-impl LeafSource for StoredLeaves<'_> {
-    fn leaf(&self, prefix: &Prefix) -> Result<Vec<Pair>, tree::Error> {
-        // Reading one pair more than a leaf can hold reveals a store that does not match the tree.
-        pairs_below(self.0, prefix).take(LEAF_KEYS_MAX + 1).collect()
-    }
-}
-
-impl RangeSource for StoredLeaves<'_> {
-    fn pairs_below(&self, prefix: &Prefix) -> Result<Vec<Pair>, tree::Error> {
-        pairs_below(self.0, prefix).collect()
-    }
-}
-
-/// Iterates over the key hashes and value hashes of the stored entries under a prefix, in key order.
-pub(super) fn pairs_below<'a>(
-    store: &'a dyn Store,
-    prefix: &Prefix,
-) -> impl Iterator<Item = Result<Pair, tree::Error>> + 'a {
-    let (first, last) = prefix.range();
-    entries(store, Table::State, &first.0, &last.0)
-        .map(|entry| entry.and_then(|(key, entry)| pair(&key, &entry)).map_err(tree::Error::source))
 }

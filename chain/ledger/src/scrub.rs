@@ -15,7 +15,6 @@ use crate::error::{LedgerError, damaged};
 use crate::journal_records::{CommitRecord, read_body, read_commit};
 use crate::locks::{Mutex, Rank};
 use crate::shared::Shared;
-use crate::shared::leaves::Leaves;
 use crate::state_and_index_updates::BlockPlace;
 use crate::store::SCRUB_POSITION;
 use position::{Place, Position};
@@ -23,8 +22,7 @@ use quorate_journal as journal;
 use quorate_types::block::{Block, transactions_root};
 use quorate_types::ids::Height;
 use quorate_types::receipt::receipts_root;
-use quorate_types::state::StateError;
-use quorate_types::state::tree::{self, KeyHash, LeafSource, Pair, Prefix};
+use quorate_types::state::tree::KeyHash;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::mpsc::Receiver;
@@ -65,16 +63,6 @@ pub(super) struct Scrub {
     status: Mutex<ScrubStatus>,
     /// The file that keeps the position across a restart, if the store has a directory.
     file: Option<PathBuf>,
-}
-
-/// A source of Merkle tree leaves that bypasses the leaf cache, so that it reads what the store and the
-/// unwritten commits really hold.
-struct UncachedLeaves<'a>(Leaves<'a>);
-
-impl LeafSource for UncachedLeaves<'_> {
-    fn leaf(&self, prefix: &Prefix) -> Result<Vec<Pair>, tree::Error> {
-        self.0.leaf(prefix)
-    }
 }
 
 impl Scrub {
@@ -121,7 +109,7 @@ impl Scrub {
                 indexes::check_epochs(&self.shared)
             }
             Place::Leaf(from) => {
-                let next = self.check_leaf(&KeyHash(from))?;
+                let next = self.shared.check_leaf(&KeyHash(from))?;
                 position.place = next.map_or(Place::Block(catalog.first()), |next| Place::Leaf(next.0));
                 indexes::check_holdings(&self.shared, KeyHash(from), next)
             }
@@ -170,28 +158,6 @@ impl Scrub {
         }
     }
 
-    /// Checks the first Merkle tree leaf at or above a key hash. Returns the hash at which to continue, or
-    /// `None` at the end.
-    pub(super) fn check_leaf(&self, from: &KeyHash) -> Result<Option<KeyHash>, LedgerError> {
-        let (height, tree) = {
-            let inner = self.shared.inner();
-            let past = inner.history.at(inner.history.last())?;
-            (past.tip.height, past.tree.clone())
-        };
-        let Some(prefix) = tree.leaf_from(from) else { return Ok(None) };
-        let bare = UncachedLeaves(Leaves { shared: &self.shared, height: Some(height) });
-        if let Err(error) = tree.leaf(&bare, &prefix) {
-            if self.shared.inner().history.at(height).is_err() {
-                // The height is no longer retained, so check the same leaf again at a later one.
-                return Ok(Some(*from));
-            }
-            let error = LedgerError::State(StateError::from(error));
-            self.handle_error(&error);
-            return Err(error);
-        }
-        Ok(prefix.range().1.successor())
-    }
-
     /// Reads a block and its commit record, and checks that their hashes match. It verifies no signature.
     pub(super) fn read_whole(
         &self,
@@ -218,8 +184,6 @@ impl Scrub {
     fn handle_error(&self, error: &LedgerError) {
         match error {
             _ if error.is_temporary_shortage() => {}
-            // Commits have overtaken a read of the state.
-            LedgerError::Pruned { .. } => {}
             LedgerError::Journal(error) if error.is_damage() => {}
             // The block is not pruned, so the journal has lost its first segments.
             LedgerError::Journal(journal::Error::Pruned { position, .. }) => {

@@ -15,6 +15,7 @@ mod lookups;
 mod memory;
 mod opening;
 mod overlays;
+mod passes;
 mod retention;
 mod sent;
 mod storage;

@@ -1,5 +1,5 @@
-//! The *tail* holds the commits that are in the journal and visible to readers, but not yet in the state
-//! store. They are written to the store in the background, in slices.
+//! The *tail* holds the index entries of the commits that are in the journal and visible to readers, but not yet in the store.
+//! They are written to the store in the background, in slices.
 //!
 //! ```text
 //!   commit ──► active ──seal──► sealed ──slices──► store
@@ -13,48 +13,17 @@ mod index_rows;
 
 use crate::error::StoreError;
 use crate::index_runs::Writer;
-use crate::state_and_index_updates::{
-    Commit, IndexKey, RunKey, RunValue, holding, index_entries, state_entry,
-};
-use crate::store::{Index, Store, StoreCheckpoint, Table};
+use crate::state_and_index_updates::{Commit, IndexKey, RunKey, RunValue, index_entries};
+use crate::store::{Index, Store, StoreCheckpoint};
 use index_rows::{IndexRows, Row, WrittenRows};
-use quorate_types::state::tree::{KeyHash, Tree};
-use quorate_types::state::{Changes, Entry, StateKey, StateValue};
+use quorate_types::state::tree::Tree;
 use std::collections::BTreeMap;
 use std::ops::Bound;
-use std::sync::Arc;
 
-/// Estimated memory that a batch of unwritten commits uses to track one state entry, in bytes.
-const STATE_BYTES: usize = 64;
 /// Estimated memory of an index entry in addition to its key and value, in bytes.
 const INDEX_BYTES: usize = 160;
 
-/// A reference to one changed state entry, as the shared list of its block's changes and an index into that
-/// list.
-struct ChangeRef(Arc<Changes>, u32);
-
-impl ChangeRef {
-    fn entry(&self) -> &Entry {
-        &self.0[self.1 as usize]
-    }
-}
-
-/// Estimates the memory of a state entry, in bytes.
-pub(super) fn weight(entry: &Entry) -> usize {
-    let heap_bytes = match &entry.value {
-        None | Some(StateValue::Seated(_) | StateValue::Balance(_)) => 0,
-        Some(StateValue::Account(account)) => size_of_val(&*account.keys),
-        // The encoded size is an upper bound for the heap memory.
-        Some(value) => borsh::object_length(value).unwrap_or(0),
-    };
-    let name = match &entry.key {
-        StateKey::Data(_, key) | StateKey::DataValue(_, key) => key.len(),
-        _ => 0,
-    };
-    size_of::<Entry>() + heap_bytes + name
-}
-
-/// The state and index entries that consecutive commits write to the store, as absolute values.
+/// The index entries that consecutive commits write to the store, as absolute values.
 pub(super) struct Batch {
     /// The checkpoint (height and journal position) that the state store reaches once this whole batch of
     /// commits is written.
@@ -66,7 +35,6 @@ pub(super) struct Batch {
     /// Number of commits in the batch.
     pub(super) heights: u32,
     pub(super) bytes: usize,
-    state: BTreeMap<KeyHash, ChangeRef>,
     index: BTreeMap<IndexKey, Option<Vec<u8>>>,
     runs: IndexRows,
 }
@@ -86,7 +54,6 @@ pub(super) struct Slice {
 pub(super) enum Cursor {
     #[default]
     Start,
-    State(KeyHash),
     Index(IndexKey),
     Runs(WrittenRows),
 }
@@ -99,7 +66,6 @@ impl Batch {
             journal_bytes,
             heights: 0,
             bytes: 0,
-            state: BTreeMap::new(),
             index: BTreeMap::new(),
             runs: IndexRows::default(),
         }
@@ -107,22 +73,11 @@ impl Batch {
 
     /// Whether there is nothing to write.
     pub(super) fn is_empty(&self) -> bool {
-        self.state.is_empty() && self.index.is_empty() && self.runs.is_empty()
-    }
-
-    /// Adds all or part of a block's state changes, and the resulting updates of the index of each account's
-    /// assets. `places` gives each key's hash and its index in `changes`, preferably sorted by hash.
-    pub(super) fn set(&mut self, changes: &Arc<Changes>, places: impl IntoIterator<Item = (KeyHash, u32)>) {
-        // Count all changes, because a reference to one keeps all of them in memory.
-        self.bytes += changes.iter().map(|entry| STATE_BYTES + weight(entry)).sum::<usize>();
-        let changed = places.into_iter().map(|(hash, place)| (hash, ChangeRef(Arc::clone(changes), place)));
-        self.state.extend(changed);
-        let holdings = changes.iter().filter_map(|entry| holding(&entry.key, entry.value.is_some()));
-        holdings.for_each(|(key, value)| self.put(key, value));
+        self.index.is_empty() && self.runs.is_empty()
     }
 
     /// Sets an entry of an index.
-    fn put(&mut self, key: IndexKey, value: Option<Vec<u8>>) {
+    pub(super) fn put(&mut self, key: IndexKey, value: Option<Vec<u8>>) {
         let bytes = key.1.len() + value.as_ref().map_or(0, Vec::len);
         if self.index.insert(key, value).is_none() {
             self.bytes += INDEX_BYTES + bytes;
@@ -142,18 +97,6 @@ impl Batch {
         self.bytes += size_of_val(&*rows);
         self.runs.add(rows);
         self.heights += 1;
-    }
-
-    pub(super) fn state(&self, hash: &KeyHash) -> Option<&Entry> {
-        self.state.get(hash).map(ChangeRef::entry)
-    }
-
-    pub(super) fn state_range(
-        &self,
-        first: &KeyHash,
-        last: &KeyHash,
-    ) -> impl Iterator<Item = (&KeyHash, &Entry)> {
-        self.entries((Bound::Included(*first), Bound::Included(*last)))
     }
 
     pub(super) fn indexed(&self, key: &IndexKey) -> Option<&Option<Vec<u8>>> {
@@ -178,10 +121,6 @@ impl Batch {
         self.runs.latest(first, last).map(|row| row.key.as_slice())
     }
 
-    fn entries(&self, range: (Bound<KeyHash>, Bound<KeyHash>)) -> impl Iterator<Item = (&KeyHash, &Entry)> {
-        self.state.range(range).map(|(hash, changed)| (hash, changed.entry()))
-    }
-
     /// Writes the next part of this batch of commits to the store, and returns whether the batch and its
     /// index files are complete.
     pub(super) fn write(
@@ -192,18 +131,6 @@ impl Batch {
         slice: Slice,
     ) -> Result<bool, StoreError> {
         let mut left = slice.rows;
-        if matches!(at, Cursor::Start | Cursor::State(_)) {
-            let from = match at {
-                Cursor::State(hash) => Bound::Excluded(*hash),
-                _ => Bound::Unbounded,
-            };
-            for (hash, Entry { key, value }) in self.entries((from, Bound::Unbounded)).take(left) {
-                let entry = value.as_ref().map(|value| state_entry(key, value));
-                store.set(Table::State, &hash.0, entry.as_deref())?;
-                *at = Cursor::State(*hash);
-                left -= 1;
-            }
-        }
         if !matches!(at, Cursor::Runs(_)) {
             let from = match at {
                 Cursor::Index(key) => Bound::Excluded(key.clone()),

@@ -1,8 +1,10 @@
-//! Writes committed blocks into the state store in the background, in small slices. Between
-//! slices, it merges index files, rebuilds damaged ones, and looks for deleted files.
+//! Writes committed blocks into the store in the background, in small slices. Between slices, it merges index files, rebuilds
+//! damaged ones, and looks for deleted files.
 //!
-//! New commits collect in the `active` batch. *Sealing* closes that batch, which is then written as the `sealed` one.
+//! The index entries of new commits collect in the `active` batch. *Sealing* closes that batch, which is then written as the
+//! `sealed` one. The state is written in passes (`checkpoints.rs`).
 
+mod checkpoints;
 mod index_repair;
 
 use crate::background::{Urgency, sleep_time};
@@ -10,12 +12,13 @@ use crate::error::{LedgerError, StoreError};
 use crate::index_runs::Writer;
 use crate::locks::{Mutex, Rank};
 use crate::shared::Shared;
-use crate::store::{Table, TreeFile, guarded};
+use crate::store::{Table, guarded};
 use crate::unwritten_commits::{Batch, Cursor, Slice};
+use checkpoints::{CHECKPOINT_HEIGHTS, PASS_AT_PERCENT, PASS_ENTRIES, Progress};
 use index_repair::IndexRepair;
 use quorate_types::Height;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
 /// The size of one step of writing commits to the state store, which takes about a millisecond.
@@ -24,7 +27,7 @@ const SLICE: Slice = Slice { rows: 128, run_entries: 2_048 };
 /// disk and the CPU to other work.
 const PAUSE: Duration = Duration::from_millis(1);
 /// The time for which a batch waits for more commits before it is written to the state store. Larger batches
-/// write a frequently changed entry only once, and create fewer index files to merge.
+/// create fewer index files to merge.
 const LINGER: Duration = Duration::from_secs(2);
 /// The shortest time between two searches for a damaged index file that can be rebuilt.
 const REPAIR_POLL: Duration = Duration::from_secs(1);
@@ -32,35 +35,22 @@ const REPAIR_POLL: Duration = Duration::from_secs(1);
 const FILES_POLL: Duration = Duration::from_secs(3);
 /// While commits wait to be written, they get this multiple of the time that the rebuild of an index file gets.
 const REPAIR_PAUSE_FACTOR: u32 = 4;
-/// Default number of blocks after which a checkpoint (a sync) of the state store is due.
-pub(super) const CHECKPOINT_HEIGHTS: u64 = 2_000;
-/// Journal bytes after which a checkpoint (a sync) of the state store is due.
-pub(super) const CHECKPOINT_BYTES: u64 = 64 * 1024 * 1024;
-/// A checkpoint of the state store also saves the Merkle tree if its file is at most this many bytes, or at
-/// most the bytes committed since the tree was last saved.
-const TREE_FILE_BYTES: u64 = 1024 * 1024;
-/// Approximate bytes per key in the Merkle tree's file. A leaf takes 33 bytes, and is about a third full.
-const TREE_KEY_BYTES: u64 = 4;
 
 /// The next task of the background thread that writes the state store.
 enum Work {
     /// Write a small part of a batch of commits to the state store.
     Write,
-    /// Advance the merges of index files by one small step, while the next batch of commits still grows.
+    /// Advance the merges of index files and the pass over the state, while the next batch of commits still grows.
     Merge,
 }
 
 /// The state of writing into the store. Only the holder of its lock may write.
-#[derive(Debug)]
 struct WriteState {
     /// The position up to which the current batch of commits has been written.
     at: Cursor,
     runs: Writer,
     repair: IndexRepair,
-    /// Height and journal bytes of the state store's last checkpoint.
-    checkpointed: (u64, u64),
-    /// The count of committed journal bytes when the Merkle tree was last saved.
-    tree_at: Option<u64>,
+    progress: Progress,
 }
 
 /// Writes committed blocks into the state store. The background thread or any caller can do the work, one at
@@ -72,21 +62,28 @@ pub(super) struct WriteBehind {
     shared: Arc<Shared>,
     /// Whether index files are to be merged or removed.
     merging: AtomicBool,
+    /// Whether a pass over the state is running or should begin.
+    passing: AtomicBool,
+    /// The memory of the unwritten state entries when the last commit was admitted.
+    admitted_at_bytes: AtomicUsize,
     closing: AtomicBool,
     /// The number of blocks after which a checkpoint is due.
     pub(super) checkpoint_heights: AtomicU64,
 }
 
 impl WriteBehind {
-    /// Creates the background writer of the state store, which writes index files through `runs`.
-    pub(super) fn new(shared: Arc<Shared>, runs: Writer) -> Self {
+    /// Creates the background writer of the state store, which writes index files through `runs`. `stored` is an empty batch
+    /// that describes the store's checkpoint.
+    pub(super) fn new(shared: Arc<Shared>, runs: Writer, stored: Batch) -> Self {
         let merging = AtomicBool::new(runs.is_busy());
         let repair = IndexRepair::default();
-        let state = WriteState { at: Cursor::Start, runs, repair, checkpointed: (0, 0), tree_at: None };
+        let state = WriteState { at: Cursor::Start, runs, repair, progress: Progress::new(stored) };
         Self {
             write_state: Mutex::new(Rank::WriteState, state),
             shared,
             merging,
+            passing: AtomicBool::new(false),
+            admitted_at_bytes: AtomicUsize::new(0),
             closing: AtomicBool::new(false),
             checkpoint_heights: AtomicU64::new(CHECKPOINT_HEIGHTS),
         }
@@ -101,8 +98,9 @@ impl WriteBehind {
     /// files. Returns whether work remains.
     pub(super) fn write_slice(&self, max: usize) -> Result<bool, LedgerError> {
         let is_writing = self.write(Slice { rows: max, run_entries: max })?;
+        let is_passing = self.advance_state(max, false)?;
         let is_repairing = self.repair(max)?;
-        Ok(is_writing || is_repairing)
+        Ok(is_writing || is_passing || is_repairing)
     }
 
     /// Advances the rebuild of a damaged index file by about `max` entries. Returns `false` if none could advance.
@@ -134,20 +132,13 @@ impl WriteBehind {
             return Ok(true);
         }
         write_state.at = Cursor::Start;
+        write_state.progress.indexed = Batch::new(batch.applied, batch.tree.clone(), batch.journal_bytes);
         let more = {
             let mut inner = self.shared.inner();
             inner.sealed = None;
             merges || inner.active.is_some()
         };
         self.shared.room.notify_all();
-        let (height, bytes) = write_state.checkpointed;
-        let interval = self.checkpoint_heights.load(Ordering::Relaxed);
-        let due = batch.applied.height.0 >= height.saturating_add(interval)
-            || batch.journal_bytes >= bytes + CHECKPOINT_BYTES
-            || write_state.runs.is_checkpoint_due();
-        if due {
-            self.checkpoint_at(&mut write_state, &batch)?;
-        }
         Ok(more)
     }
 
@@ -179,31 +170,13 @@ impl WriteBehind {
         self.merge(&mut write_state, SLICE.run_entries).map(|_| false)
     }
 
-    /// Takes a checkpoint of the state store at a batch of commits that has been written completely, and
-    /// saves the Merkle tree if that is due.
-    fn checkpoint_at(&self, write_state: &mut WriteState, batch: &Batch) -> Result<(), LedgerError> {
-        let bytes = batch.tree.len().saturating_mul(TREE_KEY_BYTES);
-        let since = write_state.tree_at.map_or(u64::MAX, |at| batch.journal_bytes - at);
-        let tree = (bytes <= since.max(TREE_FILE_BYTES))
-            .then_some(TreeFile { applied: batch.applied, tree: batch.tree.clone() });
-        self.run_or_stop(|| {
-            write_state.runs.checkpoint(self.shared.store.as_ref(), batch.applied)?;
-            tree.as_ref().map_or(Ok(()), |tree| self.shared.store.save_tree(tree))
-        })?;
-        write_state.checkpointed = (batch.applied.height.0, batch.journal_bytes);
-        if tree.is_some() {
-            write_state.tree_at = Some(batch.journal_bytes);
-        }
-        Ok(())
-    }
-
-    /// Writes all pending batches of commits to the state store and takes a checkpoint. `current` is an empty
+    /// Writes all pending batches of commits, and the state for at most `time`, and takes a checkpoint. `current` is an empty
     /// batch that describes the tip.
-    pub(super) fn checkpoint(&self, current: Batch) -> Result<(), LedgerError> {
+    pub(super) fn checkpoint(&self, current: Batch, time: Duration) -> Result<(), LedgerError> {
         while self.shared.inner().batches().next().is_some() {
             self.write(SLICE)?;
         }
-        self.checkpoint_at(&mut self.write_state.lock(), &current)
+        self.checkpoint_at_tip(current, time)
     }
 
     /// Blocks until the unwritten commits leave room for another one. Without a background thread, it writes
@@ -211,21 +184,34 @@ impl WriteBehind {
     pub(super) fn make_room(&self) -> Result<(), LedgerError> {
         loop {
             self.shared.check()?;
+            let unwritten_percent = self.shared.unwritten_percent();
+            let unwritten_bytes = self.shared.state.read().leaves.unwritten_bytes();
             let mut inner = self.shared.inner();
-            if !inner.is_full(&self.shared.options) {
-                return Ok(());
+            if unwritten_percent >= PASS_AT_PERCENT {
+                self.passing.store(true, Ordering::Relaxed);
+                self.shared.work.notify_all();
             }
-            if inner.sealed.is_none() {
+            if inner.is_full(&self.shared.options) && inner.sealed.is_none() {
                 inner.seal();
                 self.shared.work.notify_all();
+            }
+            let is_tail_full = inner.is_full(&self.shared.options);
+            // The limit can fall suddenly. Commits then slow down to the pace of the pass, and do not wait for all of it.
+            let is_shrinking = unwritten_bytes < self.admitted_at_bytes.load(Ordering::Relaxed);
+            if !is_tail_full && (unwritten_percent < 100 || is_shrinking) {
+                self.admitted_at_bytes.store(unwritten_bytes, Ordering::Relaxed);
                 return Ok(());
             }
             if self.shared.options.background {
-                drop(inner.wait_timeout(&self.shared.room, LINGER));
-            } else {
-                drop(inner);
+                // The state may have been written since it was measured, and then no signal comes.
+                drop(inner.wait_timeout(&self.shared.room, if is_tail_full { LINGER } else { PAUSE }));
+                continue;
+            }
+            drop(inner);
+            if is_tail_full {
                 self.write(SLICE)?;
             }
+            self.advance_state(PASS_ENTRIES, false)?;
         }
     }
 
@@ -237,7 +223,7 @@ impl WriteBehind {
             if inner.sealed.is_some() || inner.is_full(&self.shared.options) {
                 return Some(Work::Write);
             }
-            if is_repairing || self.merging.load(Ordering::Relaxed) {
+            if is_repairing || self.merging.load(Ordering::Relaxed) || self.passing.load(Ordering::Relaxed) {
                 return Some(Work::Merge);
             }
             let (next, is_over) = inner.wait_timeout(&self.shared.work, LINGER);
@@ -272,8 +258,12 @@ impl WriteBehind {
             };
             // The failed call has already recorded the error and stopped the ledger.
             let Ok(_) = done else { break };
+            let Ok(is_passing) = self.advance_state(PASS_ENTRIES, self.shared.is_idle_for(LINGER)) else {
+                break;
+            };
             if Instant::now() >= files_at {
                 self.shared.look_for_deleted_files();
+                self.shared.measure_disk();
                 files_at = Instant::now() + FILES_POLL;
             }
             let began = Instant::now();
@@ -288,10 +278,10 @@ impl WriteBehind {
                 repair_at = Instant::now() + pause;
             }
             // Each write advances the merges faster than it adds to them, so a further step is never urgent.
-            let is_optional = matches!(work, Work::Merge) && !is_repairing;
+            let is_optional = matches!(work, Work::Merge) && !is_repairing && !is_passing;
             let rest = is_optional
                 .then(|| sleep_time(step_began.elapsed().min(PAUSE), Urgency::OnTime, self.shared.is_idle()));
-            if !self.shared.inner().is_full(&self.shared.options) {
+            if self.shared.unwritten_percent() < 100 && !self.shared.inner().is_full(&self.shared.options) {
                 std::thread::sleep(rest.unwrap_or_default().max(PAUSE));
             }
         }

@@ -16,7 +16,6 @@ mod gossip;
 mod grown;
 mod history;
 mod latencies;
-mod ledger;
 mod lone;
 mod long_chain;
 #[allow(dead_code, reason = "it uses only parts of the modules that it shares with the tests")]
@@ -64,8 +63,6 @@ enum Command {
     Grown(grown::Arguments),
     /// Time the API for lists and history. Pass the same sizes to every run in a directory.
     History(history::Arguments),
-    /// Time each part of the ledger, in µs per transaction on one core.
-    Ledger(ledger::Options),
     /// Time one transfer at a time on a running devnet.
     Lone(lone::Arguments),
     /// Create the directory of an observer whose ledger holds many blocks.
@@ -92,7 +89,6 @@ fn main() -> Outcome<()> {
         Command::Gossip(arguments) => gossip::run(&arguments)?,
         Command::Grown(arguments) => grown::run(&arguments)?,
         Command::History(arguments) => history::run(&arguments),
-        Command::Ledger(arguments) => ledger::run(&arguments),
         Command::Lone(arguments) => lone::run(&arguments)?,
         Command::LongChain(arguments) => long_chain::run(&arguments)?,
         Command::PrivateData(arguments) => private_data::run(&arguments),

@@ -37,7 +37,7 @@ fn per_key(total: Duration) -> f64 {
 }
 
 pub(crate) fn run() -> Outcome<()> {
-    println!("keys      build ms  stored µs/key  loaded µs/key  evict µs/key  prove µs  proof bytes");
+    println!("keys      build ms  stored µs/key  loaded µs/key  prove µs  proof bytes");
     for keys in [200_000, 1_000_000] {
         let mut sorted: Vec<Pair> = (0..keys).map(pair).collect();
         sorted.sort_unstable();
@@ -48,18 +48,13 @@ pub(crate) fn run() -> Outcome<()> {
 
         let mut stored = Duration::ZERO;
         let mut loaded = Duration::ZERO;
-        let mut evicted = Duration::ZERO;
         let all = (0..keys).map(|i| (pair(i).0, Some(ValueHash([0; 32])))).collect();
         let mut warm = base.update(&store, &all)?;
         for round in 1..=ROUNDS {
             let changes = block(round, keys);
             let start = Instant::now();
-            let next = base.update(&store, &changes)?;
+            base.update(&store, &changes)?;
             stored += start.elapsed();
-            let start = Instant::now();
-            let given_back = next.evict(&next, changes.keys().copied());
-            evicted += start.elapsed();
-            assert_eq!(given_back.root(), next.root());
             let start = Instant::now();
             warm = warm.update(&store, &changes)?;
             loaded += start.elapsed();
@@ -70,11 +65,10 @@ pub(crate) fn run() -> Outcome<()> {
             bytes += encode(&base.prove(&store, &pair(i).0)?).len() as u64;
         }
         println!(
-            "{keys:<9} {:<9.1} {:<14.2} {:<14.2} {:<13.2} {:<9.2} {}",
+            "{keys:<9} {:<9.1} {:<14.2} {:<14.2} {:<9.2} {}",
             build.as_secs_f64() * 1e3,
             per_key(stored),
             per_key(loaded),
-            per_key(evicted),
             start.elapsed().as_secs_f64() * 1e6 / UPDATES as f64,
             bytes / UPDATES,
         );

@@ -5,13 +5,15 @@ use crate::simulated_host::{Loss, kill_at, lose_power, simulated, start, sync_di
 use quorate_ledger::tools::{self, VerifyOptions};
 use quorate_ledger::{NativeExecutor, SledStore, Store, Table, move_runs_to_table};
 use quorate_tests::damage::{Folder, Story, small_ledger};
+use quorate_types::codec::encode;
 use std::fs;
 use std::ops::ControlFlow;
 use std::path::Path;
 use std::sync::Arc;
+use std::time::Duration;
 
-/// Returns a data directory whose sorted index segments (runs) are rows in the sled database instead of
-/// files, as release 0.4.0 wrote them.
+/// Returns a data directory with everything that earlier releases kept in the sled database: index runs as in release 0.4.0,
+/// and the state in rows and in a log as in 0.6.0.
 fn old_directory() -> (Story, Folder) {
     let (story, options) = small_ledger().unwrap();
     let data = tempfile::tempdir().unwrap();
@@ -20,11 +22,44 @@ fn old_directory() -> (Story, Folder) {
     opened.ledger.checkpoint().unwrap();
     drop(opened);
     move_runs_to_table(&open_store(data.path())).unwrap();
+    move_state_out_of_pages(data.path());
     let applied = data.path().join("state/applied");
     let note = fs::read(&applied).unwrap();
-    let old = note[..note.len() - blake3::OUT_LEN].strip_suffix(b"files").unwrap();
+    let markers = [&b"compact"[..], &[0; 8], b"files"].concat();
+    let old =
+        &[note[..note.len() - blake3::OUT_LEN].strip_suffix(&markers[..]).unwrap(), b"logged"].concat()[..];
     fs::write(&applied, [old, blake3::hash(old).as_bytes()].concat()).unwrap();
     (story, Folder::load(data.path()).unwrap())
+}
+
+/// Moves half of the state's entries into rows of their own, and the others into the log of changes.
+fn move_state_out_of_pages(data: &Path) {
+    let sealed = |key: &[u8], value: &[u8]| {
+        let covered = [&b"state\0"[..], &(key.len() as u64).to_le_bytes(), key, value].concat();
+        [value, &blake3::hash(&covered).as_bytes()[..8]].concat()
+    };
+    let entries = open_store(data).range(Table::State, &[], &[u8::MAX; 32], usize::MAX).unwrap();
+    let (rows, logged) = entries.split_at(entries.len() / 2);
+    let open = || sled::Config::new().path(data.join("state/sled")).flush_every_ms(None).open().ok();
+    // A thread of the closed store can hold its lock for a moment.
+    let database = (0..1_000)
+        .find_map(|_| {
+            open().or_else(|| {
+                std::thread::sleep(Duration::from_millis(10));
+                None
+            })
+        })
+        .unwrap();
+    let table = |name| database.open_tree(name).unwrap();
+    table("pages").clear().unwrap();
+    for (key, value) in rows {
+        table("state").insert(key, sealed(key, value)).unwrap();
+    }
+    for ((key, value), number) in logged.iter().zip((0_u64..).map(u64::to_be_bytes)) {
+        let row = encode(&((0_u64, 0_u64, 0_u8), key, 1_u8, value));
+        table("changes").insert(number, sealed(&number, &row)).unwrap();
+    }
+    database.flush().unwrap();
 }
 
 fn open_store(data: &Path) -> SledStore {

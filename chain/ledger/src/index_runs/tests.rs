@@ -83,6 +83,7 @@ impl Rig {
             height: Height(self.tip),
             scan_from: Default::default(),
             index: IndexLevel::Full,
+            state_lag: 0,
         };
         self.writer.checkpoint(&self.store, applied).unwrap();
     }

@@ -10,27 +10,23 @@ use crate::executor::ParentState;
 use crate::file_io::remove_directory;
 use crate::journal_records::read_commit_of;
 use crate::reader::Reader;
-use crate::replay::{StoredLeaves, pairs_below};
 use crate::shared::Shared;
 use crate::snapshot::{Snapshot, Throttle, pause_or_cancel};
 use crate::state_and_index_updates::{state_entry, state_value};
 use crate::store::{SledStore, Store, Table};
+use crate::stored_state::StoredState;
 use quorate_types::block::{Block, BlockResult};
 use quorate_types::genesis::GenesisState;
 use quorate_types::ids::{ChainId, Height, ResultHash, StateRoot};
 use quorate_types::receipt::receipts_root;
 use quorate_types::service::{ServiceId, Services};
-use quorate_types::state::tree::{KeyHash, Prefix, Tree};
 use quorate_types::state::{Changes, StateError, StateKey, StateReader, StateValue};
-use std::collections::BTreeMap;
 use std::path::Path;
 
 /// Size of the temporary store's cache, in bytes.
 const CACHE_BYTES: u64 = 8 * 1024 * 1024;
 /// Bytes of changes that are collected before they are written. A key is written only once per batch.
 const BATCH_BYTES: usize = 8 * 1024 * 1024;
-/// Estimated memory of a collected change in addition to its value, in bytes.
-const CHANGE_BYTES: usize = 96;
 
 /// Executes old blocks, which is fastest in ascending order of height. Dropping it deletes the temporary store.
 pub(super) struct PastStates<'a> {
@@ -105,14 +101,7 @@ impl<'a> PastStates<'a> {
         remove_directory(self.directory)?;
         let store =
             SledStore::try_open(self.directory, CACHE_BYTES).map_err(|why| why.into_error(self.directory))?;
-        Ok(State {
-            chain: self.shared.chain,
-            store,
-            height,
-            batch: BTreeMap::new(),
-            batch_bytes: 0,
-            tree: None,
-        })
+        Ok(State { chain: self.shared.chain, store, height, stored: StoredState::new(None, BATCH_BYTES) })
     }
 }
 
@@ -138,17 +127,14 @@ struct State {
     chain: ChainId,
     store: SledStore,
     height: Height,
-    /// The entries that are not in the store yet. `None` removes an entry.
-    batch: BTreeMap<KeyHash, Option<Vec<u8>>>,
-    batch_bytes: usize,
-    /// The Merkle tree of the store's entries, from the first execution on.
-    tree: Option<Tree>,
+    stored: StoredState,
 }
 
 impl State {
     fn with_genesis(mut self, genesis: &GenesisState, pace: Throttle<'_>) -> Result<Self, Obstacle> {
         for (key, value) in &genesis.entries {
-            self.set(key.hash(), Some(state_entry(key, value)), pace)?;
+            self.stored.set(key.hash(), Some(state_entry(key, value)));
+            self.stored.write_if_full(&self.store, pace)?;
         }
         Ok(self)
     }
@@ -162,8 +148,9 @@ impl State {
         let file = snapshot.mark_if_damaged(shared.catalog.file(snapshot))?;
         for row in snapshot.mark_if_damaged(file.table())? {
             for item in snapshot.mark_if_damaged(file.items(&row))? {
-                self.set(item.pair.0, Some(item.bytes), pace)?;
+                self.stored.set(item.pair.0, Some(item.bytes));
             }
+            self.stored.write_if_full(&self.store, pace)?;
         }
         Ok(self)
     }
@@ -177,14 +164,15 @@ impl State {
         let found = found.ok_or(Obstacle::NoState(height))?;
         let others: Vec<Changes> = found.others(&shared.journal).collect::<Result<_, _>>()?;
         for changes in others.iter().chain([&found.commit.changes]) {
-            self.apply(changes, pace)?;
+            self.stored.apply(changes);
+            self.stored.write_if_full(&self.store, pace)?;
         }
         self.height = height;
         Ok(())
     }
 
     fn execute(&mut self, reader: &Reader, block: &Block, pace: Throttle<'_>) -> Result<Outcome, Obstacle> {
-        self.write(pace)?;
+        self.stored.write(&self.store, pace)?;
         // A chain can name a service (custom logic) only from protocol version 4 on.
         if block.header.version >= 4 {
             check_service(&*self, reader.executor().services(), block.header.height)?;
@@ -192,47 +180,16 @@ impl State {
         let parameters = self.parameters()?;
         let executed =
             reader.executor().execute(&ParentState::new(&*self, &parameters, self.chain), block)?;
-        self.apply(&executed.changes, pace)?;
-        self.write(pace)?;
+        self.stored.apply(&executed.changes);
+        self.stored.write(&self.store, pace)?;
         self.height = block.header.height;
-        let build = || Tree::try_build(pairs_below(&self.store, &Prefix::ROOT));
-        let tree = self.tree.clone().map_or_else(build, Ok).map_err(StateError::from)?;
         let next = reader.validators_at(self.height.next())?.ok_or(Obstacle::NoState(self.height))?;
         let result = BlockResult {
-            state_root: StateRoot(self.tree.insert(tree).root()),
+            state_root: StateRoot(self.stored.tree(&self.store)?.root()),
             receipts_root: receipts_root(&executed.receipts),
             next_set_hash: next.1.hash(),
         };
         Ok(Outcome { executed, result })
-    }
-
-    fn apply(&mut self, changes: &Changes, pace: Throttle<'_>) -> Result<(), Obstacle> {
-        for entry in changes.iter() {
-            let encoded = entry.value.as_ref().map(|value| state_entry(&entry.key, value));
-            self.set(entry.key.hash(), encoded, pace)?;
-        }
-        Ok(())
-    }
-
-    fn set(&mut self, key: KeyHash, entry: Option<Vec<u8>>, pace: Throttle<'_>) -> Result<(), Obstacle> {
-        self.batch_bytes += CHANGE_BYTES + entry.as_ref().map_or(0, Vec::len);
-        self.batch.insert(key, entry);
-        if self.batch_bytes >= BATCH_BYTES { self.write(pace) } else { Ok(()) }
-    }
-
-    /// Writes the collected entries into the store.
-    fn write(&mut self, pace: Throttle<'_>) -> Result<(), Obstacle> {
-        for (key, entry) in &self.batch {
-            self.store.set(Table::State, &key.0, entry.as_deref())?;
-            pause_or_cancel(pace)?;
-        }
-        if let Some(tree) = &mut self.tree {
-            *tree = tree
-                .refreshed(&StoredLeaves(&self.store), self.batch.keys().copied())
-                .map_err(StateError::from)?;
-        }
-        (self.batch, self.batch_bytes) = (BTreeMap::new(), 0);
-        Ok(())
     }
 }
 

@@ -88,7 +88,7 @@ impl Reader {
             report_progress(progress, BLOCKS_PERCENT + u64::from(share) * (100 - BLOCKS_PERCENT) / SHARES)?;
             let mut at = Some(KeyHash(std::array::from_fn(|byte| if byte == 0 { share } else { 0 })));
             while let Some(from) = at.filter(|at| at.0[0] == share) {
-                at = self.scrub.check_leaf(&from)?;
+                at = self.shared.check_leaf(&from)?;
             }
         }
         Ok(())

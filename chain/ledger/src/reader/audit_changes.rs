@@ -57,7 +57,7 @@ impl Reader {
                     tracing::warn!(
                         from = height.0,
                         "the journal's state changes are not verified, because the state's hashes do not fit into \
-                         the caches. Raise memory_bytes to 300 bytes for each state entry plus 256 MiB, or cache_bytes to \
+                         memory. Raise memory_bytes to 200 bytes for each state entry plus 256 MiB, or cache_bytes to \
                          100 bytes for each entry if you have set it"
                     );
                     return Ok(false);

@@ -11,17 +11,15 @@ impl Reader {
         LedgerMemory { recent_blocks: blocks as u64, ..self.shared.memory() }
     }
 
-    /// Limits the caches of state values and Merkle tree leaves to `bytes` together, and evicts entries until they fit.
-    ///
-    /// The initial limit is half of [`cache_bytes`](crate::LedgerOptions::cache_bytes). Values get the room that leaves do not
-    /// use at the time of the call, so call this regularly.
+    /// Limits the memory of the state's entries, and evicts those that the store has until they fit. The initial limit is
+    /// [`cache_bytes`](crate::LedgerOptions::cache_bytes).
     pub fn resize_caches(&self, bytes: u64) {
-        self.shared.resize_caches(usize::try_from(bytes).unwrap_or(usize::MAX));
+        self.shared.limit_leaves(usize::try_from(bytes).unwrap_or(usize::MAX));
     }
 
     /// Limits the memory that keeps recent heights readable, starting with the next commit. The initial limit is 64 MiB. The
     /// last two heights always remain readable.
     pub fn limit_recent_states(&self, bytes: u64) {
-        self.shared.inner().history.limit(usize::try_from(bytes).unwrap_or(usize::MAX));
+        self.shared.state.write().history.limit(usize::try_from(bytes).unwrap_or(usize::MAX));
     }
 }

@@ -232,6 +232,12 @@ impl Reader {
         self.at_tip(|state| state.get(key))
     }
 
+    /// Loads the part of the state around a key from the store, unless it is in memory. A failure stops the ledger, which
+    /// reports it.
+    pub fn prefetch(&self, key: &StateKey) {
+        let _ = self.shared.prefetch(key);
+    }
+
     /// An account with its balances at the tip, all at one height.
     ///
     /// # Errors
@@ -324,9 +330,6 @@ impl StateReader for Reader {
     }
 
     fn get(&self, key: &StateKey) -> Result<Option<StateValue>, StateError> {
-        (0..TIP_READS_MAX)
-            .map(|_| self.shared.read(None, key))
-            .find(|answer| !matches!(answer, Err(StateError::Pruned { .. })))
-            .unwrap_or_else(|| self.shared.read(None, key))
+        self.shared.read(None, key)
     }
 }

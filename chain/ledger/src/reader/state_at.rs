@@ -2,7 +2,7 @@
 
 use crate::error::{LedgerError, StoreError};
 use crate::shared::Shared;
-use crate::shared::leaves::Leaves;
+use crate::shared::state::TreeContent;
 use crate::store::Table;
 use crate::tip::Tip;
 use quorate_types::ids::{AccountId, AssetId, Height};
@@ -51,8 +51,8 @@ impl StateAt {
     /// Opens the state at `height`, or at the tip for `None`.
     pub(super) fn new(shared: &Arc<Shared>, height: Option<Height>) -> Result<Self, LedgerError> {
         let (tip, tree) = {
-            let inner = shared.inner();
-            let past = inner.history.at(height.unwrap_or_else(|| inner.history.last()))?;
+            let history = &shared.state.read().history;
+            let past = history.at(height.unwrap_or_else(|| history.last()))?;
             (Arc::clone(&past.tip), past.tree.clone())
         };
         Ok(Self { shared: Arc::clone(shared), tip, tree })
@@ -110,7 +110,7 @@ impl StateAt {
     pub fn prove(&self, key: &StateKey) -> Result<StateProof, LedgerError> {
         let value = self.get(key)?;
         let hash = key.hash();
-        let leaves = Leaves { shared: &self.shared, height: Some(self.tip.height) };
+        let leaves = TreeContent { shared: &self.shared, height: Some(self.tip.height) };
         let proof = self.tree.prove(&leaves, &hash).map_err(|error| self.not_proven(&error.into()))?;
         let proven = proof.verify(&self.tree.root(), &hash).map_err(StateError::from)?;
         if proven != value.as_ref().map(|value| value_hash(key, value)) {
@@ -123,7 +123,7 @@ impl StateAt {
     /// Returns the error for a failed proof: `Pruned` if the height is no longer retained. Otherwise the
     /// store is damaged, and the ledger stops.
     fn not_proven(&self, error: &StateError) -> LedgerError {
-        if let Err(pruned) = self.shared.inner().history.at(self.tip.height) {
+        if let Err(pruned) = self.shared.state.read().history.at(self.tip.height) {
             return pruned.into();
         }
         self.shared.fail(&error.to_string());
@@ -162,9 +162,9 @@ impl Holdings for StateAt {
         let stored = stored.map_err(|error| self.shared.failed(error))?;
         assets.extend(stored.iter().filter_map(|(key, _)| asset(key)));
         // This comes last, because a block may remove a balance from the store at any time before it is read.
-        let inner = self.shared.inner();
-        inner.history.at(self.tip.height)?;
-        assets.extend(inner.history.removed(self.tip.height, id));
+        let history = &self.shared.state.read().history;
+        history.at(self.tip.height)?;
+        assets.extend(history.removed(self.tip.height, id));
         Ok(assets)
     }
 }

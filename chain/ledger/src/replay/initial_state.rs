@@ -56,7 +56,7 @@ fn at_genesis(
         fill(store, some.iter().map(|(hash, (key, value))| (*hash, state_entry(key, value))))?;
     }
     set_epoch(store, Epoch::ZERO, Height::ZERO, &genesis.validators)?;
-    let applied = StoreCheckpoint { height: Height::ZERO, scan_from: journal.first(), index };
+    let applied = StoreCheckpoint { height: Height::ZERO, scan_from: journal.first(), index, state_lag: 0 };
     store.checkpoint(applied, &Manifest::default())?;
     Ok(applied)
 }
@@ -64,12 +64,12 @@ fn at_genesis(
 /// Writes the next state entries, which must ascend by key hash, and adds their balances to the index of the
 /// assets that each account holds.
 fn fill(store: &dyn Store, entries: impl Iterator<Item = (KeyHash, Vec<u8>)>) -> Result<(), StoreError> {
-    let entries: Vec<_> = entries.map(|(hash, entry)| (hash.0.to_vec(), entry)).collect();
+    let entries: Vec<_> = entries.collect();
     let keys = entries.iter().filter_map(|(_, entry)| StateKey::deserialize(&mut &entry[..]).ok());
     for ((table, key), held) in keys.filter_map(|key| holding(&key, true)) {
         store.set(table, &key, held.as_deref())?;
     }
-    store.fill(entries)
+    store.change_state(&entries.iter().map(|(key, entry)| (*key, Some(&entry[..]))).collect::<Vec<_>>())
 }
 
 fn set_epoch(store: &dyn Store, epoch: Epoch, after: Height, set: &ValidatorSet) -> Result<(), StoreError> {
@@ -134,8 +134,12 @@ fn index(
     index: IndexLevel,
     watch: ReplayCallback<'_>,
 ) -> Result<Option<StoreCheckpoint>, LedgerError> {
-    let mut applied =
-        StoreCheckpoint { height: catalog.first().previous(), scan_from: journal.first(), index };
+    let mut applied = StoreCheckpoint {
+        height: catalog.first().previous(),
+        scan_from: journal.first(),
+        index,
+        state_lag: 0,
+    };
     let mut batch = Batch::new(applied, Tree::EMPTY, 0);
     // The position of the first body of a block above the snapshot. It can precede the commits of lower blocks, and replay
     // must not start after it.
@@ -162,7 +166,7 @@ fn index(
         if commit.height != next {
             return Err(damaged(next, "a committed block in the journal does not follow the previous one"));
         }
-        applied = StoreCheckpoint { height: next, scan_from: body_above.unwrap_or(position), index };
+        applied = StoreCheckpoint { height: next, scan_from: body_above.unwrap_or(position), ..applied };
         let first = Commit { record: commit.as_ref(), position, block: &block };
         batch.index(&first, first.run_entries(index));
         batch.applied = applied;

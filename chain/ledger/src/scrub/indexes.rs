@@ -27,11 +27,11 @@ pub(super) fn check_holdings(
     for (_, entry) in shared.store.range(Table::State, &first.0, &last, LEAF_KEYS_MAX)? {
         let Ok(key) = StateKey::deserialize(&mut &entry[..]) else { continue };
         let Some((row, _)) = holding(&key, true) else { continue };
-        let height = shared.inner().history.last();
+        let height = shared.state.read().history.last();
         // A block may remove the balance and its row at any time.
         if shared.indexed(&row)?.is_none()
             && shared.read(None, &key)?.is_some()
-            && shared.inner().history.last() == height
+            && shared.state.read().history.last() == height
         {
             return Err(damaged(height, "the index of the assets that each account holds lacks an entry"));
         }

@@ -1,34 +1,31 @@
 //! The recent states that remain readable. For each height it keeps the Merkle tree and the values that the
 //! block overwrote.
 //!
-//! Values at the tip are in the cache, the unwritten commits or the store. The value at an older height is
-//! the one that the first later change overwrote.
+//! The value at an older height is the one that the first later change overwrote, or else that at the tip.
 
+use crate::leaves::Item;
 use crate::tip::Tip;
 use quorate_types::ids::{AccountId, AssetId, Height};
-use quorate_types::state::tree::{KeyHash, LEAF_KEYS_MAX, Tree};
-use quorate_types::state::{Entry, StateError};
+use quorate_types::state::StateError;
+use quorate_types::state::tree::{KeyHash, LEAF_KEYS_MAX, Prefix, Tree};
 use std::collections::VecDeque;
 use std::sync::Arc;
 
 /// The default memory limit of the recent states, in bytes. Above it, fewer states are kept than `retain_states`.
-pub(crate) const HISTORY_BYTES_MAX: usize = 64 * 1024 * 1024;
+const HISTORY_BYTES_MAX: usize = 64 * 1024 * 1024;
 /// Number of recent states (one per block) that stay readable regardless of the memory limit.
 const KEPT_MIN: usize = 2;
 /// Estimated memory of an inner node of the Merkle tree, in bytes.
 const INNER_NODE_BYTES: usize = 720;
-/// Estimated memory of an overwritten entry in addition to its value, in bytes.
-const ENTRY_BYTES: usize = 32;
-
-/// A state entry as it was before a block changed it.
-pub(crate) type PreviousEntry = (KeyHash, Entry);
+/// Estimated memory of a branch of the trie that holds the leaves, in bytes.
+const BRANCH_BYTES: usize = 1_024;
 
 /// The state after one block.
 pub(crate) struct RetainedState {
     pub(crate) tip: Arc<Tip>,
     pub(crate) tree: Tree,
     /// The previous values of the entries that the block changed, in ascending order of key hash.
-    before: Vec<PreviousEntry>,
+    before: Vec<Item>,
     /// Balances that the block removed, ascending.
     removed: Vec<(AccountId, AssetId)>,
     bytes: usize,
@@ -36,8 +33,9 @@ pub(crate) struct RetainedState {
 
 impl RetainedState {
     /// Creates the state after one block. `before` must be sorted by key hash.
-    pub(crate) fn new(tip: Arc<Tip>, tree: Tree, before: Vec<PreviousEntry>, value_bytes: usize) -> Self {
-        let bytes = value_bytes + before.len() * ENTRY_BYTES + tree_bytes(tree.len(), before.len());
+    pub(crate) fn new(tip: Arc<Tip>, tree: Tree, before: Vec<Item>) -> Self {
+        let bytes =
+            before.iter().map(Item::memory_bytes).sum::<usize>() + tree_bytes(tree.len(), before.len());
         Self { tip, tree, before, removed: Vec::new(), bytes }
     }
 
@@ -48,10 +46,10 @@ impl RetainedState {
         self
     }
 
-    fn range(&self, first: &KeyHash, last: &KeyHash) -> &[PreviousEntry] {
-        let from = self.before.partition_point(|(hash, _)| hash < first);
-        let to = self.before.partition_point(|(hash, _)| hash <= last);
-        self.before.get(from..to).unwrap_or_default()
+    fn range(&self, prefix: &Prefix) -> &[Item] {
+        let (first, last) = prefix.range();
+        let rest = &self.before[self.before.partition_point(|item| item.key < first)..];
+        &rest[..rest.partition_point(|item| item.key <= last)]
     }
 }
 
@@ -68,7 +66,7 @@ fn tree_bytes(keys: u64, changes: usize) -> usize {
     nodes * INNER_NODE_BYTES
 }
 
-/// Estimates the memory of all inner nodes of a tree with the given number of keys.
+/// Estimates the memory of all inner nodes of a tree with the given number of keys, and of the branches to its leaves.
 pub(super) fn whole_tree_bytes(keys: u64) -> u64 {
     // A level has `width` subtrees, and a leaf becomes an inner node when it overflows. Keys are hashes, so this happens to all
     // leaves of a level while their mean size grows from three quarters to five quarters of a full leaf.
@@ -76,12 +74,14 @@ pub(super) fn whole_tree_bytes(keys: u64) -> u64 {
     let span = LEAF_KEYS_MAX as u64 / 2;
     let widths = std::iter::successors(Some(1u64), |width| width.checked_mul(16));
     let levels = widths.take_while(|width| keys / width >= first);
-    levels.map(|width| ((keys - width * first) / span).min(width)).sum::<u64>() * INNER_NODE_BYTES as u64
+    levels.map(|width| ((keys - width * first) / span).min(width)).sum::<u64>()
+        * (INNER_NODE_BYTES + BRANCH_BYTES) as u64
 }
 
 /// The retained states of consecutive heights, ending with the tip.
 pub(crate) struct History {
     past: VecDeque<RetainedState>,
+    tip_tree: Tree,
     states_max: usize,
     bytes: usize,
     byte_limit: usize,
@@ -89,8 +89,8 @@ pub(crate) struct History {
 
 impl History {
     pub(crate) fn new(tip: Arc<Tip>, tree: Tree, states_max: usize) -> Self {
-        let past = VecDeque::from([RetainedState::new(tip, tree, Vec::new(), 0)]);
-        Self { past, states_max, bytes: 0, byte_limit: HISTORY_BYTES_MAX }
+        let past = VecDeque::from([RetainedState::new(tip, tree.clone(), Vec::new())]);
+        Self { past, tip_tree: tree, states_max, bytes: 0, byte_limit: HISTORY_BYTES_MAX }
     }
 
     /// Sets the memory limit, which applies from the next height.
@@ -108,7 +108,11 @@ impl History {
         self.past.back().map_or(Height::ZERO, |past| past.tip.height)
     }
 
-    pub(super) fn pruned(&self) -> StateError {
+    pub(crate) const fn tip_tree(&self) -> &Tree {
+        &self.tip_tree
+    }
+
+    fn pruned(&self) -> StateError {
         StateError::Pruned { first: self.first(), last: self.last() }
     }
 
@@ -118,15 +122,20 @@ impl History {
         place.and_then(|place| self.past.get(place)).ok_or_else(|| self.pruned())
     }
 
-    /// Adds the next height, and drops the oldest ones that exceed the count or memory limit.
-    pub(crate) fn push(&mut self, past: RetainedState) {
+    /// Adds the next height, and returns the oldest ones that exceed the count or memory limit.
+    pub(crate) fn push(&mut self, past: RetainedState) -> Vec<RetainedState> {
         self.bytes += past.bytes;
+        self.tip_tree = past.tree.clone();
         self.past.push_back(past);
-        while self.past.len() > self.states_max || self.bytes > self.byte_limit && self.past.len() > KEPT_MIN
+        let mut expired = Vec::new();
+        while (self.past.len() > self.states_max
+            || self.bytes > self.byte_limit && self.past.len() > KEPT_MIN)
+            && let Some(oldest) = self.past.pop_front()
         {
-            let oldest = self.past.pop_front();
-            self.bytes -= oldest.map_or(0, |past| past.bytes);
+            self.bytes -= oldest.bytes;
+            expired.push(oldest);
         }
+        expired
     }
 
     /// Iterates over the retained in-memory states above `height`, in ascending order.
@@ -136,30 +145,14 @@ impl History {
     }
 
     /// Returns an entry's value at `height` if a later block has changed it, and `None` otherwise.
-    pub(super) fn before(&self, height: Height, hash: &KeyHash) -> Option<&Entry> {
-        self.above(height).find_map(|past| {
-            let at = past.before.binary_search_by_key(hash, |(hash, _)| *hash).ok()?;
-            past.before.get(at).map(|(_, entry)| entry)
-        })
+    pub(super) fn before(&self, height: Height, key: &KeyHash) -> Option<&Item> {
+        self.above(height)
+            .find_map(|past| past.before.get(past.before.binary_search_by_key(key, |item| item.key).ok()?))
     }
 
-    /// Returns an entry's value at `height` if a later block has changed it. Fails if that height is no
-    /// longer retained.
-    pub(super) fn since(&self, height: Height, hash: &KeyHash) -> Result<Option<&Entry>, StateError> {
-        if height < self.first() { Err(self.pruned()) } else { Ok(self.before(height, hash)) }
-    }
-
-    /// Returns the values that blocks above `height` overwrote in a range of key hashes, newest block first.
-    /// If a key occurs several times, its last occurrence is the value at `height`.
-    pub(super) fn before_range(
-        &self,
-        height: Height,
-        first: &KeyHash,
-        last: &KeyHash,
-    ) -> impl Iterator<Item = &PreviousEntry> {
-        let first = *first;
-        let last = *last;
-        self.above(height).rev().flat_map(move |past| past.range(&first, &last))
+    /// Returns the values under `prefix` that each block above `height` overwrote, newest block first.
+    pub(super) fn before_range(&self, height: Height, prefix: &Prefix) -> impl Iterator<Item = &[Item]> {
+        self.above(height).rev().map(move |past| past.range(prefix))
     }
 
     /// Returns the assets for which a block above `height` removed the account's balance.

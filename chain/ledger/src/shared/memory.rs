@@ -1,16 +1,17 @@
-//! Measures the memory of the ledger's parts, and resizes its caches.
+//! Measures the memory of the ledger's parts, and limits that of the leaves.
 
 use super::Shared;
 use super::history::whole_tree_bytes;
+use std::sync::atomic::Ordering;
 
 /// The estimated memory of a ledger's parts, in bytes. The state store's page cache is missing, because sled does not report it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct LedgerMemory {
-    /// The caches of decoded state values and of Merkle tree leaves.
+    /// The state entries in memory, with their hashes.
     pub caches: u64,
     /// The inner nodes of the Merkle tree, which grow with the state and are always in memory.
     pub tree: u64,
-    /// The commits that are not in the state store yet.
+    /// The index entries that are not in the state store yet.
     pub tail: u64,
     /// The overwritten values and tree nodes that keep recent heights readable.
     pub recent_states: u64,
@@ -21,24 +22,35 @@ pub struct LedgerMemory {
 impl Shared {
     /// Returns the memory of all the ledger's parts except the recent blocks, which the reader holds.
     pub(crate) fn memory(&self) -> LedgerMemory {
-        let leaves = self.leaves.lock().bytes();
-        let inner = self.inner();
-        let keys = inner.history.at(inner.history.last()).map_or(0, |tip| tip.tree.len());
+        let state = self.state.read();
         LedgerMemory {
-            caches: (inner.values.bytes() + leaves) as u64,
-            tree: whole_tree_bytes(keys),
-            tail: inner.batches().map(|batch| batch.bytes as u64).sum(),
-            recent_states: inner.history.bytes() as u64,
+            caches: state.leaves.bytes() as u64,
+            tree: whole_tree_bytes(state.history.tip_tree().len()),
+            tail: self.inner().batches().map(|batch| batch.bytes as u64).sum(),
+            recent_states: state.history.bytes() as u64,
             ..LedgerMemory::default()
         }
     }
 
-    /// Limits the caches of Merkle tree leaves and of state values together. Leaves may take three quarters,
-    /// and values get the room that leaves do not use.
-    pub(crate) fn resize_caches(&self, bytes: usize) {
-        // The locks are released between steps, so that commits and reads do not wait for a long eviction.
-        while !self.leaves.lock().resize_step(bytes / 4 * 3) {}
-        let left = bytes.saturating_sub(self.leaves.lock().bytes());
-        while !self.inner().values.resize_step(left) {}
+    /// Limits the memory of the leaves, and evicts them until they fit.
+    pub(crate) fn limit_leaves(&self, bytes: usize) {
+        self.state.write().leaves.limit(bytes);
+        // The lock is released between steps, so that commits and reads do not wait for a long eviction.
+        while self.state.write().leaves.evict() {}
+    }
+
+    /// Returns the memory of the unwritten state entries in percent of their limit. That is half the limit of the leaves, and so
+    /// little that writing them cannot fill the disk.
+    pub(crate) fn unwritten_percent(&self) -> u64 {
+        let leaves = &self.state.read().leaves;
+        let disk_limit = self.free_disk_bytes.load(Ordering::Relaxed) / 8;
+        let limit = (leaves.bytes_max() as u64 / 2).min(disk_limit).max(self.options.lag_bytes).max(1);
+        leaves.unwritten_bytes() as u64 * 100 / limit
+    }
+
+    /// Measures the free space on the store's disk.
+    pub(crate) fn measure_disk(&self) {
+        let free = self.store.run_directory().and_then(|runs| runs.disk().free_bytes(runs.path()).ok());
+        self.free_disk_bytes.store(free.unwrap_or(u64::MAX), Ordering::Relaxed);
     }
 }

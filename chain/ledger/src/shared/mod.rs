@@ -1,39 +1,24 @@
-//! The data that the readers and the single writer share, and the procedure that reads a state entry at a
-//! height.
+//! The data that the readers and the single writer share.
 //!
-//! ```text
-//!   changed since the height? ──► history: the value that the first later change overwrote
-//!   else the value at the tip ──► cache, tail, store
-//! ```
-//!
-//! The tail holds the commits that are not completely in the state store yet. It consists of the batch that
+//! The *tail* holds the index entries of the commits that are not completely in the store yet. It consists of the batch that
 //! collects new commits (`active`) and the batch that is being written to the store (`sealed`).
-//!
-//! No lock on this data is held while the store is read, so the store may return a later block's value.
-//! However, a block's changes reach the store only after the writer has added the block to the history in
-//! memory, together with the values that it overwrote. A reader therefore checks the history again
-//! afterwards, for blocks that were added in the meantime.
 //!
 //! | file | content |
 //! | --- | --- |
+//! | `state.rs` | reading the state at a height, and loading it from the store |
 //! | `history.rs` | the recent states, with their trees and overwritten values |
-//! | `cache.rs` | a cache with a size limit in bytes |
-//! | `slots.rs` | the chunked list that holds a cache's entries |
-//! | `memory.rs` | measuring the memory of these parts, and resizing the caches |
+//! | `memory.rs` | measuring and limiting the memory of these parts |
 //! | `change_counter.rs` | the size of the recent blocks' state changes |
 //! | `repair_status.rs` | the reported state of the journal's repair, and the logging of newly found damage |
-//! | `leaves.rs` | reading the Merkle tree's leaves at a height |
 //! | `version_reader.rs` | reading the state after an executed block |
 //! | `index_lookup.rs` | index lookups, and the detection of lost entries |
 
-pub(super) mod cache;
 pub(super) mod change_counter;
 pub(super) mod history;
 pub(super) mod index_lookup;
-pub(super) mod leaves;
 mod memory;
 mod repair_status;
-mod slots;
+pub(super) mod state;
 mod version_reader;
 
 pub use memory::LedgerMemory;
@@ -45,24 +30,25 @@ use crate::background::IDLE_AFTER;
 use crate::consumers::Registry;
 use crate::error::{LedgerError, StoreError};
 use crate::index_runs::RunSet;
+use crate::leaves::{Item, Leaves};
 use crate::locks::{Guard, Mutex, Rank, RwLock};
 use crate::options::LedgerOptions;
 use crate::snapshot::SnapshotCatalog;
-use crate::state_and_index_updates::{Commit, IndexKey, RunKey, RunValue, state_value, state_value_hash};
+use crate::state_and_index_updates::{Commit, IndexKey, RunKey, RunValue, holding};
 use crate::store::{Store, StoreCheckpoint};
 use crate::tip::Tip;
-use crate::unwritten_commits::{Batch, weight};
-use cache::Cache;
+use crate::unwritten_commits::Batch;
 use change_counter::{ChangedBytes, changed_bytes};
-use history::{History, PreviousEntry, RetainedState};
-use leaves::CapturingLeaves;
+use history::{History, RetainedState};
 use parking_lot::{Condvar, MutexGuard};
 use quorate_journal as journal;
 use quorate_types::ids::{ChainId, Height};
-use quorate_types::state::tree::{Digest, KeyHash, Pair, Tree};
-use quorate_types::state::{Entry, StateError, StateKey, StateValue, Version};
+use quorate_types::state::tree::Tree;
+use quorate_types::state::{StateError, StateKey, Version};
+use state::State;
+use std::sync::atomic::AtomicU64;
 use std::sync::{Arc, OnceLock};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 /// The ledger's data that the readers and the single writer share.
 pub(super) struct Shared {
@@ -72,6 +58,7 @@ pub(super) struct Shared {
     pub(super) store: Box<dyn Store>,
     pub(super) journal: journal::Reader,
     pub(super) options: LedgerOptions,
+    pub(super) state: RwLock<State>,
     inner: Mutex<Inner>,
     /// Signalled when a batch of commits has been written to the store, and when the ledger stops.
     pub(super) room: Condvar,
@@ -79,23 +66,24 @@ pub(super) struct Shared {
     pub(super) work: Condvar,
     /// A copy of the tip under its own lock, so that readers that need nothing else do not wait for a commit.
     tip: RwLock<Arc<Tip>>,
-    /// The cache of Merkle tree leaves, by digest.
-    leaves: Mutex<Cache<(Digest, Arc<[Pair]>)>>,
     /// The current set of index runs (files of sorted index entries).
     runs: RwLock<Arc<RunSet>>,
     /// The outcome of the last attempt to repair the journal. The journal itself counts its damaged segments.
     pub(super) repair: Mutex<RepairStatus>,
     /// The reason why the rebuild of a damaged index file has to wait, if one does.
     pub(super) index_obstacle: Mutex<Option<String>>,
+    /// The last measurement of the free space on the store's disk.
+    free_disk_bytes: AtomicU64,
     failure: OnceLock<String>,
     /// Held from a failure of the store until the store is marked as damaged. It is outside the lock order
     /// (`locks.rs`), because a failure can occur under any lock. Its holder takes only locks under which no other lock is taken.
     marking: parking_lot::Mutex<()>,
 }
 
-/// The in-memory data that each commit updates atomically.
+/// The tail, and what else a commit updates together with the state.
 pub(super) struct Inner {
-    pub(super) history: History,
+    /// The tip's height.
+    height: Height,
     pub(super) changed: ChangedBytes,
     /// The batch that collects new commits in memory until they are written to the state store.
     pub(super) active: Option<Batch>,
@@ -105,8 +93,8 @@ pub(super) struct Inner {
     pub(super) unsynced: u64,
     /// The batch of commits that is being written to the state store. It accepts no further commits.
     pub(super) sealed: Option<Arc<Batch>>,
-    /// The cache of state entries at the tip.
-    values: Cache<Entry>,
+    /// A sync that covers the last commit, unless that was before the ledger was opened.
+    sync: Option<journal::PendingSync>,
     /// When the last block was committed, unless that was before the ledger was opened.
     committed_at: Option<Instant>,
 }
@@ -118,9 +106,9 @@ pub(super) struct Publication<'a> {
     /// commit is published.
     pub(super) runs: Vec<(RunKey, RunValue)>,
     pub(super) version: &'a Version,
-    /// The new tip's Merkle tree, with its leaves released from memory.
-    pub(super) tree: Tree,
-    pub(super) before: Vec<PreviousEntry>,
+    /// The items that the commit overwrites.
+    pub(super) before: Vec<Item>,
+    pub(super) sync: journal::PendingSync,
     pub(super) tip: Tip,
     pub(super) applied: StoreCheckpoint,
     /// Bytes committed to the journal since it was opened.
@@ -138,14 +126,17 @@ impl Shared {
         options: LedgerOptions,
     ) -> Self {
         let tip = Arc::new(tip);
-        let leaves = Mutex::new(Rank::Leaves, Cache::new(options.leaf_cache_bytes()));
-        let inner = Inner {
+        let state = State {
             history: History::new(Arc::clone(&tip), tree, options.states()),
+            leaves: Leaves::new(options.leaves_bytes()),
+        };
+        let inner = Inner {
+            height: tip.height,
             changed: ChangedBytes::default(),
             active: None,
             unsynced: 0,
             sealed: None,
-            values: Cache::new(options.value_cache_bytes()),
+            sync: None,
             committed_at: None,
         };
         Self {
@@ -155,14 +146,15 @@ impl Shared {
             store,
             journal,
             options,
+            state: RwLock::new(Rank::State, state),
             inner: Mutex::new(Rank::Commits, inner),
             room: Condvar::new(),
             work: Condvar::new(),
             tip: RwLock::new(Rank::Tip, tip),
-            leaves,
             runs: RwLock::new(Rank::Runs, runs),
             repair: Mutex::new(Rank::Progress, RepairStatus::default()),
             index_obstacle: Mutex::new(Rank::Progress, None),
+            free_disk_bytes: AtomicU64::new(u64::MAX),
             failure: OnceLock::new(),
             marking: parking_lot::Mutex::new(()),
         }
@@ -179,12 +171,16 @@ impl Shared {
     /// Returns the height of the last commit that is synced to the journal.
     pub(super) fn durable_height(&self) -> Height {
         let inner = self.inner();
-        Height(inner.history.last().0 - inner.unsynced)
+        Height(inner.height.0 - inner.unsynced)
     }
 
     /// Returns whether no block has been committed lately.
     pub(super) fn is_idle(&self) -> bool {
-        self.inner().committed_at.is_none_or(|at| at.elapsed() >= IDLE_AFTER)
+        self.is_idle_for(IDLE_AFTER)
+    }
+
+    pub(super) fn is_idle_for(&self, time: Duration) -> bool {
+        self.inner().committed_at.is_none_or(|at| at.elapsed() >= time)
     }
 
     /// Fails if the ledger has stopped because of damage.
@@ -242,83 +238,21 @@ impl Shared {
         StateError::Store(error.to_string())
     }
 
-    /// Reads a state entry at `height`, or at the tip for `None`.
-    pub(super) fn read(
-        &self,
-        height: Option<Height>,
-        key: &StateKey,
-    ) -> Result<Option<StateValue>, StateError> {
-        let (hash, seen, tree) = {
-            let mut inner = self.inner();
-            let last = inner.history.last();
-            let height = height.unwrap_or(last);
-            let mut hash = None;
-            if height != last {
-                inner.history.at(height)?;
-                let hash = hash.insert(key.hash());
-                if let Some(old) = inner.history.before(height, hash) {
-                    return Ok(old.value.clone());
-                }
-            }
-            if let Some(entry) = inner.values.get(key) {
-                return Ok(entry.value.clone());
-            }
-            let hash = hash.unwrap_or_else(|| key.hash());
-            if let Some(entry) = inner.unwritten(&hash).cloned() {
-                inner.cache_value(&entry);
-                return Ok(entry.value);
-            }
-            (hash, last, inner.history.at(last)?.tree.clone())
-        };
-        let value = self.stored(seen, &tree, key, &hash);
-        let mut inner = self.inner();
-        if let Some(old) = inner.history.since(seen, &hash)? {
-            return Ok(old.value.clone());
-        }
-        let entry = match value {
-            Ok(value) => Entry { key: key.clone(), value },
-            Err(what) => {
-                drop(inner);
-                return Err(self.failed(StoreError::Failed(what)));
-            }
-        };
-        inner.cache_value(&entry);
-        Ok(entry.value)
-    }
-
-    /// Reads an entry from the store and verifies it against the Merkle tree of `height`. If a later block
-    /// has changed the entry, the result is unreliable, so the caller must check the recent states
-    /// afterwards.
-    fn stored(
-        &self,
-        height: Height,
-        tree: &Tree,
-        key: &StateKey,
-        hash: &KeyHash,
-    ) -> Result<Option<StateValue>, String> {
-        let leaf = CapturingLeaves::new(self, height, *hash);
-        let Some(expected) = tree.get(&leaf, hash).map_err(|error| error.to_string())? else {
-            return Ok(None);
-        };
-        let entry = leaf.entry().map_err(|error| error.to_string())?;
-        let entry = entry.filter(|entry| state_value_hash(entry) == expected);
-        let value = entry.and_then(|entry| state_value(key, &entry));
-        value.map(Some).ok_or_else(|| format!("the stored entry {key:?} does not match the state root"))
-    }
-
-    /// Returns the values at the tip of the state entries that a block is about to change.
-    pub(super) fn before(&self, version: &Version) -> Result<Vec<PreviousEntry>, LedgerError> {
-        let before = version.hashed().map(|(hash, Entry { key, .. })| {
-            let value = self.read(None, key)?;
-            Ok((*hash, Entry { key: key.clone(), value }))
-        });
-        before.collect()
+    /// Makes all commits so far durable. If another thread is syncing them, this only waits for it.
+    pub(super) fn sync_commits(&self) -> Result<(), LedgerError> {
+        let inner = self.inner();
+        let Some(sync) = inner.sync.clone().filter(|_| inner.unsynced > 0) else { return Ok(()) };
+        let height = inner.height;
+        drop(inner);
+        sync.run().map_err(|error| sync.failure().unwrap_or(error))?;
+        self.synced(height);
+        Ok(())
     }
 
     /// Records that the commits up to `height` are durable.
     pub(super) fn synced(&self, height: Height) {
         let mut inner = self.inner();
-        let later = inner.history.last().0.saturating_sub(height.0);
+        let later = inner.height.0.saturating_sub(height.0);
         if later >= inner.unsynced {
             return;
         }
@@ -330,49 +264,44 @@ impl Shared {
 
     /// Makes a commit visible to readers atomically.
     pub(super) fn publish(&self, new: Publication<'_>) {
-        let Publication { commit, runs, version, tree, before, tip, applied, journal_bytes } = new;
+        let Publication { commit, runs, version, before, sync, tip, applied, journal_bytes } = new;
         let tip = Arc::new(tip);
         let changed = changed_bytes(version.changes());
-        let mut inner = self.inner();
-        let inner = &mut *inner;
-        inner.unsynced += 1;
-        inner.committed_at = Some(Instant::now());
-        inner.changed.push(tip.height, changed);
-        let batch = inner.active.get_or_insert_with(|| Batch::new(applied, tree.clone(), journal_bytes));
-        (batch.applied, batch.tree, batch.journal_bytes) = (applied, tree.clone(), journal_bytes);
-        let mut old_bytes = 0;
+        let items: Vec<_> =
+            version.hashed().map(|(key, hash, entry)| Item::changed(*key, hash, entry)).collect();
+        let mut holdings = Vec::new();
         let mut removed = Vec::new();
-        batch.set(version.changes(), version.places().iter().copied());
-        for ((_, entry), (_, old)) in version.hashed().zip(&before) {
-            inner.values.insert(entry.clone(), weight(entry));
-            old_bytes += weight(old);
-            if let (StateKey::Balance(account, asset), None) = (&entry.key, &entry.value) {
+        for ((_, hash, entry), _) in
+            version.hashed().zip(&before).filter(|(new, old)| new.1.is_some() != old.hash.is_some())
+        {
+            holdings.extend(holding(&entry.key, hash.is_some()));
+            if let (StateKey::Balance(account, asset), None) = (&entry.key, hash) {
                 removed.push((*account, *asset));
             }
         }
-        batch.index(&commit, runs);
-        let past = RetainedState::new(Arc::clone(&tip), tree, before, old_bytes).removing(removed);
-        inner.history.push(past);
-        *self.tip.write() = tip;
-    }
+        let tree = version.tree();
+        let past = RetainedState::new(Arc::clone(&tip), tree.clone(), before).removing(removed);
 
-    /// Caches the Merkle tree leaves that `version` is about to release, replacing the old leaves of the tree
-    /// `replaced`.
-    pub(super) fn keep_leaves(&self, replaced: &Tree, version: &Version) {
-        // Do all tree lookups first, so that the processor can overlap their cache misses.
-        let both =
-            |(hash, _): &(KeyHash, u32)| (replaced.leaf_digest(hash), version.tree().loaded_leaf(hash));
-        let changed: Vec<_> = version.places().iter().map(both).collect();
-        let mut leaves = self.leaves.lock();
-        for (old, new) in changed {
-            let new = new.map(|(digest, pairs)| ((*digest, Arc::clone(pairs)), size_of_val::<[Pair]>(pairs)));
-            match (old, new) {
-                (Some(old), Some((leaf, bytes))) => leaves.replace(&old, leaf, bytes),
-                (None, Some((leaf, bytes))) => leaves.insert(leaf, bytes),
-                (Some(old), None) => leaves.remove(&old),
-                (None, None) => {}
-            }
-        }
+        let mut state = self.state.write();
+        items.into_iter().for_each(|item| state.leaves.set(item));
+        state.leaves.evict();
+        let expired = state.history.push(past);
+        let mut inner = self.inner();
+        inner.height = tip.height;
+        inner.unsynced += 1;
+        inner.sync = Some(sync);
+        inner.committed_at = Some(Instant::now());
+        inner.changed.push(tip.height, changed);
+        let batch = inner.active.get_or_insert_with(|| Batch::new(applied, tree.clone(), journal_bytes));
+        batch.applied = applied;
+        batch.tree = tree.clone();
+        batch.journal_bytes = journal_bytes;
+        holdings.into_iter().for_each(|(key, value)| batch.put(key, value));
+        batch.index(&commit, runs);
+        *self.tip.write() = tip;
+        // Readers need not wait while the memory of the expired heights is freed.
+        drop((inner, state));
+        drop(expired);
     }
 }
 
@@ -400,19 +329,11 @@ impl Inner {
         self.sealed.as_deref().into_iter().chain(&self.active)
     }
 
-    fn unwritten(&self, hash: &KeyHash) -> Option<&Entry> {
-        self.batches().rev().find_map(|batch| batch.state(hash))
-    }
-
     pub(super) fn unwritten_index(&self, key: &IndexKey) -> Option<&Option<Vec<u8>>> {
         self.batches().rev().find_map(|batch| batch.indexed(key))
     }
 
     pub(super) fn unwritten_entry(&self, key: &RunKey) -> Option<&RunValue> {
         self.batches().rev().find_map(|batch| batch.run_value(key))
-    }
-
-    fn cache_value(&mut self, entry: &Entry) {
-        self.values.insert(entry.clone(), weight(entry));
     }
 }

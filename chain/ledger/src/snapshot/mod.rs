@@ -35,6 +35,6 @@ pub use files::Throttle;
 pub(crate) use files::{File, Kind, pause_or_cancel};
 pub use manifest_file::SnapshotId;
 pub(crate) use manifest_file::{EARLIER_MAX, EpochBoundary, SnapshotHeaders, ends_digest};
-pub(crate) use range::{Item, RANGE_BYTES_MAX, Row, digest};
+pub(crate) use range::{Item, RANGE_BYTES_MAX, Row, subtree_digest};
 pub use status::{SnapshotStatus, Task, TaskProgress};
 pub(crate) use table::{HEAD_BYTES, RANGES_MAX, check_table, table_digest};

@@ -56,7 +56,7 @@ impl Row {
             items.push(Item::new(key, from[..from.len() - bytes.len()].to_vec()));
         }
         let pairs: Vec<_> = items.iter().map(|item| item.pair).collect();
-        if digest(&prefix, &pairs) != self.digest && !InjectedBug::RangeWithoutProof.is_injected() {
+        if subtree_digest(&prefix, &pairs) != self.digest && !InjectedBug::RangeWithoutProof.is_injected() {
             return Err(invalid("does not match the state root"));
         }
         Ok(items)
@@ -65,13 +65,13 @@ impl Row {
 
 /// Computes the digest of the Merkle subtree at `prefix`. The (key hash, value hash) pairs must lie under
 /// that prefix, in ascending order.
-pub(crate) fn digest(prefix: &Prefix, mut pairs: &[Pair]) -> Digest {
+pub(crate) fn subtree_digest(prefix: &Prefix, mut pairs: &[Pair]) -> Digest {
     leaf_digest(pairs).unwrap_or_else(|| {
         inner_digest(&std::array::from_fn(|nibble| {
             let Some(child) = prefix.child(nibble as u8) else { return EMPTY };
             let (below, later) = pairs.split_at(pairs.partition_point(|pair| child.contains(&pair.0)));
             pairs = later;
-            digest(&child, below)
+            subtree_digest(&child, below)
         }))
     })
 }

@@ -50,7 +50,7 @@ impl Upkeep {
             pause_or_cancel(pace)?;
         }
         if let Some(older) = older {
-            self.raise_first_block(older.id.height, applied.height)?;
+            self.raise_first_block(older.id.height, applied.state_height())?;
         }
         let first = catalog.first();
         let pruning = &mut self.pruning;

@@ -2,7 +2,7 @@
 //! that fits the size limit, or a single leaf.
 
 use crate::error::{LedgerError, damaged};
-use crate::snapshot::{File, HEAD_BYTES, Item, RANGE_BYTES_MAX, Row, digest};
+use crate::snapshot::{File, HEAD_BYTES, Item, RANGE_BYTES_MAX, Row, subtree_digest};
 use quorate_types::Height;
 use quorate_types::state::tree::{KeyHash, LEAF_KEYS_MAX, Prefix};
 use std::collections::VecDeque;
@@ -74,7 +74,7 @@ impl RangeSplitter {
                 prefix,
                 offset,
                 length: bytes.len() as u32,
-                digest: digest(&prefix, &pairs),
+                digest: subtree_digest(&prefix, &pairs),
             });
             self.written += bytes.len() as u64;
         }

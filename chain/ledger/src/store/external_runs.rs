@@ -1,7 +1,7 @@
 //! A directory of index files beside the journal, for a state store that has no such directory of its own.
 
 use super::run_directory::RUNS;
-use super::{Manifest, Pair, RunDirectory, Store, StoreCheckpoint, Table, TreeFile};
+use super::{Manifest, Pair, RunDirectory, StateChange, Store, StoreCheckpoint, Table, TreeFile};
 use crate::error::{LedgerError, StoreError};
 use quorate_journal::Disk;
 use std::path::Path;
@@ -48,8 +48,8 @@ impl Store for WithRuns {
         self.store.set(table, key, value)
     }
 
-    fn fill(&self, entries: Vec<Pair>) -> Result<(), StoreError> {
-        self.store.fill(entries)
+    fn change_state(&self, changes: &[StateChange<'_>]) -> Result<(), StoreError> {
+        self.store.change_state(changes)
     }
 
     fn range(&self, table: Table, first: &[u8], last: &[u8], max: usize) -> Result<Vec<Pair>, StoreError> {

@@ -18,6 +18,20 @@ pub enum StoreBug {
     /// The migration of the indexes from sled to files drops the old rows before the new files are synced,
     /// which breaks R66.
     OldRunsDroppedBeforeSync,
+    /// The upper part of a split page is written before the lower part, which breaks R73.
+    UpperPageFirst,
+    /// A pass writes the changes of a commit that the journal has not synced, which breaks R73a.
+    UnsyncedStateWritten,
+    /// A checkpoint claims the state of a height at which no complete pass began, which breaks R73a.
+    CheckpointAheadOfPass,
+    /// An entry counts as written although it has changed again during the write, which breaks R73b.
+    ChangedAgainCountsAsWritten,
+    /// An entry is evicted although the store does not have it, which breaks R73b.
+    UnwrittenEvicted,
+    /// A leaf from the store is used although it does not match the Merkle tree, which breaks R73c.
+    LeafNotVerified,
+    /// The migration removes an earlier release's log of state changes before the pages have them, which breaks R73d.
+    LogRemovedFirst,
 }
 
 #[cfg(any(test, debug_assertions))]

@@ -14,6 +14,8 @@ type Tables = BTreeMap<Table, BTreeMap<Vec<u8>, Vec<u8>>>;
 thread_local! {
     /// Runs before this thread's next range query, as another thread might.
     pub(crate) static BEFORE_RANGE: std::cell::Cell<Option<Box<dyn FnOnce()>>> = const { std::cell::Cell::new(None) };
+    /// Runs after this thread's next range query.
+    pub(crate) static AFTER_RANGE: std::cell::Cell<Option<Box<dyn FnOnce()>>> = const { std::cell::Cell::new(None) };
 }
 
 #[derive(Debug, Default)]
@@ -139,12 +141,20 @@ impl Store for MemoryStore {
             interleaved();
         }
         let state = self.state.lock();
-        let Some(entries) = state.now.tables.get(&table) else { return Ok(Vec::new()) };
-        entries
-            .range(first.to_vec()..=last.to_vec())
-            .take(max)
-            .map(|(key, sealed)| Ok((key.clone(), open(table, key, sealed)?)))
-            .collect()
+        let entries = state
+            .now
+            .tables
+            .get(&table)
+            .into_iter()
+            .flat_map(|all| all.range(first.to_vec()..=last.to_vec()));
+        let found =
+            entries.take(max).map(|(key, sealed)| Ok((key.clone(), open(table, key, sealed)?))).collect();
+        drop(state);
+        #[cfg(test)]
+        if let Some(interleaved) = AFTER_RANGE.take() {
+            interleaved();
+        }
+        found
     }
 
     fn checkpoint(&self, applied: StoreCheckpoint, manifest: &Manifest) -> Result<(), StoreError> {

@@ -19,9 +19,9 @@ pub(super) use entries::{PAGE, entries, key_after};
 pub(super) use external_runs::with_run_directory;
 pub use injected_bugs::StoreBug;
 pub use manifest::{Index, Manifest, Run};
-#[cfg(test)]
-pub(crate) use memory::BEFORE_RANGE;
 pub use memory::MemoryStore;
+#[cfg(test)]
+pub(crate) use memory::{AFTER_RANGE, BEFORE_RANGE};
 pub use run_directory::RunDirectory;
 pub(super) use set_aside::make_room_for_store;
 pub(super) use sled_store::OpenError;
@@ -35,6 +35,7 @@ use crate::options::IndexLevel;
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_journal::Position;
 use quorate_types::ids::Height;
+use quorate_types::state::tree::KeyHash;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 /// The name of the file in the store's directory that has the position of the scrub, the background search for damage.
@@ -73,13 +74,25 @@ impl Table {
 /// A checkpoint of the store, which records up to which commit the store is durable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct StoreCheckpoint {
-    /// The last block whose changes are in the store.
+    /// The last block whose index entries are in the store.
     pub height: Height,
     /// The journal position at which replay starts. It precedes all later commits and all bodies that were
     /// still uncommitted.
     pub scan_from: Position,
     /// The optional transaction indexes that the store contains.
     pub index: IndexLevel,
+    /// The number of blocks up to `height` whose state changes the store may still lack. They lie after `scan_from` too. Only the
+    /// checkpoint file has this field, in a place of its own.
+    #[borsh(skip)]
+    pub state_lag: u64,
+}
+
+impl StoreCheckpoint {
+    /// Returns the last block whose state changes are all in the store.
+    #[must_use]
+    pub const fn state_height(&self) -> Height {
+        Height(self.height.0.saturating_sub(self.state_lag))
+    }
 }
 
 /// The size of the store's parts. It excludes replaced files that await removal and the saved Merkle tree.
@@ -102,6 +115,9 @@ pub struct StoreUsage {
 /// A key and its value.
 pub(super) type Pair = (Vec<u8>, Vec<u8>);
 
+/// The key hash of a state entry with its new bytes, or with `None` if it is deleted.
+pub(super) type StateChange<'a> = (KeyHash, Option<&'a [u8]>);
+
 /// A key-value store with ordered tables. Each value's checksum is verified when it is read.
 pub trait Store: Send + Sync {
     /// The value at a key.
@@ -116,13 +132,12 @@ pub trait Store: Send + Sync {
     /// Returns the error of the state store.
     fn set(&self, table: Table, key: &[u8], value: Option<&[u8]>) -> Result<(), StoreError>;
 
-    /// Adds entries to [`Table::State`]. Their keys must ascend and be greater than all existing keys, which
-    /// lets an implementation load them in bulk.
+    /// Changes many entries of [`Table::State`], whose keys must ascend. That can be much faster than [`Store::set`].
     ///
     /// # Errors
     /// Returns the error of the state store.
-    fn fill(&self, entries: Vec<Pair>) -> Result<(), StoreError> {
-        entries.iter().try_for_each(|(key, value)| self.set(Table::State, key, Some(value)))
+    fn change_state(&self, changes: &[StateChange<'_>]) -> Result<(), StoreError> {
+        changes.iter().try_for_each(|(key, value)| self.set(Table::State, &key.0, *value))
     }
 
     /// Returns at most `max` entries with keys from `first` to `last`, both included, in ascending order.

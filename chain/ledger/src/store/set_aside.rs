@@ -42,7 +42,7 @@ fn restorable_height(directory: &Path, journal: &journal::Reader) -> Height {
         journal.scan(applied.map_or(journal.first(), |applied| applied.scan_from)).map_while(Result::ok);
     let commits = intact.filter(|entry| is_commit(entry.kind));
     let heights = commits.filter_map(|commit| decode_front(&commit.payload, commit.position).ok());
-    heights.chain(applied.map(|applied| applied.height)).max().unwrap_or(Height::ZERO)
+    heights.chain(applied.map(|applied| applied.state_height())).max().unwrap_or(Height::ZERO)
 }
 
 fn delete_copies(
@@ -116,8 +116,12 @@ mod tests {
         let data = tempfile::tempdir().unwrap();
         let names = ["state.damaged-1", "state.damaged-2", "state.damaged-10", "state.damaged-2.mine"];
         let [current, others @ ..] = names.map(|name| data.path().join(name));
-        let applied =
-            StoreCheckpoint { height: Height(2), scan_from: Position::start_of(1), index: IndexLevel::Full };
+        let applied = StoreCheckpoint {
+            height: Height(2),
+            scan_from: Position::start_of(1),
+            index: IndexLevel::Full,
+            state_lag: 0,
+        };
         SledStore::open(&current, 1 << 20).unwrap().checkpoint(applied, &Manifest::default()).unwrap();
         let bytes = 64 << 20;
         for copy in &others {

@@ -3,7 +3,7 @@
 //! The store works around the following measured behaviour of sled:
 //!
 //! - Large batches leak, so values are small and are inserted one by one.
-//! - An insertion costs the same whatever its size, so a large state is written in pages (`state.rs`).
+//! - An insertion costs the same whatever its size, so the state is written in pages (`pages.rs`).
 //! - `flush` never syncs, so the store syncs the files through its own handles before it records the applied
 //!   height.
 //! - sled does not sync the name of the snapshot that it writes at opening, and a power loss can leave holes
@@ -27,29 +27,31 @@ mod floor;
 #[cfg(test)]
 mod floor_tests;
 mod log_format;
+mod old_state;
 mod opening;
+mod pages;
 mod rewrite;
 #[cfg(test)]
 mod rewrite_tests;
-mod state;
 mod stuck_calls;
 mod waker;
 
 use super::{
-    Manifest, Pair, RunDirectory, Store, StoreCheckpoint, StoreError, Table, TreeFile, drop_guarded, guarded,
-    open, seal,
+    Manifest, Pair, RunDirectory, StateChange, Store, StoreCheckpoint, StoreError, Table, TreeFile,
+    drop_guarded, guarded, open, seal,
 };
 use crate::background::BackgroundThread;
 use crate::error::LedgerError;
 use crate::file_io::{found, replace};
 use crate::locks::{Mutex, RwLock};
+use crate::state_and_index_updates::key_hash;
 use files::{APPLIED, CheckpointFile, Layout};
 use floor::Floor;
 #[cfg(debug_assertions)]
 pub(crate) use log_format::decode_sled_files;
+use pages::Pages;
 use quorate_journal::ResourceShortage;
 use sled::IVec;
-use state::{Buffer, Layer, Layers, StateWriter};
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::{self, BufReader, BufWriter, Read};
@@ -67,7 +69,7 @@ const DAMAGED: &str = "damaged";
 const TREE: &str = "tree";
 /// The name of the sled table with the state's pages, which are rows that each pack many state entries.
 const PAGES: &str = "pages";
-/// The name of the sled table with the changes that are not in the pages yet.
+/// The name of the sled table in which release 0.6.0 kept the changes that were not in the pages yet.
 const LOG: &str = "changes";
 /// Maximum size of the description in the `damaged` file, in bytes.
 const DAMAGED_BYTES_MAX: usize = 1_000;
@@ -82,8 +84,12 @@ pub struct SledStore {
     database: Option<sled::Db>,
     /// The sled trees, by table name.
     tables: Tables,
-    state_writer: Mutex<StateWriter>,
-    buffer: RwLock<Buffer>,
+    /// The right to change the state, which reads a page and then writes it.
+    state_writer: Mutex<()>,
+    /// Readers of the state hold this lock, so that no entry moves to a page that they have passed.
+    pages: RwLock<()>,
+    /// The state of an earlier release, until it is migrated.
+    old_state: Option<old_state::OldState>,
     /// Tracks the position up to which sled's log is durable.
     floor: Floor,
     /// The content of the checkpoint file.
@@ -163,14 +169,16 @@ impl SledStore {
         self.watch.track(|| guarded(call))
     }
 
-    /// Sets or removes a value that is already in its stored form. Returns whether the key had a value.
-    fn write(&self, table: &str, key: &[u8], sealed: Option<Vec<u8>>) -> Result<bool, StoreError> {
+    /// Sets or removes a value that is already in its stored form.
+    fn write(&self, table: &str, key: &[u8], sealed: Option<Vec<u8>>) -> Result<(), StoreError> {
+        #[cfg(test)]
+        old_state::tests::count_write()?;
         let tree = self.table(table)?;
         let new_bytes = sealed.as_ref().map_or(0, Vec::len);
         let old = sealed.map_or_else(|| tree.remove(key), |sealed| tree.insert(key, sealed));
         let old = old.map_err(|error| self.failed(error))?;
         self.floor.count_change(new_bytes + old.as_ref().map_or(0, |old| old.len()));
-        Ok(old.is_some())
+        Ok(())
     }
 
     /// Makes everything so far durable.
@@ -221,47 +229,23 @@ impl SledStore {
     }
 }
 
-const fn name(layer: Layer) -> &'static str {
-    match layer {
-        Layer::Rows => Table::State.name(),
-        Layer::Pages => PAGES,
-        Layer::Log => LOG,
-    }
-}
-
-impl Layers for SledStore {
-    fn scan(&self, layer: Layer, from: &[u8]) -> impl Iterator<Item = Result<(IVec, IVec), StoreError>> {
-        let rows = self.tables.get(name(layer)).map(|tree| cache_accounting::scan(tree, from));
+impl Pages for SledStore {
+    fn scan(&self, from: &[u8]) -> impl Iterator<Item = Result<(IVec, IVec), StoreError>> {
+        let rows = self.tables.get(PAGES).map(|tree| cache_accounting::scan(tree, from));
         rows.into_iter().flatten().map(|row| row.map_err(|error| self.failed(error)))
     }
 
-    fn before(&self, layer: Layer, key: &[u8]) -> Result<Option<(IVec, IVec)>, StoreError> {
-        self.table(name(layer))?.get_lt(key).map_err(|error| self.failed(error))
-    }
-
-    fn watched<T>(&self, part: impl FnOnce() -> Result<T, StoreError>) -> Result<T, StoreError> {
-        self.call(part)
-    }
-
-    fn put(&self, layer: Layer, key: &[u8], value: Option<Vec<u8>>) -> Result<bool, StoreError> {
-        let layout = Layout::with(layer);
-        if self.checkpoint_file.lock().layout < layout {
-            let content = CheckpointFile { layout, ..self.checkpoint_file.lock().clone() };
-            // The record of the log's durable position (`floor.rs`) is invalid while the checkpoint file is replaced, so the
-            // whole log must be durable first.
-            self.sync()?;
-            self.replace_checkpoint_file(content)?;
-        }
-        let readers_excluded = (layer == Layer::Pages).then(|| self.buffer.write());
-        let bytes = value.as_ref().map_or(0, Vec::len);
-        let was_there = self.write(name(layer), key, value)?;
+    fn put(&self, key: &[u8], page: Option<Vec<u8>>) -> Result<(), StoreError> {
+        let bytes = page.as_ref().map_or(0, Vec::len);
+        let readers_excluded = self.pages.write();
+        self.write(PAGES, key, page)?;
         drop(readers_excluded);
-        cache_accounting::written(self.table(name(layer))?, key, bytes);
-        self.keep_floor().map(|()| was_there)
+        cache_accounting::written(self.table(PAGES)?, key, bytes);
+        self.keep_floor()
     }
 
-    fn buffer(&self) -> &RwLock<Buffer> {
-        &self.buffer
+    fn is_compact(&self) -> bool {
+        self.checkpoint_file.lock().layout == Layout::Compact
     }
 }
 
@@ -277,22 +261,27 @@ impl Store for SledStore {
     }
 
     fn set(&self, table: Table, key: &[u8], value: Option<&[u8]>) -> Result<(), StoreError> {
+        if table == Table::State {
+            return self.change_state(&[(key_hash(key)?, value)]);
+        }
         self.call(|| {
-            if table == Table::State {
-                return self.state_writer.lock().set(self, key, value);
-            }
             self.write(table.name(), key, value.map(|value| seal(table, key, value)))?;
             self.keep_floor()
         })
     }
 
-    fn fill(&self, entries: Vec<Pair>) -> Result<(), StoreError> {
-        self.call(|| self.state_writer.lock().fill(self, entries))
+    fn change_state(&self, changes: &[StateChange<'_>]) -> Result<(), StoreError> {
+        let _writer = self.state_writer.lock();
+        self.call(|| pages::apply(self, changes))
     }
 
     fn range(&self, table: Table, first: &[u8], last: &[u8], max: usize) -> Result<Vec<Pair>, StoreError> {
         if table == Table::State {
-            return self.call(|| state::entries(self, first, last, max));
+            let _writer_excluded = self.pages.read();
+            return self.call(|| match &self.old_state {
+                Some(old) => self.old_entries(old, first, last, max),
+                None => pages::entries(self, first, last, max),
+            });
         }
         let tree = self.table(table.name())?;
         let verified = |row: sled::Result<(IVec, IVec)>| {
@@ -303,14 +292,10 @@ impl Store for SledStore {
     }
 
     fn checkpoint(&self, applied: StoreCheckpoint, manifest: &Manifest) -> Result<(), StoreError> {
-        // The lock keeps the layout as it is.
-        let mut state_writer = self.state_writer.lock();
-        self.call(|| state_writer.flush(self))?;
-        let layout = self.checkpoint_file.lock().layout;
         self.sync()?;
         self.replace_checkpoint_file(CheckpointFile {
             checkpoint: Some((applied, manifest.clone())),
-            layout,
+            layout: Layout::Compact,
             has_run_files: true,
         })
     }
@@ -373,7 +358,6 @@ impl Store for SledStore {
                 self.keep_floor()?;
             }
         }
-        self.state_writer.lock().load(self)?;
         self.remove(DAMAGED)
     }
 
@@ -392,8 +376,6 @@ impl Store for SledStore {
 
 impl Drop for SledStore {
     fn drop(&mut self) {
-        // Without these changes, the store is still complete up to its checkpoint.
-        let _ = self.call(|| self.state_writer.lock().flush(self));
         // Once the flush returns, sled has either written everything or failed, so nothing below can block
         // forever.
         let flushed = self.database().map(|database| guarded(|| database.flush().map_err(failed)));

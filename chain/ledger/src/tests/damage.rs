@@ -102,7 +102,7 @@ fn a_known_format_that_is_written_otherwise_is_refused() {
     }
 }
 
-fn scrubbed(ledger: &Ledger) -> Result<(), LedgerError> {
+pub(super) fn scrubbed(ledger: &Ledger) -> Result<(), LedgerError> {
     while ledger.scrub()? {}
     Ok(())
 }

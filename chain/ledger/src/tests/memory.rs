@@ -14,14 +14,17 @@ fn resized_caches_stay_within_their_limit_and_reads_stay_correct() {
         [before.caches, before.tail, before.recent_states, before.recent_blocks].iter().all(|of| *of > 0)
     );
 
+    opened.ledger.checkpoint().unwrap();
     let limit = before.caches / 2;
     opened.reader.resize_caches(limit);
     assert!((1..=limit).contains(&opened.reader.memory().caches));
     opened.reader.resize_caches(0);
     opened.reader.limit_recent_states(0);
     committed_to(&mut opened.ledger, 30);
+    assert!(opened.reader.memory().caches > 0, "the store lacks these entries");
+    opened.ledger.checkpoint().unwrap();
     assert_eq!(opened.reader.memory().caches, 0);
-    assert_eq!(opened.ledger.shared.inner().history.first(), Height(29));
+    assert_eq!(opened.ledger.shared.state.read().history.first(), Height(29));
 
     opened.reader.resize_caches(1 << 20);
     committed_to(&mut opened.ledger, 40);

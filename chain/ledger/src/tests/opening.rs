@@ -126,7 +126,7 @@ fn a_lost_neighbour_of_the_parameters_is_mended_by_the_first_opening() {
     let tree = opened.ledger.version.tree().clone();
     drop(opened);
     let parameters = StateKey::Parameters.hash();
-    let leaf = tree.leaf_from(&parameters).unwrap();
+    let leaf = tree.subtree(&parameters, 32);
     let pairs = leaf.range();
     let first = pairs.0.0;
     let last = pairs.1.0;

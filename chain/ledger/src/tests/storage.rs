@@ -2,7 +2,8 @@
 //! levels.
 
 use super::*;
-use crate::shared::{history, leaves};
+use crate::leaves::Item;
+use crate::shared::history;
 use crate::store::BEFORE_RANGE;
 use quorate_types::ids::TransactionId;
 use quorate_types::state::tree::KeyHash;
@@ -93,9 +94,11 @@ fn what_several_blocks_change_is_written_once() {
         let sets = store.sets();
         for height in 1..=blocks {
             committed_to(&mut opened.ledger, height);
-            while slices && opened.ledger.write_behind(100).unwrap() {}
+            if slices {
+                opened.ledger.checkpoint().unwrap();
+            }
         }
-        while opened.ledger.write_behind(100).unwrap() {}
+        opened.ledger.checkpoint().unwrap();
         store.sets() - sets
     };
     // The accounts 1, 2 and 3 are in every block.
@@ -145,24 +148,17 @@ fn the_history_is_bounded_in_bytes() {
     let tip = Arc::new(opened.ledger.tip().clone());
     let tree = opened.ledger.version.tree().clone();
     let mut history = history::History::new(Arc::clone(&tip), tree.clone(), 1_000);
-    for height in 2..200 {
+    let state = |height, bytes| {
         let tip = Arc::new(Tip { height: Height(height), ..(*tip).clone() });
-        history.push(history::RetainedState::new(
-            tip,
-            tree.clone(),
-            Vec::new(),
-            history::HISTORY_BYTES_MAX / 20,
-        ));
-        assert!(history.bytes() <= history::HISTORY_BYTES_MAX);
+        history::RetainedState::new(tip, tree.clone(), vec![Item::stored(KeyHash([0; 32]), vec![0; bytes])])
+    };
+    history.limit(200_000);
+    for height in 2..200 {
+        history.push(state(height, 9_500));
+        assert!(history.bytes() <= 200_000);
     }
-    assert_eq!((history.first(), history.last()), (Height(180), Height(199)));
-    let large = Tip { height: Height(200), ..(*tip).clone() };
-    history.push(history::RetainedState::new(
-        Arc::new(large),
-        tree,
-        Vec::new(),
-        2 * history::HISTORY_BYTES_MAX,
-    ));
+    assert_eq!((history.first(), history.last()), (Height(181), Height(199)));
+    history.push(state(200, 400_000));
     assert_eq!(
         (history.first(), history.last()),
         (Height(199), Height(200)),
@@ -387,15 +383,15 @@ fn held_of(height: u64) -> Holding {
 }
 
 /// Commits a block without transactions that makes the given changes.
-fn commit_changes(ledger: &mut Ledger, changes: Changes) -> BlockResult {
+pub(super) fn commit_changes(ledger: &mut Ledger, changes: Changes) -> BlockResult {
     let tip = ledger.tip().clone();
     let mut block = block(tip.height.0 + 1, tip.block, &tip.result);
     block.transactions = List::default();
     block.header.transaction_count = 0;
     block.header.transactions_root = transactions_root(&[]);
     ledger.execute(&block).unwrap();
-    let leaves = leaves::Leaves { shared: &ledger.shared, height: None };
-    let version = ledger.version.child(&leaves, changes).unwrap();
+    let content = shared::state::TreeContent { shared: &ledger.shared, height: None };
+    let version = ledger.version.child(&content, changes, &Workers::default()).unwrap();
     let overlay = ledger.overlays.get_mut(&block.hash()).unwrap();
     overlay.executed.result.state_root = version.root();
     overlay.version = version;

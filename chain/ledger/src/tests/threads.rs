@@ -28,9 +28,9 @@ fn r63_results_are_the_same_for_any_number_of_workers() {
             let overlay = &ledger.overlays[&block.hash()];
             let changes = overlay.version.changes().as_ref().clone();
             assert!(changes.len().min(overlay.receipts.len()) >= PARALLEL_FROM);
-            let leaves = crate::shared::leaves::Leaves { shared: &ledger.shared, height: None };
-            let serial = ledger.version.child(&leaves, changes).unwrap();
-            assert_eq!((result.state_root, overlay.version.places()), (serial.root(), serial.places()));
+            let content = shared::state::TreeContent { shared: &ledger.shared, height: None };
+            let serial = ledger.version.child(&content, changes, &Workers::default()).unwrap();
+            assert!(result.state_root == serial.root() && overlay.version.hashed().eq(serial.hashed()));
             assert_eq!(result.receipts_root, quorate_types::receipt::receipts_root(&overlay.receipts));
             fixture::commit(&mut ledger, &block, &[0, 1, 2]).unwrap();
         }

@@ -47,7 +47,7 @@ pub struct Stats {
     pub first_ms: Option<TimestampMs>,
     /// The last block's timestamp, or `None` if there is no block.
     pub last_ms: Option<TimestampMs>,
-    /// The height of the state store's last checkpoint.
+    /// The height up to which the store's last checkpoint has the state.
     pub checkpoint: Option<Height>,
     /// Number of journal segment files.
     pub segments: usize,
@@ -175,7 +175,7 @@ fn count(stats: &mut Stats, commit: &CommitRecord) {
 }
 
 fn tables(stats: &mut Stats, store: &dyn Store, progress: &mut dyn Progress) -> Result<(), ToolError> {
-    stats.checkpoint = store.applied().map(|applied| applied.height);
+    stats.checkpoint = store.applied().map(|applied| applied.state_height());
     let mut done = 0;
     for table in Table::ALL.into_iter().filter(|table| *table != Table::Runs) {
         for pair in Pages::new(store, table) {

@@ -6,12 +6,12 @@ use crate::store::{OpenError, SledStore};
 use quorate_journal::ResourceShortage;
 use std::path::Path;
 
-/// Opens the store in `directory`. The inner error is damage, which includes an unreadable sector.
+/// Opens the store in `directory` for reading. The inner error is damage, which includes an unreadable sector.
 ///
 /// # Errors
 /// Fails if a lock or a resource shortage prevents the opening, which says nothing about the store.
 pub(super) fn open_store(directory: &Path) -> Result<Result<SledStore, StoreError>, LedgerError> {
-    match SledStore::try_open(directory, CACHE_BYTES) {
+    match SledStore::open_unmigrated(directory, CACHE_BYTES) {
         Ok(store) => Ok(Ok(store)),
         Err(OpenError::Damaged(error)) => Ok(Err(error)),
         Err(OpenError::Refused(error))

@@ -61,7 +61,7 @@ impl Ledger {
         path: List<Header, 0, PATH_HEADERS_MAX>,
         certificate: CommitCertificate,
     ) -> Result<Arc<CommittedBlock>, LedgerError> {
-        self.sync_last_commit()?;
+        self.shared.sync_commits()?;
         self.settle_fetched(hash, path, certificate)
     }
 
@@ -84,7 +84,7 @@ impl Ledger {
         // Wait here, before anything is written, to bound the commits that are not in the store yet.
         self.write_behind.make_room()?;
         let before = self.shared.before(&overlay.version)?;
-        let Some(mut overlay) = self.overlays.remove(&hash) else {
+        let Some(overlay) = self.overlays.remove(&hash) else {
             return Err(LedgerError::NotExecuted(hash));
         };
         let write = |ledger: &mut Self| {
@@ -103,21 +103,14 @@ impl Ledger {
                 return Err(error);
             }
         };
-        self.shared.keep_leaves(self.version.tree(), &overlay.version);
-        // Keep the loaded leaves for now, so that descendant blocks can release the ones that they share with
-        // this block.
-        let loaded = (!self.overlays.is_empty()).then(|| overlay.version.clone());
-        overlay.version = overlay.version.into_evicted();
         let version = &overlay.version;
         let block = &overlay.block;
         let record = record(hash, body, &overlay, (&path, &certificate));
         self.context = overlay.context.clone();
         self.tip = self.tip.after(&block.header, &record);
         self.bodies.retain(|_, (at, _)| *at > record.height);
-        self.version = Version::stored(version.tree().clone());
-        if let Some(loaded) = loaded {
-            self.rebase_overlays(&loaded);
-        }
+        self.version = Version::committed(version.tree().clone());
+        self.rebase_overlays();
         let body = length(block);
         // Count the record twice, because the changes also go into the store, and the receipts add about
         // their size in indexes.
@@ -127,14 +120,13 @@ impl Ledger {
             commit: Commit { record, position, block },
             runs,
             version,
-            tree: self.version.tree().clone(),
             before,
+            sync: self.journal.prepare_sync(),
             tip: self.tip.clone(),
             applied: self.applied(),
             journal_bytes: self.journal_bytes,
         };
         self.shared.publish(publication);
-        self.last_commit_sync = Some(self.prepare_sync());
         if self.tip.ends_epoch && !InjectedBug::EndNotDurable.is_injected() {
             self.sync()?;
         }
@@ -150,7 +142,7 @@ impl Ledger {
         let commits = self.shared.inner().unsynced;
         let bytes = self.journal_bytes - self.synced_bytes;
         if commits == 0 || commits >= FETCHED_PER_SYNC || bytes >= FETCHED_BYTES_PER_SYNC {
-            self.sync_last_commit()?;
+            self.shared.sync_commits()?;
             self.synced_bytes = self.journal_bytes;
         }
         Ok(())
@@ -167,7 +159,7 @@ impl Ledger {
     pub(crate) fn applied(&self) -> StoreCheckpoint {
         let end = self.journal.end();
         let scan_from = self.bodies.values().map(|(_, position)| *position).min().unwrap_or(end).min(end);
-        StoreCheckpoint { height: self.tip.height, scan_from, index: self.shared.options.index }
+        StoreCheckpoint { height: self.tip.height, scan_from, index: self.shared.options.index, state_lag: 0 }
     }
 
     /// Checks that the certificate proves this child of the tip, and that the certified result equals this

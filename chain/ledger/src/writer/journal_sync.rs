@@ -57,9 +57,4 @@ impl Ledger {
     pub fn is_unsynced(&self) -> bool {
         self.shared.inner().unsynced > 0
     }
-
-    /// Makes the last commit durable. If another thread is syncing it, this only waits for that thread.
-    pub(super) fn sync_last_commit(&mut self) -> Result<(), LedgerError> {
-        self.last_commit_sync.take().map_or(Ok(()), |sync| sync.run().map(drop))
-    }
 }

@@ -64,7 +64,7 @@ const _: () =
 pub struct Ledger {
     /// The background threads. They are declared first, so that they end before the journal's lock is
     /// released.
-    _threads: Threads,
+    threads: Threads,
     /// The compression thread. It is declared before the journal, so that it ends before the journal's lock
     /// is released.
     compaction: compaction::Compaction,
@@ -93,8 +93,6 @@ pub struct Ledger {
     journal_bytes: u64,
     /// The value of `journal_bytes` when a commit last found all earlier commits durable.
     synced_bytes: u64,
-    /// A sync that covers the last commit.
-    last_commit_sync: Option<JournalSync>,
     workers: Workers,
     /// Whether a test has injected the bug that makes the state root ignore changes to a quarter of the keys.
     #[cfg(debug_assertions)]

@@ -21,6 +21,7 @@ use crate::snapshot::SnapshotCatalog;
 use crate::store::{
     OpenError, SledStore, Store, Table, cause, drop_guarded, guarded, make_room_for_store, with_run_directory,
 };
+use crate::unwritten_commits::Batch;
 use crate::write_behind::WriteBehind;
 use quorate_journal::{Disk, FsDisk, Journal, Owner, TornTail};
 use quorate_types::block::Block;
@@ -257,7 +258,7 @@ fn start(
 ) -> Result<Opened, LedgerError> {
     let level = options.index;
     let sources = Sources { genesis, catalog: &catalog, journal: &journal };
-    let (store, mut replayed, rebuilt) = replay_or_rebuild(sources, store, empty_store, level, watch)?;
+    let (store, mut replayed, rebuilt) = replay_or_rebuild(sources, store, empty_store, options, watch)?;
     let report = OpenReport {
         replayed: replayed.replayed,
         from_kept_tree: replayed.from_kept_tree,
@@ -273,11 +274,13 @@ fn start(
     }
     let Replayed { tip, tree, runs, bodies, .. } = replayed;
     let run_set = Arc::clone(runs.runs());
+    let applied = store.applied().ok_or_else(|| damaged(tip.height, "the state store has no checkpoint"))?;
     let from = journal.reader();
     let shared =
         Shared::new((catalog, consumers), store, run_set, from, tip.clone(), tree.clone(), options.clone());
     let shared = Arc::new(shared);
-    let write_behind = Arc::new(WriteBehind::new(Arc::clone(&shared), runs));
+    let write_behind =
+        Arc::new(WriteBehind::new(Arc::clone(&shared), runs, Batch::new(applied, tree.clone(), 0)));
     let scrub = Arc::new(Scrub::new(Arc::clone(&shared), store_path));
     let reader = Reader::new(Arc::clone(&shared), Arc::clone(&scrub), Arc::clone(executor));
     let mut positions: Vec<_> = bodies.values().copied().collect();
@@ -290,11 +293,10 @@ fn start(
         chain: genesis.chain,
         context: context(&shared, &reader)?,
         journal,
-        version: Version::stored(tree),
+        version: Version::committed(tree),
         tip,
         overlays: BTreeMap::new(),
         executions: 0,
-        last_commit_sync: None,
         workers: crate::workers::Workers::default(),
         written: 0,
         journal_bytes: 0,
@@ -302,7 +304,7 @@ fn start(
         #[cfg(debug_assertions)]
         skips_bucket: false,
         bodies,
-        _threads: Threads::start(options, &write_behind, &scrub)?,
+        threads: Threads::start(options, &write_behind, &scrub)?,
         compaction: super::compaction::Compaction::default(),
         _consumers: CloseOnDrop(Arc::clone(&shared.consumers)),
         shared,
@@ -350,7 +352,7 @@ fn replay_or_rebuild(
     sources: Sources<'_>,
     mut store: Box<dyn Store>,
     empty_store: impl FnOnce(Box<dyn Store>) -> Result<Box<dyn Store>, LedgerError>,
-    level: IndexLevel,
+    options: &LedgerOptions,
     watch: ReplayCallback<'_>,
 ) -> Result<ReplayedStore, LedgerError> {
     let found = match store.damaged() {
@@ -358,7 +360,7 @@ fn replay_or_rebuild(
         None => guarded(|| {
             check_checkpoint_file(store.as_ref(), sources.catalog)?;
             legacy::migrate(store.as_ref())?;
-            catch_up(sources, store.as_ref(), level, watch)
+            catch_up(sources, store.as_ref(), options, watch)
         }),
     };
     match found.map_err(|error| cause(store.as_ref(), error)) {
@@ -377,7 +379,7 @@ fn replay_or_rebuild(
                 "the state store is damaged or does not match the journal, so it is being rebuilt"
             );
             store = empty_store(store)?;
-            let replayed = catch_up(sources, store.as_ref(), level, watch);
+            let replayed = catch_up(sources, store.as_ref(), options, watch);
             let replayed = replayed.map_err(|error| cause(store.as_ref(), error))?;
             Ok((store, replayed, Some(error.to_string())))
         }

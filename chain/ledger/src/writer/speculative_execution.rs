@@ -5,7 +5,7 @@ use super::Ledger;
 use crate::error::LedgerError;
 use crate::executor::ParentState;
 use crate::shared::VersionReader;
-use crate::shared::leaves::Leaves;
+use crate::shared::state::TreeContent;
 use crate::state_and_index_updates::next_epoch;
 use crate::tip::Tip;
 use crate::workers::Workers;
@@ -230,13 +230,8 @@ impl Ledger {
 
     /// Returns the version of the state after a block's changes.
     pub(super) fn child(&self, parent: &Version, changes: Changes) -> Result<Version, StateError> {
-        let leaves = Leaves { shared: &self.shared, height: None };
         let workers = self.workers.for_items(changes.len());
-        if workers.count() == 1 {
-            parent.child(&leaves, changes)
-        } else {
-            parent.child_parallel(&leaves, changes, &workers)
-        }
+        parent.child(&TreeContent { shared: &self.shared, height: None }, changes, &workers)
     }
 
     /// Chooses the executed block to evict for a child of `parent`, if the limit is reached. It is the least
@@ -291,10 +286,9 @@ impl Ledger {
         overlays
     }
 
-    /// Rebases the executed descendants of the new tip onto its stored state, so that old state versions and
-    /// Merkle tree leaves do not accumulate while blocks are in flight. Other executed blocks can never be
-    /// committed, and are dropped (R23).
-    pub(super) fn rebase_overlays(&mut self, committed: &Version) {
+    /// Rebases the executed descendants of the new tip onto its version, so that old versions do not accumulate while blocks are
+    /// in flight. Other executed blocks can never be committed, and are dropped (R23).
+    pub(super) fn rebase_overlays(&mut self) {
         for (hash, mut overlay) in self.take_overlays() {
             let parent = if overlay.parent == self.tip.block {
                 Some(&self.version)
@@ -302,7 +296,7 @@ impl Ledger {
                 self.overlays.get(&overlay.parent).map(|parent| &parent.version)
             };
             if let Some(parent) = parent {
-                overlay.version = overlay.version.rebased(parent, committed);
+                overlay.version = overlay.version.rebased(parent);
                 self.overlays.insert(hash, overlay);
             }
         }

@@ -1,20 +1,24 @@
 //! The ledger's background threads, and the calls that do the same work in a ledger without them.
 
 use super::Ledger;
-use crate::background::BackgroundThread;
+use crate::background::{BackgroundThread, pause};
 use crate::error::LedgerError;
 use crate::options::LedgerOptions;
 use crate::scrub::Scrub;
 use crate::unwritten_commits::Batch;
 use crate::write_behind::WriteBehind;
+use std::ops::ControlFlow;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::sync::mpsc::Receiver;
+use std::time::{Duration, Instant};
 
 /// The ledger's background threads. Dropping this value stops them after their current step of work.
 pub(super) struct Threads {
     /// The thread of the scrub, the background check of stored data.
     _scrub: Option<BackgroundThread>,
+    /// The thread that loads the state after a start.
+    _preloader: Option<BackgroundThread>,
     /// The thread that runs `write_behind`.
     _store_writer: Option<BackgroundThread>,
     write_behind: Arc<WriteBehind>,
@@ -27,7 +31,12 @@ impl Threads {
         write_behind: &Arc<WriteBehind>,
         scrub: &Arc<Scrub>,
     ) -> Result<Self, LedgerError> {
-        let mut threads = Self { _scrub: None, _store_writer: None, write_behind: Arc::clone(write_behind) };
+        let mut threads = Self {
+            _scrub: None,
+            _preloader: None,
+            _store_writer: None,
+            write_behind: Arc::clone(write_behind),
+        };
         if options.background {
             let write_behind = Arc::clone(write_behind);
             threads._store_writer = Some(spawn("write-behind", move |_| write_behind.run())?);
@@ -58,7 +67,28 @@ impl Drop for Threads {
 }
 
 impl Ledger {
-    /// Writes at most `entries` pending entries into the state store, and returns whether more remain. A
+    /// Loads as much of the state as fits into memory, on a thread that takes at most half a core. Otherwise, each part is loaded
+    /// on its first use. A ledger without background threads ignores the call.
+    ///
+    /// # Errors
+    /// Fails if the thread cannot be started.
+    pub fn preload_state(&mut self) -> Result<(), LedgerError> {
+        let shared = Arc::clone(&self.shared);
+        let preload = move |stop: &Receiver<()>| {
+            let mut since = Instant::now();
+            // A failure has stopped the ledger, which reports it.
+            let _ = shared.preload(&mut || {
+                let continues = pause(stop, since.elapsed());
+                since = Instant::now();
+                if continues { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+            });
+        };
+        self.threads._preloader =
+            self.shared.options.background.then(|| spawn("load-state", preload)).transpose()?;
+        Ok(())
+    }
+
+    /// Writes about `entries` of the entries that are due into the store, and returns whether more remain. A
     /// ledger with background threads does this by itself.
     ///
     /// # Errors
@@ -72,10 +102,18 @@ impl Ledger {
     /// # Errors
     /// Fails if anything could not be synced. The node must then stop.
     pub fn checkpoint(&mut self) -> Result<(), LedgerError> {
+        self.checkpoint_within(Duration::MAX)
+    }
+
+    /// Takes a checkpoint like [`Self::checkpoint`], but writes the state for at most `time`. The next opening replays the rest.
+    ///
+    /// # Errors
+    /// Fails like [`Self::checkpoint`].
+    pub fn checkpoint_within(&mut self, time: Duration) -> Result<(), LedgerError> {
         self.sync()?;
         self.keep_journal_in_place()?;
         let tree = self.version.tree().clone();
-        self.write_behind.checkpoint(Batch::new(self.applied(), tree, self.journal_bytes))
+        self.write_behind.checkpoint(Batch::new(self.applied(), tree, self.journal_bytes), time)
     }
 
     /// Sets the number of blocks after which the store takes a checkpoint by itself, once it has written them. It is

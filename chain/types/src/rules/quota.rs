@@ -57,7 +57,7 @@ pub fn instruction_work(instruction: &Instruction) -> u64 {
 }
 
 /// Returns an instruction's cost in work units from protocol version 2 on. The costs reflect the
-/// worst-case times that `cargo run --release -p quorate-measure -- ledger --only instruction`
+/// worst-case times that `cargo run --release -p quorate-measure-ledger -- --only instruction`
 /// measures.
 pub(super) fn second_instruction_work(instruction: &Instruction) -> u64 {
     match instruction {

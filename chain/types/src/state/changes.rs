@@ -1,8 +1,7 @@
-//! The state changes of one block. The state version, the journal record, caches and readers of
-//! past states share one copy.
+//! The state changes of one block. The state version and the journal record share one copy.
 
 use super::entry::{StateKey, StateValue};
-use super::tree::KeyHash;
+use super::tree::{KeyHash, ValueHash};
 use crate::codec::invalid;
 use borsh::io::{Read, Result as IoResult};
 use borsh::{BorshDeserialize, BorshSerialize};
@@ -106,8 +105,10 @@ impl BorshDeserialize for Changes {
 /// A block's state changes, indexed for lookup by key and by key hash.
 pub(super) struct Indexed {
     pub(super) changes: Arc<Changes>,
-    /// The key hashes in ascending order, each with the position of its entry in `changes`.
-    pub(super) hashed: Vec<(KeyHash, u32)>,
+    /// The key hashes in ascending order.
+    pub(super) keys: Vec<KeyHash>,
+    /// For each of `keys`, the new value hash and the position of the entry in `changes`.
+    values: Vec<(Option<ValueHash>, u32)>,
     /// An index from state keys to positions in `changes`. Its hash is randomly seeded, so that an
     /// attacker cannot cause collisions.
     places: HashTable<u32>,
@@ -115,17 +116,18 @@ pub(super) struct Indexed {
 }
 
 impl Indexed {
-    /// Indexes changes. `hashes` are the hashes of their keys, in the order of the entries.
-    pub(super) fn new(changes: Changes, hashes: impl IntoIterator<Item = KeyHash>) -> Self {
+    /// Indexes changes. `hashes` are the hashes of their keys and values, in the order of the entries.
+    pub(super) fn new(changes: Changes, hashes: Vec<(KeyHash, Option<ValueHash>)>) -> Self {
         let hasher = DefaultHashBuilder::default();
         let mut places = HashTable::with_capacity(changes.0.len());
         for (entry, place) in changes.0.iter().zip(0u32..) {
             let again = |at: &u32| hasher.hash_one(&changes.0[*at as usize].key);
             places.insert_unique(hasher.hash_one(&entry.key), place, again);
         }
-        let mut hashed: Vec<_> = hashes.into_iter().zip(0..).collect();
-        hashed.sort_unstable_by_key(|(hash, _)| *hash);
-        Self { changes: Arc::new(changes), hashed, places, hasher }
+        let mut sorted: Vec<_> = hashes.iter().map(|(key, _)| *key).zip(0u32..).collect();
+        sorted.sort_unstable_by_key(|(key, _)| *key);
+        let (keys, values) = sorted.into_iter().map(|(key, at)| (key, (hashes[at as usize].1, at))).unzip();
+        Self { changes: Arc::new(changes), keys, values, places, hasher }
     }
 
     pub(super) fn get(&self, key: &StateKey) -> Option<&Entry> {
@@ -137,8 +139,22 @@ impl Indexed {
         self.changes.get(*place as usize)
     }
 
-    pub(super) fn hashed(&self) -> impl Iterator<Item = (&KeyHash, &Entry)> {
-        self.hashed.iter().map(|(hash, place)| (hash, &self.changes[*place as usize]))
+    pub(super) fn hashed(&self) -> impl ExactSizeIterator<Item = (&KeyHash, Option<ValueHash>, &Entry)> {
+        self.keys
+            .iter()
+            .zip(&self.values)
+            .map(|(key, (value, at))| (key, *value, &self.changes[*at as usize]))
+    }
+
+    /// Returns the changed keys from `first` to `last` with their new value hashes.
+    pub(super) fn between(
+        &self,
+        first: &KeyHash,
+        last: &KeyHash,
+    ) -> impl Iterator<Item = (KeyHash, Option<ValueHash>)> {
+        let from = self.keys.partition_point(|key| key < first);
+        let keys = self.keys[from..].iter().take_while(move |key| *key <= last);
+        keys.zip(&self.values[from..]).map(|(key, (value, _))| (*key, *value))
     }
 }
 
@@ -170,13 +186,14 @@ mod tests {
             set.set(key, value);
         }
         assert_eq!(set, changes);
-        let indexed = Indexed::new(changes.clone(), changes.iter().map(|entry| entry.key.hash()));
+        let indexed =
+            Indexed::new(changes.clone(), changes.iter().map(|entry| (entry.key.hash(), None)).collect());
         for (key, value) in map {
             assert_eq!(indexed.get(&key).unwrap().value, value);
             assert_eq!(changes.entry(&key).unwrap().value, value);
         }
         assert!(indexed.get(&account(9).0).is_none() && changes.entry(&account(9).0).is_none());
-        assert!(indexed.hashed.is_sorted_by(|one, other| one.0 < other.0));
+        assert!(indexed.keys.is_sorted() && indexed.hashed().all(|(key, _, entry)| *key == entry.key.hash()));
     }
 
     #[test]

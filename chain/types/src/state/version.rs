@@ -3,7 +3,7 @@
 use super::account::{Account, Organisation};
 use super::changes::{Changes, Entry, Indexed};
 use super::entry::{DataEntry, RulesEntry, StateKey, StateValue, ValidatorEntry, value_hash};
-use super::tree::{KeyHash, LeafSource, Tree};
+use super::tree::{self, KeyHash, Pair, Prefix, RangeSource, Tree, ValueHash};
 use crate::codec::Bytes;
 use crate::ids::{AccountId, ChainId, Epoch, Height, OrganisationId, PublicKey, StateRoot, TimestampMs};
 use crate::limits::DATA_KEY_BYTES_MAX;
@@ -155,57 +155,46 @@ pub trait StateReader {
 }
 
 /// The state after one block, represented by the block's changes and the Merkle tree of all entries. Each
-/// version refers to its parent's version, down to the committed version that the store holds.
+/// version refers to its parent's version, down to the committed version.
 #[derive(Clone)]
 pub struct Version(Arc<Inner>);
 
 #[derive(Clone)]
 struct Inner {
-    /// The parent block's version, or `None` if this is the version that the store holds.
+    /// The parent block's version, or `None` if this version is committed.
     parent: Option<Version>,
     changed: Arc<Indexed>,
     tree: Tree,
 }
 
 impl Version {
-    /// Creates the version that the store holds, from its Merkle tree.
+    /// Creates a committed version from its Merkle tree.
     #[must_use]
-    pub fn stored(tree: Tree) -> Self {
-        let changed = Arc::new(Indexed::new(Changes::default(), []));
+    pub fn committed(tree: Tree) -> Self {
+        let changed = Arc::new(Indexed::new(Changes::default(), Vec::new()));
         Self(Arc::new(Inner { parent: None, changed, tree }))
     }
 
-    /// Returns the version that results from applying `changes` to this one.
+    /// Returns the version that results from applying `changes` to this one. `committed` has the content of the committed
+    /// version from which this one descends.
     ///
     /// # Errors
-    /// Fails if a leaf that must be read from the store is damaged or unreadable.
-    pub fn child(&self, source: &dyn LeafSource, changes: Changes) -> Result<Self, StateError> {
-        let hashes: Vec<_> = changes.iter().map(|entry| entry.key.hash()).collect();
-        let changed = Arc::new(Indexed::new(changes, hashes));
-        let values = changed
-            .hashed()
-            .map(|(hash, entry)| (*hash, entry.value.as_ref().map(|value| value_hash(&entry.key, value))));
-        let tree = self.0.tree.update_sorted(source, &values.collect::<Vec<_>>())?;
-        Ok(Self(Arc::new(Inner { parent: Some(self.clone()), changed, tree })))
-    }
-
-    /// Returns the same version as [`Self::child`]. The entries are hashed in parallel, and so are the 16 subtrees below
-    /// the root.
-    ///
-    /// # Errors
-    /// Returns the same error as [`Self::child`].
-    pub fn child_parallel(
+    /// Fails if that content is damaged or unreadable.
+    pub fn child(
         &self,
-        source: &(dyn LeafSource + Sync),
+        committed: &dyn RangeSource,
         changes: Changes,
         threads: &impl Parallel,
     ) -> Result<Self, StateError> {
         let hashes = threads.map(&changes, |Entry { key, value }| {
             (key.hash(), value.as_ref().map(|value| value_hash(key, value)))
         });
-        let changed = Arc::new(Indexed::new(changes, hashes.iter().map(|(key, _)| *key)));
-        let sorted: Vec<_> = changed.hashed.iter().map(|(_, place)| hashes[*place as usize]).collect();
-        let tree = self.0.tree.update_parallel(source, &sorted, threads)?;
+        let changed = Arc::new(Indexed::new(changes, hashes));
+        let versions = std::iter::successors(Some(self), |version| version.0.parent.as_ref());
+        let mut blocks: Vec<&Indexed> = versions.map(|version| &*version.0.changed).collect();
+        blocks.reverse();
+        blocks.push(&changed);
+        let tree = self.0.tree.refreshed(&Overlaid { committed, blocks }, &changed.keys, threads)?;
         Ok(Self(Arc::new(Inner { parent: Some(self.clone()), changed, tree })))
     }
 
@@ -227,20 +216,20 @@ impl Version {
         &self.0.changed.changes
     }
 
-    /// Returns the hashes of the changed keys in ascending order, each with the index of its entry in
-    /// [`Self::changes`].
+    /// Returns the hashes of the keys that this version's block changed, in ascending order.
     #[must_use]
-    pub fn places(&self) -> &[(KeyHash, u32)] {
-        &self.0.changed.hashed
+    pub fn changed_keys(&self) -> &[KeyHash] {
+        &self.0.changed.keys
     }
 
-    /// Returns the entries that this version's block changed, in ascending order of key hash.
-    pub fn hashed(&self) -> impl Iterator<Item = (&KeyHash, &Entry)> {
+    /// Returns the entries that this version's block changed with their hashes, in ascending order of key hash. A deleted entry
+    /// has no value hash.
+    pub fn hashed(&self) -> impl ExactSizeIterator<Item = (&KeyHash, Option<ValueHash>, &Entry)> {
         self.0.changed.hashed()
     }
 
     /// Returns the latest change to `key` in this version or its ancestors in memory. If it returns `None`,
-    /// read the key from the store.
+    /// read the key from the committed state.
     #[must_use]
     pub fn overlaid(&self, key: &StateKey) -> Option<&Entry> {
         let mut version = self;
@@ -252,24 +241,11 @@ impl Version {
         }
     }
 
-    /// Converts this state version into the one that the store holds, with the Merkle tree leaves that it
-    /// changed released from memory. The store must already hold its changes. The list of changes is
-    /// kept, and tree nodes are copied only if another version shares them.
+    /// Returns this version with `parent` as its new parent, which must have the same content as the old one. It shortens the
+    /// chain of versions after a commit.
     #[must_use]
-    pub fn into_evicted(self) -> Self {
-        let Inner { changed, mut tree, .. } = Arc::unwrap_or_clone(self.0);
-        tree.evict_own(&changed.hashed.iter().map(|(hash, _)| *hash).collect::<Vec<_>>());
-        Self(Arc::new(Inner { parent: None, changed, tree }))
-    }
-
-    /// Returns this version with `parent` as its new parent, after the store has received its ancestor
-    /// `flushed`. This shortens the chain of versions in memory, and releases the leaves that only `flushed`
-    /// changed (see [`Tree::evict`]).
-    #[must_use]
-    pub fn rebased(&self, parent: &Self, flushed: &Self) -> Self {
-        let tree = self.0.tree.evict(&flushed.0.tree, flushed.places().iter().map(|(hash, _)| *hash));
-        let changed = Arc::clone(&self.0.changed);
-        Self(Arc::new(Inner { parent: Some(parent.clone()), changed, tree }))
+    pub fn rebased(&self, parent: &Self) -> Self {
+        Self(Arc::new(Inner { parent: Some(parent.clone()), ..Inner::clone(&self.0) }))
     }
 
     /// Returns this version with the tree of `other`. This injects a bug and exists only for tests.
@@ -279,10 +255,25 @@ impl Version {
         Self(Arc::new(Inner { tree: other.0.tree.clone(), ..Inner::clone(&self.0) }))
     }
 
-    /// Returns the number of in-memory state versions (one per block) above the one in the store, including
-    /// this version. It is 0 for the stored version.
+    /// Returns the number of blocks between the committed version and this one.
     #[must_use]
     pub fn depth(&self) -> usize {
         self.0.parent.as_ref().map_or(0, |parent| parent.depth() + 1)
+    }
+}
+
+/// The committed content with the changes of uncommitted blocks on top.
+struct Overlaid<'a> {
+    committed: &'a dyn RangeSource,
+    /// The changes of each block, oldest first.
+    blocks: Vec<&'a Indexed>,
+}
+
+impl RangeSource for Overlaid<'_> {
+    fn pairs_below(&self, prefix: &Prefix, into: &mut Vec<Pair>) -> Result<(), tree::Error> {
+        self.committed.pairs_below(prefix, into)?;
+        let (first, last) = prefix.range();
+        self.blocks.iter().for_each(|block| tree::change_pairs(into, block.between(&first, &last)));
+        Ok(())
     }
 }

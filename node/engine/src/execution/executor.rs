@@ -38,9 +38,10 @@ impl Job {
 
 /// A commit is synced with the next block's body, or when no job has arrived for this long.
 const SYNC_AFTER: Duration = Duration::from_millis(10);
-/// The idle time after the last commit at which the executor makes the state store durable (a checkpoint),
-/// because it then delays nothing.
-const IDLE: Duration = Duration::from_secs(2);
+/// The time for which a stopping node writes its state. A supervisor kills it after ten seconds, and the next start replays the rest.
+const STATE_WRITE_TIME: Duration = Duration::from_secs(5);
+/// The time between two checks that the journal is still in place.
+const JOURNAL_POLL: Duration = Duration::from_secs(2);
 
 /// The executor's channels to other tasks, and the handles that it shares with them.
 pub(crate) struct Links {
@@ -65,14 +66,12 @@ pub(crate) struct Executor {
     links: Links,
     /// The last executed block that holds a governance proposal.
     decision_block: Option<BlockHash>,
-    /// When the last block was committed, unless the state store has been made durable (checkpointed) since.
-    last_commit: Option<Instant>,
 }
 
 impl Executor {
     pub(crate) fn new(mut ledger: Ledger, links: Links) -> Self {
         ledger.set_workers(links.workers.clone());
-        Self { ledger, links, decision_block: None, last_commit: None }
+        Self { ledger, links, decision_block: None }
     }
 
     /// Starts the block executor's thread. When it ends, it also ends the mempool's and the journal's
@@ -103,21 +102,19 @@ impl Executor {
     fn run(&mut self, jobs: &Receiver<Job>) -> Result<Option<PathBuf>, LedgerError> {
         let mut journal_checked = Instant::now();
         loop {
-            if journal_checked.elapsed() >= IDLE {
+            if journal_checked.elapsed() >= JOURNAL_POLL {
                 self.ledger.keep_journal_in_place()?;
                 journal_checked = Instant::now();
             }
+            let timeout = if self.ledger.is_unsynced() { SYNC_AFTER } else { JOURNAL_POLL };
+            // This comes second, because another thread may sync the journal at any moment.
             self.links.syncer.announce_durable(self.ledger.reader().durable_height());
-            let timeout = if self.ledger.is_unsynced() { SYNC_AFTER } else { IDLE };
             match jobs.recv_timeout(timeout) {
                 Ok(Job::Stop(keep)) => return self.checkpoint().map(|()| keep),
                 Ok(job) => self.work(job)?,
                 Err(RecvTimeoutError::Timeout) if self.ledger.is_unsynced() => self.sync(None)?,
                 Err(RecvTimeoutError::Timeout) => {}
                 Err(RecvTimeoutError::Disconnected) => return Ok(None),
-            }
-            if self.last_commit.is_some_and(|at| at.elapsed() >= IDLE) {
-                self.checkpoint()?;
             }
         }
     }
@@ -196,8 +193,7 @@ impl Executor {
     }
 
     fn checkpoint(&mut self) -> Result<(), LedgerError> {
-        self.last_commit = None;
-        self.ledger.checkpoint()?;
+        self.ledger.checkpoint_within(STATE_WRITE_TIME)?;
         self.links.syncer.announce_durable(self.ledger.tip().height);
         Ok(())
     }

@@ -134,6 +134,7 @@ pub(crate) fn open(config: &NodeConfig, options: &Options, host: &Host) -> Resul
     let mut opened = ledger.open_for_repair(&data, &genesis)?;
     // Refuse a chain whose protocol version or service needs another program.
     opened.ledger.rules().map_err(LedgerError::from)?;
+    opened.ledger.preload_state()?;
     let tip = opened.ledger.tip();
     check_trust(config.trust, &opened.reader)?;
     tracing::info!(

@@ -52,7 +52,7 @@ impl MemoryMonitor {
         metrics.set_budget(budget.total_bytes, &mempool);
         for (part, bytes) in [
             (Part::StoreCache, budget.store_cache_bytes),
-            // The tail consists of the committed blocks whose changes are not in the state store yet.
+            // The tail consists of the index entries of committed blocks that are not in the store yet.
             (Part::Tail, budget.tail_bytes),
             (Part::RecentStates, budget.recent_states_bytes),
             (Part::Mempool, estimated_memory(mempool.transactions_max as u64, budget.mempool_bytes)),

@@ -127,7 +127,8 @@ async fn a_node_that_cannot_keep_its_memory_budget_empties_its_caches_reports_it
     let is_reported = || format!("{:?}", client.health().unwrap()).contains("Raise `memory_bytes`");
     until("the health report mentions the budget", is_reported).await;
     commit(&node, 1).await;
-    assert_eq!(node.ledger().with(|node| node.view.reader.memory().caches).unwrap(), 0);
+    let is_empty = || node.ledger().with(|node| node.view.reader.memory().caches).unwrap() == 0;
+    until("the store has the whole state, and the memory none of it", is_empty).await;
     node.stop().await.unwrap();
 }
 

@@ -52,6 +52,7 @@ pub(crate) fn write(arguments: &Writing) -> Result<bool, Failure> {
                 height: Height(round),
                 scan_from: Position::default(),
                 index: IndexLevel::None,
+                state_lag: 0,
             };
             store.checkpoint(applied, &Manifest::default())?;
             println!("{round}");

@@ -152,7 +152,15 @@ pub(super) fn chain_values() -> Vec<Vec<u8>> {
         (18, encode(&change_seat(CHAIN, &validator_set(4), Some(1), Some((5, 5)), TimestampMs(1)))),
         (19, encode(&body)),
         (20, encode(&position)),
-        (21, encode(&StoreCheckpoint { height: HEIGHT, scan_from: position, index: IndexLevel::Full })),
+        (
+            21,
+            encode(&StoreCheckpoint {
+                height: HEIGHT,
+                scan_from: position,
+                index: IndexLevel::Full,
+                state_lag: 0,
+            }),
+        ),
         (22, encode(&(key, StateValue::Data(data)))),
     ];
     parts.into_iter().map(|(kind, bytes)| [&[kind][..], &bytes].concat()).collect()

@@ -143,6 +143,7 @@ fn a_sync_does_not_touch_older_blobs() {
         height: Default::default(),
         scan_from: Default::default(),
         index: Default::default(),
+        state_lag: 0,
     };
     store.checkpoint(applied, &Manifest::default()).unwrap();
 }

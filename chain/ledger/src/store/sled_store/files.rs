@@ -1,12 +1,11 @@
 //! The state store's own files, such as the checkpoint file, and helpers for sled's directory.
 
-use super::state::Layer;
 use super::{DAMAGED, DAMAGED_BYTES_MAX};
 pub(super) use crate::file_io::found;
 use crate::file_io::replace;
 use crate::store::{Manifest, StoreCheckpoint};
 use borsh::BorshDeserialize;
-use quorate_types::codec::encode;
+use quorate_types::codec::{decode, encode};
 use std::ffi::OsString;
 use std::fs::{self, File, TryLockError};
 use std::io::{self, Write};
@@ -16,26 +15,18 @@ use std::time::Duration;
 /// The name of the checkpoint file.
 pub(super) const APPLIED: &str = "applied";
 
-/// The sled tables that hold the state (`state.rs`). Each layout adds one to those before it: a row per entry, pages of many
-/// entries, and a log of recent changes.
+/// The way in which the state is stored. The first three are those of earlier releases (`old_state.rs`), and each adds a table.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Layout {
-    #[default]
     Rows,
     Paged,
     Logged,
+    /// Only pages, which may leave out key hashes. The state may lag behind the indexes.
+    #[default]
+    Compact,
 }
 
 impl Layout {
-    /// Returns the first layout that has a layer.
-    pub(super) const fn with(layer: Layer) -> Self {
-        match layer {
-            Layer::Rows => Self::Rows,
-            Layer::Pages => Self::Paged,
-            Layer::Log => Self::Logged,
-        }
-    }
-
     /// Returns the layout's marker in the checkpoint file. A release that lacks the layout cannot parse the file, so it
     /// rebuilds the store.
     const fn marker(self) -> &'static [u8] {
@@ -43,6 +34,7 @@ impl Layout {
             Self::Rows => b"",
             Self::Paged => b"paged",
             Self::Logged => b"logged",
+            Self::Compact => b"compact",
         }
     }
 }
@@ -131,7 +123,9 @@ pub(super) fn is_deleted(directory: &Path) -> bool {
 pub(super) fn write_checkpoint_file(directory: &Path, content: &CheckpointFile) -> io::Result<()> {
     let Some(checkpoint) = &content.checkpoint else { return Ok(()) };
     let run_files = if content.has_run_files { RUN_FILES } else { &[] };
-    let body = [&encode(checkpoint)[..], content.layout.marker(), run_files].concat();
+    let state_lag =
+        if content.layout == Layout::Compact { encode(&checkpoint.0.state_lag) } else { Vec::new() };
+    let body = [&encode(checkpoint)[..], content.layout.marker(), &state_lag, run_files].concat();
     let bytes = [&body[..], blake3::hash(&body).as_bytes()].concat();
     replace(directory, APPLIED, |mut file| file.write_all(&bytes))
 }
@@ -146,12 +140,19 @@ pub(super) fn read_checkpoint_file(directory: &Path) -> io::Result<CheckpointFil
         if blake3::hash(body).as_bytes() != sum {
             return None;
         }
-        let checkpoint = Some(BorshDeserialize::deserialize(&mut body).ok()?);
+        let (mut applied, manifest) = <(StoreCheckpoint, Manifest)>::deserialize(&mut body).ok()?;
         let has_run_files = body.ends_with(RUN_FILES);
         let body = body.strip_suffix(RUN_FILES).unwrap_or(body);
-        let layout =
-            [Layout::Rows, Layout::Paged, Layout::Logged].into_iter().find(|one| one.marker() == body)?;
-        Some(CheckpointFile { checkpoint, layout, has_run_files })
+        let layout = match body.strip_prefix(Layout::Compact.marker()) {
+            Some(state_lag) => {
+                applied.state_lag = decode(state_lag).ok()?;
+                Layout::Compact
+            }
+            None => {
+                [Layout::Rows, Layout::Paged, Layout::Logged].into_iter().find(|one| one.marker() == body)?
+            }
+        };
+        Some(CheckpointFile { checkpoint: Some((applied, manifest)), layout, has_run_files })
     };
     Ok(found(fs::read(directory.join(APPLIED)))?.and_then(read).unwrap_or_default())
 }

@@ -13,7 +13,12 @@ fn opened(directory: &TempDir) -> SledStore {
 }
 
 fn applied(height: u64) -> StoreCheckpoint {
-    StoreCheckpoint { height: Height(height), scan_from: Position::default(), index: IndexLevel::None }
+    StoreCheckpoint {
+        height: Height(height),
+        scan_from: Position::default(),
+        index: IndexLevel::None,
+        state_lag: 0,
+    }
 }
 
 /// Writes keys without updating the floor (the recorded durable position of sled's log), as an older release

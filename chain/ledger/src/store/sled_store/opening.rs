@@ -1,10 +1,9 @@
 //! Opens the store, and distinguishes damage from a resource shortage or a held lock.
 
-use super::files::{self, CheckpointFile, Layout, found};
+use super::files::{self, CheckpointFile, found};
 use super::floor::{self, Floor};
-use super::state::{self, Buffer, Layer, StateWriter};
 use super::stuck_calls::{WHEN_STUCK, Watchdog, checker};
-use super::{DAMAGED, LOG, OPEN, OpenError, PAGES, SLED, SledStore, Tables, failed, name, rewrite, waker};
+use super::{DAMAGED, LOG, OPEN, OpenError, PAGES, SLED, SledStore, Tables, failed, rewrite, waker};
 use crate::locks::{Mutex, Rank, RwLock};
 use crate::store::run_directory::RUNS;
 use crate::store::{RunDirectory, StoreCheckpoint, StoreError, Table, guarded};
@@ -43,7 +42,7 @@ impl SledStore {
     /// # Errors
     /// Fails if the store is damaged.
     pub fn probe(directory: &Path, cache_bytes: u64) -> Result<(), StoreError> {
-        match Self::try_open(directory, cache_bytes) {
+        match Self::open_unmigrated(directory, cache_bytes) {
             Err(OpenError::Damaged(error)) => Err(error),
             Ok(_) | Err(OpenError::Refused(_)) => Ok(()),
         }
@@ -58,6 +57,13 @@ impl SledStore {
 
     /// Opens the store like [`Self::open`], with an error that distinguishes damage from other failures.
     pub(crate) fn try_open(directory: &Path, cache_bytes: u64) -> Result<Self, OpenError> {
+        let mut store = Self::open_unmigrated(directory, cache_bytes)?;
+        guarded(|| store.migrate_state()).map_err(|error| store.open_error(error))?;
+        Ok(store)
+    }
+
+    /// Opens the store for reading. The state of an earlier release stays as it is.
+    pub(crate) fn open_unmigrated(directory: &Path, cache_bytes: u64) -> Result<Self, OpenError> {
         let path = directory.join(SLED);
         files::check_unlocked(&path)?;
         let content = files::read_checkpoint_file(directory)?;
@@ -86,19 +92,20 @@ impl SledStore {
         let waker = waker::start(&database, checker(Arc::clone(&watch), directory.to_path_buf()))
             .map_err(no_threads)?;
         let runs = RunDirectory::new(Arc::new(FsDisk), directory.join(RUNS));
-        let store = Self {
+        let mut store = Self {
             directory: directory.to_path_buf(),
             database: Some(database),
             tables,
-            state_writer: Mutex::new(Rank::StateWriter, StateWriter::new(cache_bytes)),
-            buffer: RwLock::new(Rank::Pages, Buffer::default()),
+            state_writer: Mutex::new(Rank::StateWriter, ()),
+            pages: RwLock::new(Rank::Pages, ()),
             floor,
             checkpoint_file,
             runs,
             watch,
             waker: Some(waker),
+            old_state: None,
         };
-        guarded(|| store.load_state()).map_err(|error| store.open_error(error))?;
+        store.old_state = guarded(|| store.read_old_state()).map_err(|error| store.open_error(error))?;
         Ok(store)
     }
 
@@ -126,24 +133,6 @@ impl SledStore {
     /// Classifies a failure during opening as either a resource shortage or damage.
     pub(super) fn open_error(&self, error: StoreError) -> OpenError {
         self.refusal().map_or(OpenError::Damaged(error), OpenError::Refused)
-    }
-
-    /// Prepares the state table for use. It first empties the tables that the checkpoint does not declare, which remain when an
-    /// older release has rebuilt the store.
-    fn load_state(&self) -> Result<(), StoreError> {
-        let declared = self.checkpoint_file.lock().clone();
-        for layer in [Layer::Pages, Layer::Log] {
-            if declared.layout >= Layout::with(layer) || state::is_empty(self, layer)? {
-                continue;
-            }
-            if declared.checkpoint.is_some() {
-                self.table(name(layer))?.clear().map_err(|error| self.failed(error))?;
-                self.sync()?;
-            } else {
-                self.checkpoint_file.lock().layout = Layout::with(layer);
-            }
-        }
-        self.state_writer.lock().load(self)
     }
 
     /// Whether the store in `directory` was left open: by a crash, or by a process that still runs.

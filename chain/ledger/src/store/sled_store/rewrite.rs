@@ -86,7 +86,7 @@ impl SledStore {
         if let Err(OpenError::Refused(error)) = &copied {
             tracing::error!(
                 %error,
-                "cannot migrate the state store, so it is left unchanged. The migration needs free disk space \
+                "cannot migrate the state store, so its indexes are left unchanged. The migration needs free disk space \
                  for one compact copy of the store, and starts again at the next start"
             );
             // The disk may be full, so give the space back. Whatever stays is removed by the next attempt.
@@ -166,7 +166,7 @@ impl SledStore {
     }
 
     /// Passes the key and the stored value of each row of a table to `visit`.
-    fn visit_rows(
+    pub(super) fn visit_rows(
         &self,
         table: &str,
         mut visit: impl FnMut(&[u8], &[u8]) -> Result<(), StoreError>,

@@ -14,8 +14,12 @@ const RUN: Run = Run { index: Index::Hashes, first: Height(1), last: Height(1), 
 /// Returns a store whose checkpoint lists one index run (a sorted set of index entries).
 fn store_with(directory: &TempDir, run: Run, has_run_files: bool) -> SledStore {
     let store = SledStore::open(directory.path(), CACHE_BYTES).unwrap();
-    let applied =
-        StoreCheckpoint { height: Height(1), scan_from: Position::default(), index: IndexLevel::None };
+    let applied = StoreCheckpoint {
+        height: Height(1),
+        scan_from: Position::default(),
+        index: IndexLevel::None,
+        state_lag: 0,
+    };
     let mut manifest = Manifest::default();
     manifest.add(run);
     store

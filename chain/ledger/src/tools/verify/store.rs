@@ -80,7 +80,7 @@ impl StoreCheck {
     /// Records all or part of a block's state changes, if the block is above the store's last checkpoint.
     pub(super) fn changes(&mut self, height: Height, changes: &Changes) {
         let Some((_, applied)) = &self.store else { return };
-        if height > applied.height {
+        if height > applied.state_height() {
             let hashed = |Entry { key, value }: &Entry| {
                 (key.hash(), value.as_ref().map(|value| value_hash(key, value)))
             };
@@ -153,7 +153,7 @@ impl StoreCheck {
             findings.add(Part::Store, None, what.into());
             StateVerdict::Damaged
         } else {
-            StateVerdict::Whole { entries: tree.len(), applied: applied.height }
+            StateVerdict::Whole { entries: tree.len(), applied: applied.state_height() }
         })
     }
 }

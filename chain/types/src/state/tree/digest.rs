@@ -14,7 +14,7 @@
 
 use super::LEAF_KEYS_MAX;
 use super::hashes::{Digest, Pair};
-use crate::crypto::compress::{key_words, keyed_hashes};
+use crate::crypto::compress::{Block, key_words, keyed_hashes, keyed_hashes_of_equal_length};
 
 /// The size in bytes of one pair of a key hash and a value hash.
 pub(super) const PAIR_BYTES: usize = 64;
@@ -70,11 +70,32 @@ pub fn leaf_digest(pairs: &[Pair]) -> Option<Digest> {
         return None;
     }
     let mut message = [0; LEAF_KEYS_MAX * PAIR_BYTES];
-    for (slot, (key, value)) in message.as_chunks_mut::<PAIR_BYTES>().0.iter_mut().zip(pairs) {
-        slot[..32].copy_from_slice(&key.0);
-        slot[32..].copy_from_slice(&value.0);
+    for (slot, pair) in message.as_chunks_mut::<PAIR_BYTES>().0.iter_mut().zip(pairs) {
+        *slot = pair_bytes(pair);
     }
     Some(*blake3::keyed_hash(&LEAF_KEY, &message[..pairs.len() * PAIR_BYTES]).as_bytes())
+}
+
+/// Returns a pair as a leaf's digest covers it.
+pub(super) fn pair_bytes((key, value): &Pair) -> Block {
+    let mut bytes = [0; PAIR_BYTES];
+    bytes[..32].copy_from_slice(&key.0);
+    bytes[32..].copy_from_slice(&value.0);
+    bytes
+}
+
+/// Computes the digests of many leaves side by side. All must have the same number of pairs, from 1 to [`LEAF_KEYS_MAX`].
+pub(super) fn leaf_digests(leaves: &[&[Block]]) -> Vec<Digest> {
+    keyed_hashes_of_equal_length(&key_words(&LEAF_KEY), leaves)
+}
+
+/// Computes the digests of many inner nodes side by side, from the 16 digests of each one's children.
+pub(super) fn inner_digests(mut children: Vec<Digest>) -> Vec<Digest> {
+    for _ in 0..SIBLINGS {
+        let pairs: Vec<&[Block]> = children.as_flattened().as_chunks().0.chunks(1).collect();
+        children = keyed_hashes_of_equal_length(&PAIR_WORDS, &pairs);
+    }
+    children
 }
 
 /// Returns the sibling digests that prove the child `nibble` of an inner node, from the top of its

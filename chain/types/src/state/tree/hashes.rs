@@ -45,7 +45,8 @@ impl KeyHash {
 
     /// Returns the nibble at `depth`, from 0 to 63. The most significant nibble comes first, so key
     /// hashes sort in the order of their paths.
-    pub(super) const fn nibble(&self, depth: usize) -> usize {
+    #[must_use]
+    pub const fn nibble(&self, depth: usize) -> usize {
         let byte = self.0[depth / 2];
         (if depth.is_multiple_of(2) { byte >> 4 } else { byte & 15 }) as usize
     }

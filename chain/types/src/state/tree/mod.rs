@@ -14,11 +14,12 @@
 //!      (key, value hash) └── leaf: pairs in memory, or only a digest and count with the pairs in the store
 //! ```
 //!
-//! A [`Tree`] is one immutable version and is cheap to clone. [`Tree::update`] creates a new version and
-//! copies only the nodes that change. [`Tree::prove`] creates a [`Proof`] of a key's value or absence.
+//! A [`Tree`] is one immutable version and is cheap to clone. A new version copies only the nodes that change.
+//! [`Tree::prove`] creates a [`Proof`] of a key's value or absence.
 //!
-//! A changed leaf stays in memory until the store holds it and [`Tree::evict`] releases it. After that, the
-//! tree reads the leaf through a [`LeafSource`] and verifies it against its digest.
+//! [`Tree::refreshed`] is for a caller that holds the leaves itself, as the ledger does, and keeps only digests.
+//! [`Tree::update`] keeps the changed leaves in the tree until [`Tree::evict_all`]. Any other leaf is read through a
+//! [`LeafSource`] and verified against its digest.
 //!
 //! An attacker who searches for keys with a common prefix can only make their paths longer. The limit is 63
 //! levels, because at most 16 different hashes share 63 nibbles.
@@ -26,7 +27,6 @@
 mod build;
 mod digest;
 mod error;
-mod evict;
 mod hashes;
 mod node;
 mod prefix;
@@ -37,17 +37,16 @@ mod saved;
 mod tests;
 mod update;
 mod versions;
-mod walk;
 
 pub use digest::{EMPTY, inner_digest, leaf_digest};
 pub use error::Error;
 pub use hashes::{Digest, KeyHash, Pair, ValueHash};
 pub use prefix::Prefix;
 pub use proof::{PROOF_BYTES_MAX, Proof};
+pub use update::change_pairs;
 pub use versions::ChangedNode;
 
 use crate::parallel::Parallel;
-use hashes::Change;
 use node::Node;
 use std::collections::BTreeMap;
 use std::io::{self, Read, Write};
@@ -62,7 +61,7 @@ pub const DEPTH_MAX: usize = 64;
 /// The store from which a tree reads the leaves that are not in memory.
 pub trait LeafSource {
     /// Returns all (key hash, value hash) pairs under `prefix` in ascending order, as of the tree version
-    /// that is being read (see [`Tree::evict`]). The tree verifies them, so the source does not need to.
+    /// that is being read. The tree verifies them, so the source does not need to.
     ///
     /// # Errors
     /// Returns [`Error::Source`] if the store cannot be read.
@@ -79,13 +78,13 @@ pub trait LeafSource {
     fn learn(&self, _digest: &Digest, _pairs: &Arc<[Pair]>) {}
 }
 
-/// A store that can return all (key hash, value hash) pairs under a prefix, without a limit on their number.
-pub trait RangeSource: LeafSource {
-    /// Returns all (key hash, value hash) pairs under `prefix` in ascending order.
+/// The content from which [`Tree::refreshed`] computes a tree.
+pub trait RangeSource: Sync {
+    /// Appends all (key hash, value hash) pairs under `prefix` to the empty list `into`, in strictly ascending order.
     ///
     /// # Errors
-    /// Returns [`Error::Source`] if the store cannot be read.
-    fn pairs_below(&self, prefix: &Prefix) -> Result<Vec<Pair>, Error>;
+    /// Returns [`Error::Source`] if the content cannot be read.
+    fn pairs_below(&self, prefix: &Prefix, into: &mut Vec<Pair>) -> Result<(), Error>;
 }
 
 /// One immutable version of the state's Merkle tree. It is cheap to clone.
@@ -151,65 +150,17 @@ impl Tree {
         changes: &BTreeMap<KeyHash, Option<ValueHash>>,
     ) -> Result<Self, Error> {
         let changes: Vec<_> = changes.iter().map(|(key, value)| (*key, *value)).collect();
-        self.update_sorted(source, &changes)
-    }
-
-    /// Applies changes in strictly ascending order of key, as [`Tree::update`] does.
-    pub(super) fn update_sorted(&self, source: &dyn LeafSource, changes: &[Change]) -> Result<Self, Error> {
         if changes.is_empty() {
             return Ok(self.clone());
         }
-        Ok(Self { root: update::apply(&self.root, source, 0, changes)? })
-    }
-
-    /// Applies changes in strictly ascending order of key, with one job for each subtree below the root.
-    pub(super) fn update_parallel(
-        &self,
-        source: &(dyn LeafSource + Sync),
-        changes: &[Change],
-        threads: &impl Parallel,
-    ) -> Result<Self, Error> {
-        if changes.is_empty() {
-            return Ok(self.clone());
-        }
-        Ok(Self { root: update::apply_parallel(&self.root, source, changes, threads)? })
-    }
-
-    /// Returns a copy of this version that releases from memory the leaves which the store now holds. The
-    /// root and the content are unchanged.
-    ///
-    /// The store must hold exactly the content of `flushed`, completely written. This version must be
-    /// `flushed` or derived from it by updates. `keys` are all keys that changed since the previous flush, in
-    /// any order. Leaves on or next to their paths are released if this version shares them with `flushed`.
-    ///
-    /// Call this on each later version that you keep, and pass `flushed` as it was before its own eviction.
-    /// Otherwise the leaves are no longer shared and stay in memory. Short-lived versions can keep their
-    /// leaves until they are dropped.
-    ///
-    /// Versions older than `flushed` can afterwards be read only through a source that undoes the flushed
-    /// changes. With any other source, a changed leaf returns [`Error::Corrupt`] instead of wrong data. This
-    /// version and later ones stay usable during a flush, because they hold the overwritten leaves in memory.
-    #[must_use]
-    pub fn evict(&self, flushed: &Self, keys: impl IntoIterator<Item = KeyHash>) -> Self {
-        let mut keys: Vec<_> = keys.into_iter().collect();
-        keys.sort_unstable();
-        keys.dedup();
-        Self { root: evict::evict(&self.root, &flushed.root, 0, &keys) }
-    }
-
-    /// Releases from memory, in place, the leaves that the store now holds, as [`Self::evict`] does with this
-    /// version as `flushed`. `keys` must be in ascending order.
-    pub(super) fn evict_own(&mut self, keys: &[KeyHash]) {
-        if !keys.is_empty() {
-            evict::evict_own(&mut self.root, 0, keys);
-        }
+        Ok(Self { root: update::apply(&self.root, source, 0, &changes)? })
     }
 
     /// Returns a copy of this version with all leaves released from memory. The store must hold exactly this
-    /// version's content, as it does after genesis or state sync. This visits the whole tree.
+    /// version's content. This visits the whole tree.
     #[must_use]
     pub fn evict_all(&self) -> Self {
-        Self { root: evict::evict_all(&self.root) }
+        Self { root: self.root.stored() }
     }
 
     /// Returns the value hash of a key, or `None` if the key is absent.
@@ -253,44 +204,43 @@ impl Tree {
         Ok(node.pairs(source, prefix)?.map(|pairs| pairs.to_vec()))
     }
 
-    /// Returns the digest and the (key hash, value hash) pairs of the leaf for `key`, if that leaf is in
-    /// memory. Use it to fill a cache through [`LeafSource::learn`] before the leaf is released.
+    /// Returns the digest of the node at `prefix`, or `None` if a leaf lies above that position.
     #[must_use]
-    pub fn loaded_leaf(&self, key: &KeyHash) -> Option<(&Digest, &Arc<[Pair]>)> {
-        self.descend(key, DEPTH_MAX).1.loaded()
+    pub fn digest_at(&self, prefix: &Prefix) -> Option<Digest> {
+        let (depth, node) = self.descend(&prefix.path(), prefix.depth());
+        (depth == prefix.depth()).then(|| node.digest())
     }
 
-    /// Returns the digest of the leaf that contains or would contain `key`, or `None` if that subtree is
-    /// empty.
+    /// Returns the position of the highest node on a key's path that has at most `keys_max` keys, or else of
+    /// the key's leaf.
     #[must_use]
-    pub fn leaf_digest(&self, key: &KeyHash) -> Option<Digest> {
-        match self.descend(key, DEPTH_MAX).1 {
-            Node::Stored { digest, .. } => Some(*digest),
-            node => node.loaded().map(|(digest, _)| *digest),
+    pub fn subtree(&self, key: &KeyHash, keys_max: u64) -> Prefix {
+        let mut node = &self.root;
+        let mut depth = 0;
+        while let Node::Inner(inner) = node
+            && inner.count > keys_max
+        {
+            node = &inner.children[key.nibble(depth)];
+            depth += 1;
         }
+        Prefix::of(key, depth)
     }
 
-    /// Returns a copy of this version in which the leaves of `keys` are read again from the store, ignoring
-    /// their old digests.
-    ///
-    /// Use it to bring an older tree up to date with a newer store. `keys` must include every key that
-    /// changed in between. The caller must compare the resulting root with a trusted one.
+    /// Returns the version that has the content of `source`. `keys` must be in ascending order, and include every key in which
+    /// that content differs from this version's. The result does not depend on `threads`.
     ///
     /// # Errors
-    /// Returns [`Error::Corrupt`] or [`Error::Source`] if a neighbouring leaf is damaged or the store cannot
-    /// be read.
+    /// Returns the error of the source.
     pub fn refreshed(
         &self,
         source: &dyn RangeSource,
-        keys: impl IntoIterator<Item = KeyHash>,
+        keys: &[KeyHash],
+        threads: &impl Parallel,
     ) -> Result<Self, Error> {
-        let mut keys: Vec<_> = keys.into_iter().collect();
-        keys.sort_unstable();
-        keys.dedup();
         if keys.is_empty() {
             return Ok(self.clone());
         }
-        Ok(Self { root: refresh::refresh(&self.root, source, 0, &keys)? })
+        Ok(Self { root: refresh::refresh(&self.root, source, keys, threads)? })
     }
 
     /// Writes the tree's shape and the count and digest of each leaf, which takes 33 bytes per leaf. The
@@ -308,13 +258,6 @@ impl Tree {
     /// Returns any error from the reader, or `InvalidData` if the bytes do not describe a tree.
     pub fn load(from: &mut dyn Read) -> io::Result<Self> {
         Ok(Self { root: saved::load(from, 0)? })
-    }
-
-    /// Returns the prefix of the first leaf whose range contains `from` or lies above it. Use it to iterate
-    /// over all leaves.
-    #[must_use]
-    pub fn leaf_from(&self, from: &KeyHash) -> Option<Prefix> {
-        walk::leaf_from(&self.root, &Prefix::ROOT, from)
     }
 
     /// Follows a key's path down to `depth`, or to a leaf above it, and returns the depth and the

@@ -135,15 +135,6 @@ impl Node {
         }
     }
 
-    /// Returns the digest and the (key hash, value hash) pairs of a leaf that is in memory, or `None` for any
-    /// other node.
-    pub(super) fn loaded(&self) -> Option<(&Digest, &Arc<[Pair]>)> {
-        match self {
-            Self::Loaded(leaf) => Some((&leaf.digest, &leaf.pairs)),
-            _ => None,
-        }
-    }
-
     /// Appends all (key hash, value hash) pairs under this node in ascending order. Use it only for small
     /// subtrees.
     pub(super) fn collect(
@@ -161,12 +152,15 @@ impl Node {
         Ok(())
     }
 
-    /// Returns a copy of a leaf without its (key hash, value hash) pairs, which must then be read from the
-    /// store. Other nodes are returned unchanged.
+    /// Returns a copy of a subtree without its (key hash, value hash) pairs, which must then be read from the store.
     pub(super) fn stored(&self) -> Self {
         match self {
             // A leaf has at most LEAF_KEYS_MAX pairs.
             Self::Loaded(leaf) => Self::Stored { digest: leaf.digest, count: leaf.pairs.len() as u8 },
+            Self::Inner(inner) => {
+                let children = inner.children.each_ref().map(Self::stored);
+                Self::Inner(Arc::new(Inner { digest: inner.digest, count: inner.count, children }))
+            }
             other => other.clone(),
         }
     }

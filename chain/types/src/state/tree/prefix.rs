@@ -70,7 +70,8 @@ impl Prefix {
     }
 
     /// Returns the lowest key hash with this prefix. Its leading nibbles are the path from the root.
-    pub(super) const fn path(&self) -> KeyHash {
+    #[must_use]
+    pub const fn path(&self) -> KeyHash {
         KeyHash(self.bytes)
     }
 }

@@ -1,12 +1,9 @@
-//! Creates a new version of the Merkle tree from changes, in one descent that hashes each changed node once.
-//!
-//! Numbers such as R63 are rules in `docs/internals/protocol.md`.
+//! Creates a new version of the Merkle tree that keeps its changed leaves in memory, in one descent.
 
 use super::hashes::{Change, Pair};
 use super::node::{Node, collect_children};
 use super::prefix::Prefix;
 use super::{Error, LEAF_KEYS_MAX, LeafSource};
-use crate::parallel::Parallel;
 use std::cmp::Ordering;
 
 /// Returns the node at `depth` with `changes` applied. They must be non-empty, in ascending order
@@ -33,26 +30,8 @@ pub(super) fn apply(
     joined(children, source, &prefix)
 }
 
-/// Returns the same root node as [`apply`], and updates the root's children in parallel (R63).
-pub(super) fn apply_parallel(
-    root: &Node,
-    source: &(dyn LeafSource + Sync),
-    changes: &[Change],
-    threads: &impl Parallel,
-) -> Result<Node, Error> {
-    let Node::Inner(inner) = root else { return apply(root, source, 0, changes) };
-    let groups: Vec<_> = changes.chunk_by(|a, b| a.0.nibble(0) == b.0.nibble(0)).collect();
-    let updated =
-        threads.map(&groups, |group| apply(&inner.children[group[0].0.nibble(0)], source, 1, group));
-    let mut children = inner.children.clone();
-    for (group, child) in groups.iter().zip(updated) {
-        children[group[0].0.nibble(0)] = child?;
-    }
-    joined(children, source, &Prefix::ROOT)
-}
-
 /// Returns the node at `prefix` that has these subtrees.
-pub(super) fn joined(children: [Node; 16], source: &dyn LeafSource, prefix: &Prefix) -> Result<Node, Error> {
+fn joined(children: [Node; 16], source: &dyn LeafSource, prefix: &Prefix) -> Result<Node, Error> {
     let count: u64 = children.iter().map(Node::count).sum();
     if count > LEAF_KEYS_MAX as u64 {
         return Ok(Node::inner(children));
@@ -61,6 +40,21 @@ pub(super) fn joined(children: [Node; 16], source: &dyn LeafSource, prefix: &Pre
     let mut pairs = Vec::with_capacity(LEAF_KEYS_MAX);
     collect_children(&children, source, prefix, &mut pairs)?;
     Ok(Node::of(pairs, prefix.depth()))
+}
+
+/// Applies changes to (key hash, value hash) pairs. Both are in ascending order of key, and `None` deletes a key.
+pub fn change_pairs(pairs: &mut Vec<Pair>, mut changes: impl Iterator<Item = Change>) {
+    while let Some((key, value)) = changes.next() {
+        match (pairs.binary_search_by_key(&key, |pair| pair.0), value) {
+            (Ok(at), Some(value)) => pairs[at].1 = value,
+            // Inserting or removing the pairs one by one would take quadratic time.
+            _ => {
+                let rest: Vec<_> = [(key, value)].into_iter().chain(changes).collect();
+                *pairs = merged(pairs, &rest);
+                return;
+            }
+        }
+    }
 }
 
 /// Merges changes into a leaf's (key hash, value hash) pairs. Both lists are in ascending order of key.

@@ -14,7 +14,6 @@ use quorate_types::rules::ProtocolVersion;
 use quorate_types::{BlockHash, CommitCertificate, Header, Transaction};
 use std::collections::HashSet;
 use std::sync::Arc;
-use std::time::Instant;
 
 type Path = List<Header, 0, PATH_HEADERS_MAX>;
 /// A ledger method that commits a block with its certificate.
@@ -160,7 +159,6 @@ impl Executor {
         let state = self.ledger.tip_state();
         let written = self.ledger.written();
         let _ = self.links.commits.send(Committed { block: Arc::clone(&committed), state, written });
-        self.last_commit = Some(Instant::now());
         let height = block.height();
         self.links.known.committed(&committed.block.transactions);
         transaction_trace::trace(committed.block.transactions.iter(), "committed", Some(height));

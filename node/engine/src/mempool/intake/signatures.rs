@@ -11,7 +11,7 @@ use crate::telemetry::transaction_trace;
 use quorate_types::execution::InvalidTransaction;
 
 impl Intake {
-    /// Verifies the signatures of a group of transactions, and loads the state that they will change into the cache.
+    /// Verifies the signatures of a group of transactions, and loads the state that they will change.
     /// Several threads can do so at once.
     pub(super) fn verify_signatures(&self, group: &VerificationGroup) -> Vec<Verdict> {
         let by = |candidate: &Candidate| Some(group.deliveries.get(candidate.delivery?)?.delivery.from);
@@ -20,7 +20,7 @@ impl Intake {
         let verdicts = self.known.verify_with_origins(self.reader.chain(), &with_origins, &self.metrics);
         self.known.checked(with_origins.iter().map(|(transaction, _)| *transaction));
         let new = with_origins.iter().zip(&verdicts).filter(|(_, verdict)| **verdict == Verdict::New);
-        new.for_each(|((transaction, _), _)| prefetch(&self.reader, transaction));
+        new.for_each(|((transaction, _), _)| prefetch(transaction, |key| self.reader.prefetch(&key)));
         verdicts
     }
 

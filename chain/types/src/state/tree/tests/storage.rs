@@ -1,5 +1,5 @@
 //! Tests of leaves that are kept in the store: equivalence with leaves in memory, damage detection
-//! and eviction.
+//! and refreshing.
 
 use super::*;
 
@@ -11,8 +11,25 @@ fn loaded_leaves(node: &node::Node) -> usize {
     }
 }
 
-fn keys(changes: &[Change]) -> impl Iterator<Item = KeyHash> {
-    changes.iter().map(|change| change.0)
+struct OneThread;
+
+impl Parallel for OneThread {
+    fn map<T: Sync, R: Send>(&self, items: &[T], job: impl Fn(&T) -> R + Sync + Send) -> Vec<R> {
+        items.iter().map(job).collect()
+    }
+}
+
+impl RangeSource for Store {
+    fn pairs_below(&self, prefix: &Prefix, into: &mut Vec<Pair>) -> Result<(), Error> {
+        into.extend(self.leaf(prefix)?);
+        Ok(())
+    }
+}
+
+/// Returns the tree of a store that already has the changes.
+fn refreshed(tree: &Tree, store: &Store, changes: &[Change]) -> Tree {
+    let keys: std::collections::BTreeSet<_> = changes.iter().map(|change| change.0).collect();
+    tree.refreshed(store, &Vec::from_iter(keys), &OneThread).unwrap()
 }
 
 #[test]
@@ -38,7 +55,7 @@ fn deletions_merge_stored_leaves() {
     apply(&mut store.0, &gone);
     assert_eq!(few.root(), specified_root(&store.0));
     assert_eq!(root_leaf_keys(&few), Some(25));
-    assert_eq!(loaded_leaves(&few.evict(&few, keys(&gone)).root), 0);
+    assert_eq!(refreshed(&tree, &store, &gone).root(), few.root());
 }
 
 #[test]
@@ -69,119 +86,49 @@ fn damage_is_found_and_named() {
 }
 
 #[test]
-fn the_tip_keeps_what_is_newer_than_the_flush() {
-    let mut store = Store(content(3_000));
-    let base = Tree::build(pairs(&store.0)).unwrap();
-    let first: Vec<Change> = (0..40).map(|i| (pair(i).0, Some(ValueHash([1; 32])))).collect();
-    let second: Vec<Change> = (20..60).map(|i| (pair(i).0, Some(ValueHash([2; 32])))).collect();
-    let flushed = updated(&base, &store, first.iter().copied()).unwrap();
-    let tip = updated(&flushed, &store, second.iter().copied()).unwrap();
-    // During a flush, both versions hold in memory the leaves that it overwrites.
-    let mut torn = store.clone();
-    apply(&mut torn.0, &first[..17]);
-    for i in 0..3_000 {
-        flushed.get(&torn, &pair(i).0).unwrap();
-        tip.get(&torn, &pair(i).0).unwrap();
-    }
-    apply(&mut store.0, &first);
-    let evicted = tip.evict(&flushed, keys(&first));
-    assert_eq!(evicted.root(), tip.root());
-    assert!(loaded_leaves(&evicted.root) < loaded_leaves(&tip.root));
-    for i in 0..3_000 {
-        let value = if (20..60).contains(&i) { ValueHash([2; 32]) } else { store.0[&pair(i).0] };
-        assert_eq!(evicted.get(&store, &pair(i).0).unwrap(), Some(value));
-    }
-    // A version from before the flush returns an error instead of wrong data.
-    assert!(matches!(base.get(&store, &pair(0).0), Err(Error::Corrupt { .. })));
-}
-
-#[test]
-fn a_leaf_changed_and_changed_back_stays_until_both_are_flushed() {
-    let mut store = Store(content(3_000));
-    let base = Tree::build(pairs(&store.0)).unwrap();
-    let (key, _) = pair(0);
-    let change = |byte| [(key, Some(ValueHash([byte; 32])))];
-    let one = updated(&base, &store, change(1)).unwrap();
-    let two = updated(&one, &store, change(2)).unwrap();
-    let mut tip = updated(&two, &store, change(1)).unwrap();
-    for (flushed, byte) in [(&one, 1), (&two, 2), (&tip.clone(), 1)] {
-        apply(&mut store.0, &change(byte));
-        tip = tip.evict(flushed, [key]);
-        assert_eq!(tip.get(&store, &key).unwrap(), Some(ValueHash([1; 32])), "while {byte} is stored");
-    }
-    assert_eq!(loaded_leaves(&tip.root), 0);
-}
-
-#[test]
-fn a_version_evicted_against_itself_shares_what_did_not_change() {
-    let store = Store(content(3_000));
-    let tree = Tree::build(pairs(&store.0)).unwrap();
-    let again = tree.evict(&tree, store.0.keys().copied());
-    let (node::Node::Inner(a), node::Node::Inner(b)) = (&tree.root, &again.root) else { panic!("inner") };
-    assert!(std::sync::Arc::ptr_eq(a, b));
-    let all = loaded(&store.0);
+fn evicting_all_leaves_keeps_the_root() {
+    let all = loaded(&content(3_000));
     assert_eq!(loaded_leaves(&all.evict_all().root), 0);
-    assert_eq!(all.evict_all().root(), tree.root());
+    assert_eq!(all.evict_all().root(), all.root());
+}
+
+/// The sizes pass every length of a leaf, and need several jobs.
+#[test]
+fn a_refreshed_tree_follows_a_state_that_grows_and_shrinks() {
+    let mut store = Store::default();
+    let mut tree = Tree::EMPTY;
+    let mut size = 0;
+    for next in [1, 32, 33, 400, 6_000, 9_000, 5_000, 40, 32, 0] {
+        let change = |i| (pair(i).0, (next > size).then_some(pair(i).1));
+        let changes: Vec<Change> = (size.min(next)..size.max(next)).map(change).collect();
+        apply(&mut store.0, &changes);
+        tree = refreshed(&tree, &store, &changes);
+        assert_eq!((tree.root(), tree.len()), (specified_root(&store.0), next));
+        size = next;
+    }
 }
 
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(60))]
 
-    /// Simulates a ledger whose tree is up to two versions ahead of the store, with an eviction
-    /// after each flush.
     #[test]
     fn stored_and_loaded_leaves_are_one_tree(
         batches in proptest::collection::vec(any_batch(120), 1..7),
         start in 0..400u64,
     ) {
         let mut store = Store(content(start));
-        let mut plain = store.0.clone();
-        let mut tip = Tree::build(pairs(&plain)).unwrap();
-        let mut never_stored = loaded(&plain);
-        let mut unflushed: Vec<(Tree, Vec<Change>)> = Vec::new();
+        let mut stored = Tree::build(pairs(&store.0)).unwrap();
+        let mut never_stored = loaded(&store.0);
         for batch in batches {
-            tip = updated(&tip, &store, batch.iter().copied()).unwrap();
+            let mixed = updated(&stored, &store, batch.iter().copied()).unwrap();
             never_stored = updated(&never_stored, &NoStore, batch.iter().copied()).unwrap();
-            apply(&mut plain, &batch);
-            prop_assert_eq!(tip.root(), never_stored.root());
-            prop_assert_eq!(tip.root(), specified_root(&plain));
-            unflushed.push((tip.clone(), batch));
-            if unflushed.len() > 2 {
-                let (flushed, batch) = unflushed.remove(0);
-                apply(&mut store.0, &batch);
-                tip = tip.evict(&flushed, keys(&batch));
-            }
-            for (key, value) in &plain {
-                prop_assert_eq!(tip.prove(&store, key).unwrap().verify(&tip.root(), key).unwrap(), Some(*value));
-            }
-        }
-        for (flushed, batch) in unflushed {
             apply(&mut store.0, &batch);
-            tip = tip.evict(&flushed, keys(&batch));
+            stored = refreshed(&stored, &store, &batch);
+            prop_assert_eq!([stored.root(), mixed.root(), never_stored.root()], [specified_root(&store.0); 3]);
+            prop_assert_eq!((stored.len(), loaded_leaves(&stored.root)), (store.0.len() as u64, 0));
+            for (key, value) in &store.0 {
+                prop_assert_eq!(stored.prove(&store, key).unwrap().verify(&stored.root(), key).unwrap(), Some(*value));
+            }
         }
-        prop_assert_eq!(&store.0, &plain);
-        prop_assert_eq!(loaded_leaves(&tip.root), 0, "nothing is left in memory");
-        prop_assert_eq!(tip.root(), specified_root(&plain));
     }
-}
-
-#[test]
-fn evicting_in_place_copies_only_what_another_version_shares() {
-    let root = |tree: &Tree| match &tree.root {
-        node::Node::Inner(inner) => std::sync::Arc::as_ptr(inner),
-        _ => panic!("inner"),
-    };
-    // Splitting the root's leaves also loads the leaves next to the keys' paths.
-    let store = Store(content(300));
-    let more: Vec<Change> = (300..500).map(|i| (pair(i).0, Some(pair(i).1))).collect();
-    let mut changed: Vec<_> = keys(&more).collect();
-    changed.sort_unstable();
-    let mut own = updated(&Tree::build(pairs(&store.0)).unwrap(), &store, more.iter().copied()).unwrap();
-    let mut other = own.clone();
-    let place = root(&own);
-    let loaded = loaded_leaves(&own.root);
-    other.evict_own(&changed);
-    assert_eq!((loaded_leaves(&other.root), loaded_leaves(&own.root)), (0, loaded));
-    own.evict_own(&changed);
-    assert_eq!((loaded_leaves(&own.root), root(&own), own.root()), (0, place, other.root()));
 }

@@ -1,9 +1,9 @@
 //! Measures what a transaction costs in each part of the ledger, and prints the results as a Markdown table.
 //!
 //! ```console
-//! $ measure ledger
-//! $ measure ledger --accounts 10000000 --only root,execution,proof,reopen
-//! $ measure ledger --soak 5000000
+//! $ measure-ledger
+//! $ measure-ledger --accounts 10000000 --only root,execution,proof,reopen
+//! $ measure-ledger --soak 5000000
 //! ```
 //!
 //! This benchmark has its own harness, because the stages of a block depend on each other and a
@@ -21,6 +21,13 @@
 //! | `soak.rs` | Memory and disk use over millions of transactions |
 //! | `table.rs` | Collecting and printing the results |
 
+#![allow(
+    clippy::unwrap_used,
+    clippy::expect_used,
+    clippy::panic,
+    reason = "a benchmark stops at the first failure"
+)]
+
 mod blocks;
 mod grinding;
 mod instructions;
@@ -31,6 +38,8 @@ mod soak;
 mod table;
 mod transactions;
 
+use clap::Parser;
+use quorate_features as _;
 use quorate_ledger::{IndexLevel, LedgerOptions};
 use std::path::PathBuf;
 use table::Table;
@@ -38,16 +47,21 @@ use table::Table;
 /// The number of unmeasured rounds for benchmarks that need to warm only the CPU caches.
 const WARM_UP: usize = 3;
 
-#[derive(Debug, clap::Args)]
-pub(crate) struct Options {
+/// The allocator of the node.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
+/// Time each part of the ledger, in µs per transaction on one core. Build this program with --release.
+#[derive(Debug, Parser)]
+struct Options {
     /// Number of accounts in the state.
-    #[arg(long, visible_alias = "keys", default_value_t = 200_000)]
+    #[arg(long, visible_alias = "keys", default_value_t = 1_000_000)]
     accounts: usize,
     /// Number of blocks to measure.
-    #[arg(long, default_value_t = 40)]
+    #[arg(long, default_value_t = 400)]
     blocks: usize,
-    /// Number of unmeasured blocks to run first, so that the caches are as warm as in a running node.
-    #[arg(long, default_value_t = 200)]
+    /// Number of unmeasured blocks to run first, so that the recent states are as many as in a running node.
+    #[arg(long, default_value_t = 40)]
     warm_up: usize,
     /// Number of accounts that take part in transfers. By default, all do.
     #[arg(long)]
@@ -64,7 +78,7 @@ pub(crate) struct Options {
     /// Index level of the ledger: none, tx or full.
     #[arg(long, default_value_t = IndexLevel::Tx)]
     index: IndexLevel,
-    /// Memory for the ledger's caches, in MiB.
+    /// Memory for the state's entries, in MiB.
     #[arg(long, default_value_t = 512)]
     cache: u64,
     /// Print the results as JSON instead of a table.
@@ -104,7 +118,8 @@ impl Options {
     }
 }
 
-pub(crate) fn run(options: &Options) {
+fn main() {
+    let options = &Options::parse();
     if let Some(count) = options.soak {
         return soak::run(options, count);
     }

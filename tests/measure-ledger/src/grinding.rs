@@ -5,9 +5,9 @@
 use super::meter::{Span, timed};
 use super::table::{Budget, Table, median};
 use super::{Options, WARM_UP};
+use quorate_ledger::Workers;
 use quorate_types::codec::encode;
-use quorate_types::state::tree::{Error, KeyHash, LeafSource, Pair, Prefix, Tree, ValueHash};
-use std::collections::BTreeMap;
+use quorate_types::state::tree::{Error, KeyHash, LeafSource, Pair, Prefix, RangeSource, Tree, ValueHash};
 
 pub(crate) const ROWS: [&str; 7] = [
     "tree, a key by chance",
@@ -44,12 +44,20 @@ fn first_two(key: &KeyHash) -> usize {
     usize::from(u16::from_be_bytes([key.0[0], key.0[1]]))
 }
 
-impl LeafSource for Sorted {
-    fn leaf(&self, prefix: &Prefix) -> Result<Vec<Pair>, Error> {
+impl RangeSource for Sorted {
+    fn pairs_below(&self, prefix: &Prefix, into: &mut Vec<Pair>) -> Result<(), Error> {
         let (first, last) = prefix.range();
         let near = &self.pairs[self.starts[first_two(&first)]..self.starts[first_two(&last) + 1]];
         let from = near.partition_point(|pair| pair.0 < first);
-        Ok(near[from..].iter().take_while(|pair| pair.0 <= last).copied().collect())
+        into.extend(near[from..].iter().take_while(|pair| pair.0 <= last));
+        Ok(())
+    }
+}
+
+impl LeafSource for Sorted {
+    fn leaf(&self, prefix: &Prefix) -> Result<Vec<Pair>, Error> {
+        let mut pairs = Vec::new();
+        self.pairs_below(prefix, &mut pairs).map(|()| pairs)
     }
 }
 
@@ -63,10 +71,12 @@ fn ground_key(i: usize) -> KeyHash {
     key
 }
 
-/// Returns new values for `count` of the given keys, choosing different keys in each round.
-fn changes(keys: &[KeyHash], round: usize, count: usize) -> BTreeMap<KeyHash, Option<ValueHash>> {
-    let value = Some(ValueHash([u8::try_from(round % 250).unwrap(); 32]));
-    (0..count).map(|i| (keys[(round * count + i).wrapping_mul(7_919) % keys.len()], value)).collect()
+/// Returns `count` of the given keys in ascending order, choosing different keys in each round.
+fn changes(keys: &[KeyHash], round: usize, count: usize) -> Vec<KeyHash> {
+    let mut changed: Vec<_> =
+        (0..count).map(|i| keys[(round * count + i).wrapping_mul(7_919) % keys.len()]).collect();
+    changed.sort_unstable();
+    changed
 }
 
 struct Measured {
@@ -80,11 +90,11 @@ fn measure(options: &Options, base: &Tree, store: &Sorted, keys: &[KeyHash]) -> 
     let mut alone = Vec::new();
     for round in 0..WARM_UP + options.blocks {
         let many = changes(keys, round, CHANGED);
-        let (_, span) = timed(|| base.update(store, &many).unwrap());
+        let (_, span) = timed(|| base.refreshed(store, &many, &Workers::default()).unwrap());
         let single: Vec<_> = (0..LONE).map(|i| changes(keys, round * LONE + i, 1)).collect();
         let ((), lone) = timed(|| {
             for one in &single {
-                base.update(store, one).unwrap();
+                base.refreshed(store, one, &Workers::default()).unwrap();
             }
         });
         if round >= WARM_UP {

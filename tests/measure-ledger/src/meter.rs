@@ -28,7 +28,7 @@ impl Moment {
 }
 
 /// A measured duration, in wall clock time and CPU time.
-#[derive(Clone, Copy, Default)]
+#[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Span {
     pub(crate) wall_us: f64,
     pub(crate) cpu_us: f64,
