@@ -20,7 +20,7 @@ from devnet import Devnet  # type: ignore[import-not-found]
 
 #: The time that a benchmark may take to fund its accounts and sign its transactions.
 PREPARATION_SECONDS = 3600
-#: A node's default memory budget. A devnet has a smaller one.
+#: The memory budget of the measurements, which does not depend on the machine.
 DEFAULT_BUDGET = {"memory_bytes": 1536 * 1024 * 1024}
 #: The accounts that one transaction funds.
 FUNDED_TOGETHER = 64

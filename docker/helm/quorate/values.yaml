@@ -59,7 +59,7 @@ vault:
     size: 50Gi
     className: ""
 
-# The request is the default memory budget. If you set QUORATE_MEMORY_BYTES, keep the limit a third above it.
+# The request is the default memory budget for this limit. If you set QUORATE_MEMORY_BYTES, keep the limit a third above it.
 resources:
   requests: { cpu: 500m, memory: 1536Mi }
   limits: { memory: 2Gi }

@@ -166,14 +166,13 @@ pub struct ConfigFile {
     ///
     /// Default: 67108864.
     pub base_distance_bytes: Option<u64>,
-    /// The memory budget of the node, in bytes. The limits of the caches, the mempool and the indexes follow
-    /// from it. It must be at least 268435456, and a devnet sets it to 536870912. See
+    /// The memory budget of the node, in bytes. The limits of the state in memory, the mempool and the indexes follow from it.
+    /// It must be at least 268435456. Set it if other programs or nodes share the machine, as a devnet does. See
     /// `docs/operating/memory.md`.
     ///
-    /// Default: 1610612736 (1.5 GiB), or more if `cache_bytes` needs it.
+    /// Default: half the memory of the machine or container, or three quarters up to 1.5 GiB.
     pub memory_bytes: Option<u64>,
-    /// The size of the ledger's caches, in bytes. Half is for the state store's pages, and half for decoded
-    /// values and Merkle tree leaves. Prefer `memory_bytes`, which limits the whole node.
+    /// The most memory that the state's entries may take, in bytes. Prefer `memory_bytes`, which limits the whole node.
     ///
     /// Default: derived from `memory_bytes`.
     pub cache_bytes: Option<u64>,
@@ -203,8 +202,9 @@ pub struct ConfigFile {
     /// Default: 67108864.
     pub journal_segment_bytes: Option<u64>,
     /// The number of blocks after which the state store and the index of lists and history are saved, which is at
-    /// least 1. A start after a crash replays the later blocks, and pruning keeps them. A small value makes the node
-    /// write more, and commits wait whenever the state store is that many blocks behind.
+    /// least 1. A start after a crash replays the later blocks, and pruning keeps them. For a state above 262,144 entries,
+    /// their number grows with its size. A small value makes the node write more, and commits wait whenever the state store is
+    /// that many blocks behind.
     ///
     /// Default: 2000 for the state store, and once a minute for the index.
     pub checkpoint_blocks: Option<u32>,

@@ -2,29 +2,29 @@
 
 use crate::config_file::ConfigFile;
 use crate::error::ConfigError;
+use quorate_ledger::LedgerOptions;
+use quorate_platform::memory::{FULL_BUDGET_BYTES, default_budget};
 use std::path::Path;
 
 const MIB: u64 = 1024 * 1024;
-/// The default memory budget of a node, in bytes.
-const DEFAULT_BYTES: u64 = 1_536 * MIB;
 /// The smallest memory budget, in bytes. With it, the mempool and the buffer of unsaved commits still hold
 /// the largest block that a chain can have.
 const BUDGET_BYTES_MIN: u64 = 256 * MIB;
 
 /// A node's memory budget and the limits of its parts, in bytes.
 ///
-/// The limits add up to more than the budget, because the parts are rarely all full. While the node runs, it shrinks the state
-/// caches to make room for the others.
+/// The limits add up to more than the budget, because the parts are rarely all full. While the node runs, it evicts state
+/// entries to make room for the others.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct MemoryBudget {
-    /// The resident memory that the node tries to stay within. If shrinking the caches is not enough, the
+    /// The resident memory that the node tries to stay within. If evicting state entries is not enough, the
     /// node logs a warning and keeps running.
     pub total_bytes: u64,
     /// The capacity of the state store's page cache. sled counts encoded bytes, and needs up to three times as much memory.
     pub store_cache_bytes: u64,
-    /// The largest size of the caches of state values and Merkle tree leaves together.
+    /// The most memory that the state's entries may take.
     pub state_caches_bytes: u64,
-    /// The memory limit for committed blocks whose changes are not written to the state store yet.
+    /// The memory limit for the index entries of committed blocks that are not in the store yet.
     pub tail_bytes: u64,
     /// The memory limit for the data that keeps the state at recent heights readable.
     pub recent_states_bytes: u64,
@@ -48,28 +48,29 @@ pub struct MemoryBudget {
 }
 
 impl MemoryBudget {
-    /// Divides a memory budget of at least [`BUDGET_BYTES_MIN`] among the node's caches and queues.
+    /// Divides a memory budget of at least [`BUDGET_BYTES_MIN`]. The limits of all parts but the state follow `base`.
     /// `docs/operating/memory.md` shows the results for some budgets.
-    fn divide(total: u64, history: bool) -> Self {
+    fn divide(total: u64, base: u64, state_caches_bytes: u64, history: bool) -> Self {
+        let ledger = LedgerOptions { cache_bytes: state_caches_bytes, ..LedgerOptions::default() };
         Self {
             total_bytes: total,
-            store_cache_bytes: total / 16 * 3 - 32 * MIB,
-            state_caches_bytes: total / 4,
-            tail_bytes: (total / 16).min(32 * MIB),
-            recent_states_bytes: (total / 16).min(64 * MIB),
-            proposals_bytes: (total / 16).min(64 * MIB),
-            snapshot_sort_bytes: (total / 32).min(16 * MIB),
-            mempool_bytes: (total - 192 * MIB).div_ceil(5).min(64 * MIB),
-            peer_queues_bytes: total / 4,
-            request_bodies_bytes: (total - 192 * MIB) / 16,
-            history_index_bytes: if history { total / 8 } else { (total / 32).min(32 * MIB) },
-            huge_pages: total >= DEFAULT_BYTES,
+            store_cache_bytes: ledger.store_cache_bytes(),
+            state_caches_bytes,
+            tail_bytes: (base / 16).min(32 * MIB),
+            recent_states_bytes: (base / 16).min(64 * MIB),
+            proposals_bytes: (base / 16).min(64 * MIB),
+            snapshot_sort_bytes: (base / 32).min(16 * MIB),
+            mempool_bytes: (base - 192 * MIB).div_ceil(5).min(64 * MIB),
+            peer_queues_bytes: base / 4,
+            request_bodies_bytes: (base - 192 * MIB) / 16,
+            history_index_bytes: if history { base / 8 } else { (base / 32).min(32 * MIB) },
+            huge_pages: total >= FULL_BUDGET_BYTES,
         }
     }
 
-    /// Returns the smallest memory budget that gives the state store's page cache half of `cache_bytes`.
-    const fn needed_for(cache_bytes: u64) -> u64 {
-        (cache_bytes / 2 + 32 * MIB).div_ceil(3).saturating_mul(16)
+    /// Returns the state's share of a budget. The Merkle tree needs up to an eighth of what a larger budget adds.
+    fn state_share(total: u64) -> u64 {
+        total.min(FULL_BUDGET_BYTES) / 2 - 64 * MIB + total.saturating_sub(FULL_BUDGET_BYTES) / 8 * 7
     }
 }
 
@@ -89,10 +90,15 @@ impl ConfigFile {
     /// Returns the memory budget and the limits of its parts.
     ///
     /// # Errors
-    /// Fails if `memory_bytes` is below the minimum, or too small for `cache_bytes`.
+    /// Fails if `memory_bytes` is below the minimum.
     pub fn memory(&self) -> Result<MemoryBudget, ConfigError> {
-        let needed = self.cache_bytes.map_or(0, MemoryBudget::needed_for);
-        let total = self.memory_bytes.unwrap_or(needed.max(DEFAULT_BYTES));
+        let total = self.memory_bytes.unwrap_or_else(|| {
+            // A larger `cache_bytes` than the state gets by default raises the budget.
+            let default = default_budget().max(BUDGET_BYTES_MIN);
+            default.saturating_add(
+                self.cache_bytes.unwrap_or(0).saturating_sub(MemoryBudget::state_share(default)),
+            )
+        });
         if total < BUDGET_BYTES_MIN {
             return Err(ConfigError::Invalid(format!(
                 "memory_bytes = {total} is too small for a node. The value is in bytes. Set it to at least \
@@ -100,24 +106,18 @@ impl ConfigFile {
                 BUDGET_BYTES_MIN / MIB
             )));
         }
-        let budget = MemoryBudget::divide(total, self.has_history());
-        match self.cache_bytes {
-            None => Ok(budget),
-            Some(cache) if total < needed => Err(ConfigError::Invalid(format!(
-                "cache_bytes = {cache} does not fit into memory_bytes = {total}. Remove cache_bytes, so that the \
-                 caches follow the budget, or set memory_bytes to at least {needed}"
-            ))),
-            Some(cache) => {
-                Ok(MemoryBudget { store_cache_bytes: cache / 2, state_caches_bytes: cache / 2, ..budget })
-            }
-        }
+        // Only the state's part grows with the machine.
+        let base = self.memory_bytes.unwrap_or_else(|| total.min(FULL_BUDGET_BYTES));
+        let state =
+            self.cache_bytes.map_or_else(|| MemoryBudget::state_share(total), |bytes| bytes.min(total));
+        Ok(MemoryBudget::divide(total, base, state, self.has_history()))
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use quorate_ledger::{LedgerOptions, UpkeepOptions};
+    use quorate_ledger::UpkeepOptions;
     use quorate_types::block::BLOCK_BYTES_MAX;
 
     fn settings(memory_bytes: Option<u64>, cache_bytes: Option<u64>) -> ConfigFile {
@@ -125,12 +125,21 @@ mod tests {
     }
 
     #[test]
-    fn the_default_budget_keeps_the_defaults_of_the_libraries() {
-        let derived = ConfigFile::default().ledger().unwrap();
-        let default = LedgerOptions::default();
-        assert_eq!((derived.cache_bytes, derived.lag_bytes), (default.cache_bytes, default.lag_bytes));
-        let upkeep = ConfigFile::default().retention().unwrap().upkeep;
-        assert_eq!(upkeep.sort_bytes, UpkeepOptions::default().sort_bytes);
+    fn a_full_budget_keeps_the_defaults_of_the_libraries() {
+        let full = settings(Some(FULL_BUDGET_BYTES), None);
+        assert_eq!(full.ledger().unwrap().lag_bytes, LedgerOptions::default().lag_bytes);
+        assert_eq!(full.retention().unwrap().upkeep.sort_bytes, UpkeepOptions::default().sort_bytes);
+    }
+
+    #[test]
+    fn only_the_state_grows_with_the_machine() {
+        assert_eq!(
+            [256, 768, 1_536, 12_288].map(|mib| MemoryBudget::state_share(mib * MIB) / MIB),
+            [64, 320, 704, 10_112]
+        );
+        let default = ConfigFile::default().memory().unwrap();
+        assert_eq!(default.total_bytes, default_budget().max(BUDGET_BYTES_MIN));
+        assert!(default.peer_queues_bytes <= FULL_BUDGET_BYTES / 4);
     }
 
     #[test]
@@ -146,13 +155,16 @@ mod tests {
     }
 
     #[test]
-    fn cache_bytes_alone_sets_the_caches_and_raises_the_budget_if_necessary() {
-        for (cache, total) in [(0, 1_536), (128, 1_536), (512, 1_536), (8_000, 21_504)] {
-            let budget = settings(None, Some(cache * MIB)).memory().unwrap();
-            assert_eq!(budget.total_bytes, total * MIB);
-            assert_eq!(budget.store_cache_bytes + budget.state_caches_bytes, cache * MIB);
+    fn cache_bytes_limits_the_state_and_raises_only_a_default_budget() {
+        let default = default_budget().max(BUDGET_BYTES_MIN);
+        let share = MemoryBudget::state_share(default);
+        for (cache, total) in [(0, default), (share, default), (share + 9, default + 9)] {
+            let budget = settings(None, Some(cache)).memory().unwrap();
+            assert_eq!((budget.state_caches_bytes, budget.total_bytes), (cache, total));
         }
         assert!(settings(None, Some(u64::MAX)).memory().is_ok());
+        let both = settings(Some(512 * MIB), Some(800 * MIB)).memory().unwrap();
+        assert_eq!([both.state_caches_bytes, both.total_bytes], [512 * MIB; 2]);
     }
 
     #[test]
@@ -165,12 +177,5 @@ mod tests {
             let error = ConfigFile::load(home.path()).unwrap_err().to_string();
             assert_eq!(error.contains("such as 4294967296"), has_hint, "{error}");
         }
-    }
-
-    #[test]
-    fn cache_bytes_must_fit_into_an_explicit_budget() {
-        assert!(settings(Some(512 * MIB), Some(128 * MIB)).memory().is_ok());
-        let error = settings(Some(512 * MIB), Some(512 * MIB)).memory().unwrap_err().to_string();
-        assert!(error.contains("Remove cache_bytes") && error.contains("1610612736"), "{error}");
     }
 }

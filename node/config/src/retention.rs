@@ -79,8 +79,7 @@ impl ConfigFile {
             None => {}
         }
         let memory = self.memory()?;
-        // The ledger gives half of this value to the store.
-        options.cache_bytes = self.cache_bytes.unwrap_or(2 * memory.store_cache_bytes);
+        options.cache_bytes = memory.state_caches_bytes;
         options.lag_bytes = memory.tail_bytes;
         options.scrub_interval = self.scrub_interval_s.map_or(options.scrub_interval, Duration::from_secs);
         Ok(options)

@@ -11,6 +11,7 @@ use quorate_genesis::{Genesis, GenesisAccount, GenesisError, KeyFile, KeyKind, m
 use quorate_platform::ErrorContext;
 use quorate_platform::clock::now;
 use quorate_platform::files::{read_text, replace, write_genesis};
+use quorate_platform::memory::default_budget;
 use quorate_types::Amount;
 use quorate_types::codec::Text;
 use quorate_types::contracts::ContractMode;
@@ -25,8 +26,13 @@ const ROLES: [Roles; 2] = [Roles::ALL, Roles::MEMBER];
 /// The initial balance of each demo account, in units of the native asset.
 pub(crate) const BALANCE: Amount = Amount(1_000_000);
 
-/// The memory budget of each validator. It is a third of the default, because the validators share a machine.
-const MEMORY_BYTES: u64 = 512 * 1024 * 1024;
+/// The smallest memory budget of a validator, with which its mempool has the full size.
+const MEMORY_BYTES_MIN: u64 = 512 * 1024 * 1024;
+
+/// Returns the memory budget of each validator. They share the machine, so they divide the default budget.
+fn memory_bytes(plan: Plan) -> u64 {
+    (default_budget() / u64::from(plan.validators.max(1))).max(MEMORY_BYTES_MIN)
+}
 
 /// Generates all keys and files that a devnet needs, and writes the completion marker last.
 pub(crate) fn generate(
@@ -80,10 +86,11 @@ pub(crate) fn write_missing_files(dir: &Path, plan: Plan, index: u16) -> Result<
     std::fs::create_dir_all(&home).map_err(DevnetError::file("create the directory", &home))?;
     let demo_accounts = ACCOUNTS.map(|name| account_path(Path::new(".."), name));
     let config = format!(
-        "rpc_listen = \"{}\"\np2p_listen = \"{}\"\nmemory_bytes = {MEMORY_BYTES}\nhistory = true\n# Anyone who can open the \
+        "rpc_listen = \"{}\"\np2p_listen = \"{}\"\nmemory_bytes = {}\nhistory = true\n# Anyone who can open the \
          explorer can send transactions from these accounts.\ndemo_accounts = {demo_accounts:?}\n{}",
         plan.rpc(index),
         plan.p2p(index),
+        memory_bytes(plan),
         private_data::write_missing_files(dir, plan, index)?
     );
     let files = [(home.join("config.toml"), config), (genesis_path(&home), read_text(&genesis_path(dir))?)];
@@ -132,7 +139,7 @@ mod tests {
             let home = dir.path().join(Plan::name(index));
             let config = NodeConfig::load(&home, None, &ConfigFile::load(&home).unwrap()).unwrap();
             assert_eq!((config.rpc.listen, config.p2p_listen), (plan.rpc(index), plan.p2p(index)));
-            assert_eq!(config.memory.total_bytes, MEMORY_BYTES);
+            assert_eq!(config.memory.total_bytes, (default_budget() / 4).max(MEMORY_BYTES_MIN));
             assert_eq!(
                 config.rpc.demo_accounts.iter().map(|one| &one.name).collect::<Vec<_>>(),
                 ACCOUNTS.each_ref()

@@ -3,6 +3,10 @@
 use std::fs::read_to_string;
 use std::path::Path;
 
+const MIB: u64 = 1024 * 1024;
+/// The memory budget at which all parts of a node except its state have their full size.
+pub const FULL_BUDGET_BYTES: u64 = 1_536 * MIB;
+
 /// The resident memory of a process, in bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Resident {
@@ -33,6 +37,17 @@ pub fn resident_of(process: &Path) -> Option<Resident> {
 pub fn available() -> Option<u64> {
     let groups = read_to_string("/proc/self/cgroup").unwrap_or_default();
     physical().into_iter().chain(cgroup_limit(&groups, Path::new("/sys/fs/cgroup"))).min()
+}
+
+/// Returns the default memory budget of a node that has this machine or container to itself, in bytes.
+#[must_use]
+pub fn default_budget() -> u64 {
+    available().map_or(FULL_BUDGET_BYTES, budget_for)
+}
+
+/// Returns half of the available memory, because the system's page cache needs room too, or three quarters of a small amount.
+fn budget_for(available: u64) -> u64 {
+    (available / 4 * 3).min(FULL_BUDGET_BYTES).max(available / 2) / MIB * MIB
 }
 
 #[cfg(target_os = "linux")]
@@ -77,6 +92,14 @@ pub fn avoid_huge_pages() {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_default_budget_follows_the_available_memory() {
+        assert_eq!(
+            [1_024, 2_048, 3_072, 24_576].map(|mib| budget_for(mib * MIB) / MIB),
+            [768, 1_536, 1_536, 12_288]
+        );
+    }
 
     #[test]
     fn the_lowest_limit_of_a_control_group_and_its_ancestors_counts() {

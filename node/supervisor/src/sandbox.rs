@@ -233,6 +233,8 @@ impl Sandbox {
         {
             command.arg("--ro-bind").args([&names, &names]);
         }
+        // The default memory budget follows the limit of the control group.
+        command.args(["--ro-bind-try", "/sys/fs/cgroup", "/sys/fs/cgroup"]);
         let [home, clean] = INSIDE;
         command.arg("--bind").arg(&self.home).arg(home).arg("--ro-bind").arg(copies).arg(clean);
         command.args(["--dev", "/dev", "--proc", "/proc", "--tmpfs", "/tmp", "--remount-ro", "/"]);

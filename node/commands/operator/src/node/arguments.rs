@@ -144,11 +144,11 @@ pub struct NodeArgs {
     /// [default: 67108864].
     #[arg(long, env = "QUORATE_BASE_DISTANCE_BYTES", value_name = "BYTES")]
     base_distance_bytes: Option<u64>,
-    /// The memory budget of the node, in bytes. It must be at least 268435456 [default: 1610612736 (1.5 GiB), or
-    /// more if cache_bytes needs it].
+    /// The memory budget of the node, in bytes. It must be at least 268435456 [default: half the memory of the machine or
+    /// container, or three quarters up to 1.5 GiB].
     #[arg(long, env = "QUORATE_MEMORY_BYTES", value_name = "BYTES", value_parser = bytes)]
     memory_bytes: Option<u64>,
-    /// The size of the ledger's caches, in bytes [default: derived from memory_bytes].
+    /// The most memory that the state's entries may take, in bytes [default: derived from memory_bytes].
     #[arg(long, env = "QUORATE_CACHE_BYTES", value_name = "BYTES")]
     cache_bytes: Option<u64>,
     /// The transaction indexes to maintain: `full` (by id and by account), `tx` (by id) or `none` [default:
