@@ -50,7 +50,7 @@ pub enum ClientError {
     /// node.
     #[error(
         "cannot verify the response: {0}{hint}",
-        hint = if matches!(.0, ProofError::Certificate(_)) { ". Check that the genesis document is this chain's" } else { "" }
+        hint = if matches!(.0, ProofError::Certificate(_) | ProofError::SetChange { .. }) { ". Check that the genesis document is this chain's" } else { "" }
     )]
     Proof(#[from] ProofError),
     /// A TLS certificate or private key in [`Access`](crate::Access) cannot be read.
