@@ -14,7 +14,7 @@ class Chain:
     def __init__(self, chain, genesis):
         self.chain, self.height, self.epoch, self.parent = chain, 0, 0, chain.hex()
         self.state, self.bodies, self.archived = {}, {}, []
-        self.rows = {name: {} for name in ("state", "holdings", "blocks", "epochs")}
+        self.rows = {name: {} for name in ("holdings", "blocks", "epochs")}
         self.entered = {name: {} for name in files.INDEXES}
         for key, value in genesis:
             self.change(bytes.fromhex(key), bytes.fromhex(value))
@@ -33,14 +33,12 @@ class Chain:
     def change(self, key, value):
         key_hash = rules.tagged("StateKey", key)
         fields = decoded(formats.STATE_KEY, key, "key of an entry")
-        rows = {"state": key_hash}
         if fields["type"] == "balance":
-            rows["holdings"] = bytes.fromhex(fields["account"] + fields["asset"])
-        for table, at in rows.items():
+            at = bytes.fromhex(fields["account"] + fields["asset"])
             if value is None:
-                self.rows[table].pop(at)
+                self.rows["holdings"].pop(at)
             else:
-                self.rows[table][at] = key + value if table == "state" else b""
+                self.rows["holdings"][at] = b""
         if value is None:
             self.state.pop(key_hash)
         else:
@@ -109,14 +107,26 @@ def stored(file):
         for tag, name in enumerate(files.INDEXES)
     }
     same(file["runs"], runs, "run files")
-    for table, rows in file["tables"].items():
+    tables = dict(file["tables"])
+    paged(tables.pop("pages"), made.state)
+    for table, rows in tables.items():
         expected = {key.hex(): files.sealed(table, key, value).hex() for key, value in made.rows[table].items()}
         same(dict(rows), expected, f"rows of {table}")
         same([key for key, _ in rows], sorted(expected), f"order of {table}")
-    same(set(file["tables"]), set(made.rows), "tables")
+    same(set(tables), set(made.rows), "tables")
     noted(file, made, records)
     same(files.archive_bytes(chain, 1, made.archived).hex(), file["archive"], "archive")
     flipped(file)
+
+
+def paged(rows: list[list[str]], state: dict[bytes, tuple[bytes, bytes]]) -> None:
+    """Each state entry is in the first page at or above the hash of its key, and the pages are compact."""
+    rest = sorted(state)
+    for last, page in ((bytes.fromhex(last), page) for last, page in rows):
+        own, rest = [at for at in rest if at <= last], [at for at in rest if at > last]
+        content = formats.PAGE.write([["", b"".join(state[at]).hex()] for at in own])
+        same(page, files.sealed("state", last, content).hex(), "page")
+    same(rows[-1][0], "ff" * 33, "last page")
 
 
 def noted(file, made, records):
@@ -128,7 +138,7 @@ def noted(file, made, records):
     waiting = [record["place"] for record in records if record["kind"] == files.BODY][made.height]
     same(applied, {"height": made.height, "scan_from": waiting, "index": "full"}, "applied")
     runs = [(tag, 1, made.height, 0, len(made.entered[name])) for tag, name in enumerate(files.INDEXES)]
-    same(body[size:].hex(), (files.manifest_bytes(runs) + b"files").hex(), "runs")
+    same(body[size:].hex(), (files.manifest_bytes(runs) + b"compact" + bytes(8) + b"files").hex(), "runs")
     tree = b"QRTTREE1" + body[:size] + files.tree_bytes(made.pairs())
     same((tree + blake3(tree)).hex(), file["tree"], "tree")
 

@@ -230,6 +230,7 @@ COMMIT_RECORD = Struct(
 )
 BLOCK_PLACE = Struct(hash=HASH, body=POSITION, commit=POSITION)
 EPOCH_START = Struct(first=U64, validators=VALIDATOR_SET)
+PAGE = List(Tuple(Bytes(32), Bytes(COUNT_MAX)), 0, COUNT_MAX)
 APPLIED = Struct(height=U64, scan_from=POSITION, index=Choice({0: "none", 1: "tx", 2: "full"}))
 ARCHIVED_BLOCK = Struct(block=BLOCK, result=RESULT, certificate=COMMIT, path=List(HEADER, 0, 256))
 

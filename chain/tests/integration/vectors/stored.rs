@@ -32,7 +32,7 @@ const ACCOUNTS: u8 = 40;
 /// The height of the block that contains only a validator set change.
 const EPOCH_END: Height = Height(5);
 /// The tables of the state store whose rows the vectors record.
-const TABLES: [&str; 4] = ["state", "holdings", "blocks", "epochs"];
+const TABLES: [&str; 4] = ["pages", "holdings", "blocks", "epochs"];
 
 fn genesis() -> GenesisState {
     let accounts = (1..=ACCOUNTS).map(|number| {
