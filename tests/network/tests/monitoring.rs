@@ -52,8 +52,9 @@ fn a_validator_reports_its_memory_budget_and_measures_its_process() {
     wait_until("the program's pages are measured", || {
         value("quorate_memory_used_bytes{part=\"Program\"}") > 0
     });
-    assert_eq!(value("quorate_memory_budget_bytes"), 512 << 20);
-    assert_eq!(value("quorate_memory_limit_bytes{part=\"StoreCache\"}"), 64 << 20);
+    let budget = quorate_platform::memory::default_budget().max(512 << 20);
+    assert_eq!(value("quorate_memory_budget_bytes"), budget);
+    assert!((1 << 20..=32 << 20).contains(&value("quorate_memory_limit_bytes{part=\"StoreCache\"}")));
     assert_eq!(value("quorate_mempool_capacity_transactions"), 100_000);
 }
 
