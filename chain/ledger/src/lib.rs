@@ -5,8 +5,8 @@
 //!              append_body ──► journal (bodies)
 //!  execute ──► overlay (a state version in memory, by block hash)
 //!   commit ──► journal (certificate, result, receipts, changes)
-//!                └──► published: tip, history, cache, tail ──► readers
-//!                                   once synced:    └──► slices ──► store ──► checkpoint: durable, height noted
+//!                └──► published: tip, history, leaves, tail ──► readers
+//!                       once synced: leaves in passes, tail in slices ──► store ──► checkpoint: durable, height noted
 //! ```
 //!
 //! The table lists the modules in layers, starting with the lowest. Each module uses only those that are listed before it.
@@ -28,14 +28,16 @@
 //! | `journal_records.rs` | the record types of the journal |
 //! | `state_and_index_updates.rs` | the state and index entries that a commit writes into the store |
 //! | `tip.rs` | [`Tip`], the last committed block |
-//! | `unwritten_commits.rs` | commits that are not in the store yet |
+//! | `leaves/` | the state entries in memory, by key hash |
+//! | `unwritten_commits.rs` | commits whose index entries are not in the store yet |
 //! | `snapshot/` | [`SnapshotCatalog`]: verifiable state snapshots |
+//! | `stored_state.rs` | applies state changes directly to a store |
 //! | `replay.rs` | updates or rebuilds the store from the journal |
 //! | `fetched_blocks/` | adds blocks below the first one to the journal, when the ledger is opened |
 //! | | |
-//! | `shared/` | the recent states, tail and caches that readers and the writer share |
+//! | `shared/` | the state, its recent versions and the tail that readers and the writer share |
 //! | `executor.rs` | [`BlockExecutor`]: the interface that validates and executes blocks |
-//! | `write_behind.rs` | writes the tail into the store, and takes checkpoints |
+//! | `write_behind.rs` | writes the tail and the state into the store, and takes checkpoints |
 //! | `scrub.rs` | the background check of all stored data |
 //! | `reader/` | [`Reader`] and [`StateAt`], for any thread |
 //! | `writer/` | [`Ledger`], the single writer, which executes and commits blocks |
@@ -46,7 +48,7 @@
 //! | `fixture.rs` | commits blocks without consensus, for tests and benchmarks |
 //! | `tools/` | offline operations such as verification, repair, archives and statistics |
 //!
-//! The *tip* is the last committed block, and the *tail* holds the commits that are not in the store yet.
+//! The *tip* is the last committed block, and the *tail* holds the commits whose index entries are not in the store yet.
 //!
 //! After a crash, the journal is intact up to its last sync. The store holds everything up to its last
 //! checkpoint, and an arbitrary part of the later writes. State changes are absolute values, so replaying the

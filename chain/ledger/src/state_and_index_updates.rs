@@ -13,7 +13,7 @@ use quorate_types::codec::{decode, encode};
 use quorate_types::crypto::Domain;
 use quorate_types::ids::{AccountId, BlockHash, Epoch, Height};
 use quorate_types::receipt::{Receipt, accounts_of};
-use quorate_types::state::tree::{KeyHash, ValueHash};
+use quorate_types::state::tree::ValueHash;
 use quorate_types::state::{Changes, StateKey, StateValue};
 use quorate_types::validator::ValidatorSet;
 use std::cmp::Ordering;
@@ -204,14 +204,6 @@ pub(super) fn state_value(key: &StateKey, entry: &[u8]) -> Option<StateValue> {
 pub(super) fn state_value_hash(entry: &[u8]) -> ValueHash {
     // For an entry of the usual size, hashing one buffer takes half the time of an incremental hasher.
     ValueHash(blake3::hash(&[Domain::StateValue.tag(), entry].concat()).into())
-}
-
-/// Converts a key of the store's state table into a key hash.
-pub(super) fn key_hash(key: &[u8]) -> Result<KeyHash, StoreError> {
-    let hash = key
-        .try_into()
-        .map_err(|_| StoreError::Failed("the key of a state entry is not a 32-byte hash".into()));
-    hash.map(KeyHash)
 }
 
 /// Decodes the value of an index entry, if there is one. A value that cannot be decoded is reported as

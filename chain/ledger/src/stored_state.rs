@@ -2,8 +2,8 @@
 
 use crate::error::{LedgerError, StoreError};
 use crate::snapshot::{Throttle, pause_or_cancel};
-use crate::state_and_index_updates::{key_hash, state_entry, state_value_hash};
-use crate::store::{Store, Table, entries};
+use crate::state_and_index_updates::{state_entry, state_value_hash};
+use crate::store::{Store, Table, entries, key_hash};
 use crate::workers::Workers;
 use quorate_types::state::tree::{self, KeyHash, Pair, Prefix, RangeSource, Tree};
 use quorate_types::state::{Changes, StateError};
@@ -64,6 +64,7 @@ impl StoredState {
         let mut keys = std::mem::take(&mut self.touched);
         keys.extend(std::mem::take(&mut self.changes).into_keys());
         keys.sort_unstable();
+        keys.dedup();
         self.bytes = 0;
         if let Some(tree) =
             self.tree.take().filter(|tree| keys.len() <= UPDATED_KEYS.max(tree.len() as usize / 16))

@@ -11,7 +11,7 @@ use super::MERGED_RUNS;
 use super::build::{FinishedRun, RunBuilder};
 use super::file::RunFile;
 use super::merge::Merge;
-use super::space::{RequiredSpace, free_bytes};
+use super::space::RequiredSpace;
 use crate::error::StoreError;
 use crate::store::{Run, RunDirectory};
 use quorate_types::ids::Height;
@@ -57,7 +57,7 @@ impl Rebuild {
         let need = self.need();
         let needed =
             if self.next == self.damaged.first { need.to_start() } else { need.to_continue(u64::MAX) };
-        if free_bytes(&self.directory) >= needed {
+        if self.directory.free_bytes() >= needed {
             return None;
         }
         *self = Self::new(&self.directory, self.damaged);

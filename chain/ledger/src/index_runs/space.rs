@@ -1,7 +1,7 @@
 //! The free disk space that merges of index files need. A merge writes a second copy of its inputs before
 //! they are removed.
 
-use crate::store::{Index, Run, RunDirectory};
+use crate::store::{Index, Run};
 use std::collections::BTreeSet;
 
 /// Free bytes that a large merge of index files leaves to the rest of the node, which is twice the default of
@@ -43,11 +43,6 @@ impl RequiredSpace {
     pub(super) const fn to_continue(self, written: u64) -> u64 {
         self.remaining(written) + self.margin / 4 * 3
     }
-}
-
-/// Returns the free bytes of the directory's disk. If they are unknown, merges run until a write fails.
-pub(super) fn free_bytes(directory: &RunDirectory) -> u64 {
-    directory.disk().free_bytes(directory.path()).unwrap_or(u64::MAX)
 }
 
 /// The (index, merge level) pairs whose merge of index files waits for disk space. Each is logged once until

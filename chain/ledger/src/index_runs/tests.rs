@@ -340,7 +340,7 @@ impl Rig {
     fn leave_free(&self, bytes: u64) {
         let directory = RunDirectory::of(&self.store).unwrap();
         self.store.disk.set_capacity(u64::MAX);
-        let used = u64::MAX - space::free_bytes(&directory);
+        let used = u64::MAX - directory.free_bytes();
         self.store.disk.set_capacity(used + bytes);
     }
 

@@ -12,7 +12,7 @@ use super::file::{RunError, RunFile};
 use super::merge::Merge;
 use super::rebuild::Rebuild;
 use super::set::RunSet;
-use super::space::{PostponedMerges, RequiredSpace, free_bytes};
+use super::space::{PostponedMerges, RequiredSpace};
 use super::{MERGED_RUNS, RUNS_A_LEVEL_MAX};
 use crate::error::StoreError;
 use crate::options::IndexLevel;
@@ -188,7 +188,7 @@ impl Writer {
         let running = self.merges.iter().map(|merge| merge.need.remaining(merge.output.file.written_bytes()));
         // An urgent merge is finished, and its inputs are retired, before the others continue.
         let needed = need.to_start() + if is_urgent { 0 } else { running.sum() };
-        let free = free_bytes(&self.directory);
+        let free = self.directory.free_bytes();
         if free < needed {
             self.postponed.insert(&inputs[0], needed, free);
             return Ok(false);
@@ -206,7 +206,7 @@ impl Writer {
     fn abandon_merges_without_room(&mut self) {
         self.merges.retain(|merge| {
             let needed = merge.need.to_continue(merge.output.file.written_bytes());
-            let free = free_bytes(&self.directory);
+            let free = self.directory.free_bytes();
             if free < needed {
                 self.postponed.insert(&merge.inputs[0], merge.need.to_start(), free);
             }

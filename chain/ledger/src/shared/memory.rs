@@ -50,7 +50,7 @@ impl Shared {
 
     /// Measures the free space on the store's disk.
     pub(crate) fn measure_disk(&self) {
-        let free = self.store.run_directory().and_then(|runs| runs.disk().free_bytes(runs.path()).ok());
-        self.free_disk_bytes.store(free.unwrap_or(u64::MAX), Ordering::Relaxed);
+        let free = self.store.run_directory().map_or(u64::MAX, |runs| runs.free_bytes());
+        self.free_disk_bytes.store(free, Ordering::Relaxed);
     }
 }

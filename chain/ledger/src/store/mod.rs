@@ -41,6 +41,14 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 /// The name of the file in the store's directory that has the position of the scrub, the background search for damage.
 pub(crate) const SCRUB_POSITION: &str = "scrub";
 
+/// Converts a key of the store's state table into a key hash.
+pub(super) fn key_hash(key: &[u8]) -> Result<KeyHash, StoreError> {
+    let hash = key
+        .try_into()
+        .map_err(|_| StoreError::Failed("the key of a state entry is not a 32-byte hash".into()));
+    hash.map(KeyHash)
+}
+
 /// A table of the state store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Table {

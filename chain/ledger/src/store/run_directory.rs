@@ -55,6 +55,11 @@ impl RunDirectory {
         &self.path
     }
 
+    /// Returns the free bytes of the directory's disk, or the maximum if they are unknown, so that writes go on until one fails.
+    pub(crate) fn free_bytes(&self) -> u64 {
+        self.disk.free_bytes(&self.path).unwrap_or(u64::MAX)
+    }
+
     pub(crate) fn of(store: &dyn Store) -> Result<Self, StoreError> {
         store
             .run_directory()

@@ -36,6 +36,7 @@ mod rewrite_tests;
 mod stuck_calls;
 mod waker;
 
+use super::key_hash;
 use super::{
     Manifest, Pair, RunDirectory, StateChange, Store, StoreCheckpoint, StoreError, Table, TreeFile,
     drop_guarded, guarded, open, seal,
@@ -44,7 +45,6 @@ use crate::background::BackgroundThread;
 use crate::error::LedgerError;
 use crate::file_io::{found, replace};
 use crate::locks::{Mutex, RwLock};
-use crate::state_and_index_updates::key_hash;
 use files::{APPLIED, CheckpointFile, Layout};
 use floor::Floor;
 #[cfg(debug_assertions)]

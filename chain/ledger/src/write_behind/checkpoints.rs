@@ -121,10 +121,18 @@ impl WriteBehind {
         let mut write_state = self.write_state.lock();
         let progress = &mut write_state.progress;
         progress.indexed = current;
-        progress.begin_pass();
         let began = Instant::now();
-        while progress.pass.is_some() && began.elapsed() < time {
-            self.continue_pass(progress, PASS_ENTRIES)?;
+        let finish_pass = |progress: &mut Progress| {
+            while progress.pass.is_some() && began.elapsed() < time {
+                self.continue_pass(progress, PASS_ENTRIES)?;
+            }
+            Ok::<_, LedgerError>(())
+        };
+        // Only a complete pass shortens the next replay, so a running one is not abandoned.
+        finish_pass(progress)?;
+        if progress.pass.is_none() {
+            progress.begin_pass();
+            finish_pass(progress)?;
         }
         self.take_checkpoint(&mut write_state)
     }

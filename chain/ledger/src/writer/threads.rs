@@ -105,13 +105,16 @@ impl Ledger {
         self.checkpoint_within(Duration::MAX)
     }
 
-    /// Takes a checkpoint like [`Self::checkpoint`], but writes the state for at most `time`. The next opening replays the rest.
+    /// Takes a checkpoint like [`Self::checkpoint`], but writes the state for at most `time`, unless the journal is damaged. If that is
+    /// too short, the next opening replays the blocks since the last complete pass.
     ///
     /// # Errors
     /// Fails like [`Self::checkpoint`].
     pub fn checkpoint_within(&mut self, time: Duration) -> Result<(), LedgerError> {
         self.sync()?;
         self.keep_journal_in_place()?;
+        let needs_damaged_blocks = self.would_replay(&self.shared.journal.damaged_segments());
+        let time = if needs_damaged_blocks { Duration::MAX } else { time };
         let tree = self.version.tree().clone();
         self.write_behind.checkpoint(Batch::new(self.applied(), tree, self.journal_bytes), time)
     }

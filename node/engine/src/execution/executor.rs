@@ -38,7 +38,7 @@ impl Job {
 
 /// A commit is synced with the next block's body, or when no job has arrived for this long.
 const SYNC_AFTER: Duration = Duration::from_millis(10);
-/// The time for which a stopping node writes its state. A supervisor kills it after ten seconds, and the next start replays the rest.
+/// The time for which a stopping node writes its state. A supervisor kills it after ten seconds.
 const STATE_WRITE_TIME: Duration = Duration::from_secs(5);
 /// The time between two checks that the journal is still in place.
 const JOURNAL_POLL: Duration = Duration::from_secs(2);

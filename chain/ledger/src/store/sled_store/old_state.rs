@@ -8,8 +8,7 @@
 use super::files::{CheckpointFile, Layout};
 use super::{LOG, PAGES, SledStore, cache_accounting, pages};
 use crate::error::StoreError;
-use crate::state_and_index_updates::key_hash;
-use crate::store::{Pair, Store, StoreBug, Table, checked, key_after, open};
+use crate::store::{Pair, Store, StoreBug, Table, checked, key_after, key_hash, open};
 use borsh::BorshDeserialize;
 use sled::IVec;
 use std::collections::BTreeMap;
@@ -71,7 +70,8 @@ impl SledStore {
             };
             let mut changes: BTreeMap<_, _> =
                 paged.into_iter().map(|(key, value)| (key, Some(value))).collect();
-            for row in self.table(Table::State.name())?.range(&from[..]..=last).take(wanted) {
+            let rows = cache_accounting::scan(self.table(Table::State.name())?, &from).take(wanted);
+            for row in rows.take_while(|row| !row.as_ref().is_ok_and(|(key, _)| **key > *last)) {
                 changes.extend([open_row(&row.map_err(|error| self.failed(error))?)?]);
             }
             let logged = old.logged.range(from..=last.to_vec()).take(wanted);

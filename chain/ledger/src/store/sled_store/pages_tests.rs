@@ -1,7 +1,8 @@
 //! Tests the pages of the state table, in memory and in sled.
 
 use super::*;
-use crate::state_and_index_updates::{key_hash, state_entry};
+use crate::state_and_index_updates::state_entry;
+use crate::store::key_hash;
 use crate::store::{SledStore, Store};
 use quorate_types::AccountId;
 use quorate_types::state::{Account, StateValue};
