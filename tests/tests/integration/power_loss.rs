@@ -100,7 +100,7 @@ struct Load {
     operations: u32,
 }
 
-const SMALL_VALUES: Load = Load { keys: 6_000, value_bytes_max: 150, operations: 240 };
+const SMALL_VALUES: Load = Load { keys: 2_000, value_bytes_max: 150, operations: 1_400 };
 const LARGE_VALUES: Load = Load { keys: 300, value_bytes_max: 40_000, operations: 1_400 };
 
 /// Writes to the store in a process that is killed `operations` disk operations after its first checkpoint.
