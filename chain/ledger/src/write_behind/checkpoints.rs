@@ -119,22 +119,24 @@ impl WriteBehind {
     pub(super) fn checkpoint_at_tip(&self, current: Batch, time: Duration) -> Result<(), LedgerError> {
         self.shared.check()?;
         let mut write_state = self.write_state.lock();
-        let progress = &mut write_state.progress;
-        progress.indexed = current;
+        write_state.progress.indexed = current;
         let began = Instant::now();
-        let finish_pass = |progress: &mut Progress| {
+        // Only a complete pass shortens the next replay, so a running one is finished and recorded before the last begins.
+        loop {
+            let progress = &mut write_state.progress;
+            let is_last = progress.pass.is_none();
+            if is_last {
+                progress.begin_pass();
+            }
             while progress.pass.is_some() && began.elapsed() < time {
                 self.continue_pass(progress, PASS_ENTRIES)?;
             }
-            Ok::<_, LedgerError>(())
-        };
-        // Only a complete pass shortens the next replay, so a running one is not abandoned.
-        finish_pass(progress)?;
-        if progress.pass.is_none() {
-            progress.begin_pass();
-            finish_pass(progress)?;
+            let has_timed_out = progress.pass.is_some();
+            self.take_checkpoint(&mut write_state)?;
+            if is_last || has_timed_out {
+                return Ok(());
+            }
         }
-        self.take_checkpoint(&mut write_state)
     }
 
     fn continue_pass(&self, progress: &mut Progress, max: usize) -> Result<(), LedgerError> {
