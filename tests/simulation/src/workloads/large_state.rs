@@ -1,4 +1,4 @@
-//! A client that writes so many data entries that a node with a small cache stores its state in pages and a log (R73).
+//! A client that writes so many data entries that a node with a small cache evicts leaves and splits pages (R73).
 
 use crate::Result;
 use crate::activity::Activity;
@@ -19,7 +19,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 const ACCOUNT: &str = "large-state";
-/// The number of different keys. With the smallest cache, a state is large from 512 entries.
+/// The number of different keys, which fill many leaves and pages.
 const KEYS: u16 = 1_024;
 const WRITES_PER_TRANSACTION: usize = 48;
 
@@ -74,16 +74,15 @@ impl Activity for LargeState {
                     fail("wrong-answer", format_args!("{} has a wrong entry among {keys:?}", node.name));
                 }
             }
-            let checkpoint = std::fs::read(node.home.join("data/state/applied")).unwrap_or_default();
-            if checkpoint.windows(6).any(|marker| marker == b"logged") {
-                count("large state: logged");
+            if !expected.is_empty() {
+                count("large state: entries compared");
             }
         }
         Ok(())
     }
 }
 
-/// Draws the steps of a transaction. A few values are large enough to bypass the log, and a few are deleted again.
+/// Draws the steps of a transaction. A few values are large enough for a page of their own, and a few are deleted again.
 fn writes(random: &mut Random) -> Result<Vec<Step>> {
     let mut writes = Vec::new();
     for _ in 0..WRITES_PER_TRANSACTION {
