@@ -42,8 +42,8 @@ class Bug:
 BUGS = {
     "a nonce is skipped": Bug(
         "nonces.rs",
-        "state.next.max(view.pending_nonce)",
-        "state.next.max(view.pending_nonce.next())",
+        "let nonce = state.next;",
+        "let nonce = state.next.next();",
         "a_payment_gets_the_next_nonce",
         "a_change_gets_the_next_nonce",
     ),
